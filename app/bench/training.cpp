@@ -11,7 +11,9 @@
 #include "app/bench/python_peer.h"
 #include "app/command_line/event_stream.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/resources.h"
 #include "engine/events/event_sink.h"
+#include "engine/settings/run_spec_json.h"
 #include "engine/training/coordinator/training_run.h"
 #include "engine/training/tensors/machine.h"
 
@@ -101,9 +103,14 @@ boost::json::object measure(const BenchModel& model, int workers, const std::sha
     return result;
 }
 
+/// The layers that rondo.models.convert makes of the peer's ResNet.
+BenchModel convertedResnet() {
+    return {"resnet", valueOrThrow(loadRunSpec(resourcesFolder() + "/bench/resnet.json")).model, 30};
+}
+
 std::string rowOf(const boost::json::value& result) {
     const bool hasPeer = result.as_object().contains("ratio_to_ddp_gloo");
-    return formatText("%-5s %7.0f %11.0f %15.3f× %13.3f× ", result.at("model").as_string().c_str(),
+    return formatText("%-6s %6.0f %11.0f %15.3f× %13.3f× ", result.at("model").as_string().c_str(),
                       numberAt(result, "workers"), numberAt(result, "samples_per_second"),
                       numberAt(result, "ratio_to_independent"), numberAt(result, "watched_ratio")) +
            (hasPeer ? formatText("%7.2f×", numberAt(result, "ratio_to_ddp_gloo")) : formatText("%8s", "-"));
@@ -123,6 +130,8 @@ boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
             results.push_back(measure(model, workers, data, *peer));
             printRow(rowOf(results.back()));
         }
+    results.push_back(measure(convertedResnet(), 2, data, two));
+    printRow(rowOf(results.back()));
     return {{"cores", platform::usableCores()},
             {"openblas", blasInfo().openblas},
             {"rounds", rounds()},

@@ -648,8 +648,9 @@ void addClasses(Grammar& cli) {
 
     auto& worker = cli.command<WorkerOptions>("worker", "Join a class as a worker");
     addJoining(cli, worker, "This worker's name in the class. Default: the computer's hostname");
-    cli.option("--data FOLDER", worker.data,
-               "Private training data (IDX files) for this machine's clients in federated learning. The data "
+    cli.option("--data PATH", worker.data,
+               "Private training data, in the format of the host's, for this machine's clients in federated "
+               "learning. The data "
                "never leaves the machine");
     cli.flag(
         "--relay", worker.relay,

@@ -88,7 +88,7 @@ void JoinReport::tell(const JoinStatus& news) const {
     const bool failure = news.kind == JoinStatus::Kind::Over && !news.well;
     if (json_)
         std::fprintf(stderr, "%s\n", toLine(news).c_str());
-    else if (failure || !quiet_)
+    else if (failure || !quiet_ || news.kind == JoinStatus::Kind::OwnData)
         std::fprintf(stderr, "%s: %s\n", command_.c_str(), textOf(news).c_str());
 }
 

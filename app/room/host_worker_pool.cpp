@@ -458,7 +458,9 @@ MemberAbilities HostWorkerPool::abilitiesOf(MemberId member) {
     const Announcement software(info->software);
     const bool undoes = software.has(kStepUndoCapability);
     // Older releases do not say whether they have local data.
-    return {.undoesSteps = undoes, .usesRunData = undoes && !software.has(kLocalDataCapability)};
+    return {.undoesSteps = undoes,
+            .usesRunData = undoes && !software.has(kLocalDataCapability),
+            .readsSchema = software.has(kImageTransformsCapability)};
 }
 
 Nanoseconds HostWorkerPool::now() const {

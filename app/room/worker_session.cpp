@@ -125,6 +125,7 @@ class WorkerSession::Session {
                  .data = [this](const RunSpec& spec,
                                 const std::stop_token& stop) { return dataFor(spec, stop); },
                  .ownData = options.ownData,
+                 .tellOwner = [this](const std::string& sentence) { showOwnDataNote(sentence); },
                  .ownsProcess = true}) {
         net::MemberOptions member;
         member.url = options.url;
@@ -217,6 +218,11 @@ class WorkerSession::Session {
             },
             report);
         member_->send(rankFrame(report, generation));
+    }
+    void showOwnDataNote(const std::string& sentence) {
+        JoinStatus status = statusOf(JoinStatus::Kind::OwnData);
+        status.why = sentence;
+        options_.onStatus(status);
     }
     std::string whyEnded() {
         const std::lock_guard lock(mutex_);

@@ -26,7 +26,7 @@ class WorkerSession {
         bool byRelayOnly = false;  ///< has no connections to other workers, only through the host
         bool returns = true;       ///< dials again when the connection breaks
         /// What the clients on this machine train with; it is never sent. Null: the data of the run.
-        std::shared_ptr<const Dataset> ownData = nullptr;
+        RemoteRank::OwnData ownData = nullptr;
         /// How long one attempt to join may take.
         std::chrono::steady_clock::duration joinWithin = std::chrono::seconds(20);
         std::function<void(const JoinStatus&)> onStatus;  ///< any thread

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <initializer_list>
 #include <limits>
+#include <utility>
 #include <vector>
 
 #include "engine/base/functions.h"
@@ -44,6 +45,9 @@ class OnnxGraph {
         if (op.closesBranch) {
             stream_ = node("Add", {x, shortcut(op.shortcutStride)});
             branch_.clear();
+        } else if (op.swapsBranch) {
+            branch_ = std::exchange(stream_, x);
+            std::swap(shape_, streamShape_);
         } else if (op.opensBranch || !branch_.empty()) {
             branch_ = x;
         } else {
@@ -54,13 +58,15 @@ class OnnxGraph {
     /// Turns raw inputs into the model's inputs. Call it before the first add().
     void preprocess(const RawInputs& raw) {
         name_ = "preprocess";
-        if (raw.image) {
+        if (raw.image && !raw.image->keepsValues) {
             const auto black = static_cast<float>(raw.image->black);
             const auto factor = static_cast<float>(1 / (raw.image->white - raw.image->black));
             const std::string scaled = node("Mul", {node("Sub", {stream_, number(black)}), number(factor)});
             // min(max(x, 0), 1) without Clip, whose bounds OpenCV 4.6 cannot read as inputs.
             stream_ = node("Sub", {node("Relu", {scaled}), node("Relu", {node("Sub", {scaled, number(1)})})});
         }
+        if (raw.image && !raw.image->normalisation.empty())
+            stream_ = normalised(stream_, raw.image->normalisation);
         if (raw.inputs.empty()) return;
         std::vector<std::int64_t> columns;
         for (const RawInputs::Input& input : raw.inputs) columns.push_back(input.column);
@@ -152,11 +158,19 @@ class OnnxGraph {
 
     std::string apply(const FixedPlan& fixed, const OpPlan& op, const std::string& x) {
         switch (fixed.kind) {
-            case Fixed::Pool: {
-                for (const std::size_t side : {1u, 2u})
-                    shape_[side] = (shape_[side] - fixed.size) / fixed.stride + 1;
-                return pool(x, fixed.size, fixed.stride);
+            case Fixed::Pool:
+            case Fixed::AdaptivePool: {
+                std::string y = fixed.kind == Fixed::Pool ? pool(x, fixed) : adaptivePool(x, fixed);
+                for (const std::size_t side : {1U, 2U}) shape_[side] = fixed.pooled(shape_[side]);
+                return y;
             }
+            case Fixed::Normalise:  // part of the preprocessing
+            case Fixed::Dropout:
+                return x;
+            case Fixed::Tanh:
+                return node("Tanh", {x});
+            case Fixed::Sigmoid:
+                return node("Sigmoid", {x});
             case Fixed::Relu:
                 return node("Relu", {x});
             case Fixed::Gelu: {
@@ -226,11 +240,39 @@ class OnnxGraph {
         return conv.output(0);
     }
 
-    std::string pool(const std::string& x, std::int64_t size, std::int64_t stride) {
-        onnx::NodeProto& made = begin("MaxPool", {x});
-        set(made, "kernel_shape", {size, size});
-        set(made, "strides", {stride, stride});
+    std::string pool(const std::string& x, const FixedPlan& plan) {
+        onnx::NodeProto& made = begin(plan.average ? "AveragePool" : "MaxPool", {x});
+        set(made, "kernel_shape", {plan.size, plan.size});
+        set(made, "strides", {plan.stride, plan.stride});
+        if (plan.padding > 0) set(made, "pads", std::vector(4, plan.padding));
+        if (plan.average) set(made, "count_include_pad", std::int64_t{1});
         return made.output(0);
+    }
+
+    std::string adaptivePool(const std::string& x, FixedPlan plan) {
+        if (plan.size == 1) return node(plan.average ? "GlobalAveragePool" : "GlobalMaxPool", {x});
+        if (shape_[1] != shape_[2] || shape_[1] % plan.size != 0)
+            throw BadInput(Problem{"--to onnx",
+                                   "adaptive pooling can be exported only if its output size divides the "
+                                   "side of a square input; use --to torch"});
+        plan.size = plan.stride = shape_[1] / plan.size;
+        return pool(x, plan);
+    }
+
+    /// As a batch normalisation, for the reason that groupNorm() gives.
+    std::string normalised(const std::string& x, const Normalisation& scaling) {
+        const auto channels = [&](const char* name, const auto& valueOf) {
+            std::vector<float> values(scaling.mean.size());
+            for (std::size_t i = 0; i < values.size(); ++i) values[i] = static_cast<float>(valueOf(i));
+            return constant(name_ + "/" + name, {std::ssize(values)}, std::span<const float>(values));
+        };
+        onnx::NodeProto& norm = begin(
+            "BatchNormalization", {x, channels("scale", [&](std::size_t i) { return 1 / scaling.std[i]; }),
+                                   channels("shift", [](std::size_t) { return 0; }),
+                                   channels("mean", [&](std::size_t i) { return scaling.mean[i]; }),
+                                   channels("variance", [](std::size_t) { return 1 - kEpsilon; })});
+        set(norm, "epsilon", kEpsilon);
+        return norm.output(0);
     }
 
     std::string mean(const std::string& x) {
@@ -303,7 +345,7 @@ class OnnxGraph {
     std::string shortcut(std::int64_t stride) {
         if (stride == 1) return stream_;
         const std::int64_t lacking = shape_[0] - streamShape_[0];
-        return node("Pad", {pool(stream_, 1, stride),
+        return node("Pad", {pool(stream_, FixedPlan::pool(1, stride)),
                             numbers({0, lacking / 2, 0, 0, 0, lacking - lacking / 2, 0, 0})});
     }
 

@@ -74,8 +74,9 @@ Problems writeModel(const std::string& file, const TrainingResult& result) {
         trained.ranges = rangesAfter(result.model, result.weights, result.firstSamples);
     if (kind.empty()) return writeWeights(file, spec.model, result.model, result.weights, trained);
     try {
-        exportModel({planModel(spec.model, result.model.input), result.weights, std::move(trained)}, kind,
-                    file);
+        ModelPlan unfrozen = planModel(spec.model, result.model.input);
+        unfrozen.setNormalisation(result.model.normalisation());
+        exportModel({std::move(unfrozen), result.weights, std::move(trained)}, kind, file);
     } catch (const BadInput& bad) {
         return bad.problems();
     } catch (const std::runtime_error& unwritten) {

@@ -6,18 +6,22 @@
 #include "app/command_line/program.h"
 #include "app/room/worker_session.h"
 #include "app/trainer/commands.h"
+#include "engine/data/private_data.h"
 
 namespace rondo::cli {
 
 namespace {
 
-std::shared_ptr<const Dataset> ownData(const std::string& folder) {
-    if (folder.empty()) return nullptr;
+RemoteRank::OwnData ownData(const std::string& path) {
+    if (path.empty()) return nullptr;
     try {
-        return std::make_shared<Dataset>(Dataset{readOwnSamples(folder), {}});
+        checkPrivateData(path);
     } catch (const BadInput& bad) {
         throw BadInput(Problem{"--data", bad.what()});
     }
+    return [path](const DataSchema& schema, const SampleShape& shape) {
+        return std::make_shared<const Dataset>(readPrivateData(path, schema, shape));
+    };
 }
 
 }  // namespace

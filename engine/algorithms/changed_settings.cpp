@@ -37,6 +37,9 @@ class DefaultComparer final : public SpecVisitor {
                   std::size_t) override {
         visit(field, value);
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits&, std::size_t) override {
+        visit(field, values);
+    }
     void texts(const Field& field, std::vector<std::string>& value, std::size_t) override {
         visit(field, value);
     }

@@ -3,7 +3,6 @@
 #include "engine/algorithms/robustness_theory.h"
 #include "engine/algorithms/unused_settings.h"
 #include "engine/base/text.h"
-#include "engine/model/running_statistics.h"
 #include "engine/serving/queue_theory.h"
 
 namespace rondo {
@@ -12,7 +11,11 @@ namespace {
 
 void addOptimizerDoubts(const RunSpec& spec, const ModelPlan& model, Problems& doubts) {
     if (spec.weights.modelled) return;
-    if (spec.accumulation > 1 && RunningStatistics(model).size() > 0)
+    if (stagesOf(spec) && stagesOf(spec)->microBatches > 1 && model.trainsBatchNorm())
+        doubts.push_back({"algorithm.micro_batches",
+                          "Batch normalisation uses the statistics of each micro-batch, so their number "
+                          "changes the result."});
+    if (spec.accumulation > 1 && model.trainsBatchNorm())
         doubts.push_back(
             {"accumulation",
              "Batch normalisation uses the statistics of each micro-batch, so accumulation changes "

@@ -12,6 +12,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/array_values.h"
 #include "engine/data/class_coverage.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/data_files.h"
@@ -21,6 +22,7 @@
 #include "engine/data/held_back.h"
 #include "engine/data/npy.h"
 #include "engine/data/overview.h"
+#include "engine/data/private_data.h"
 #include "engine/data/sample_summary.h"
 
 namespace rondo {
@@ -172,76 +174,21 @@ ArrayLabels readNpyLabels(const NpyPlace& place, std::int64_t samples, const Loa
     return found;
 }
 
-/// How the numbers of pictures become bytes.
-class Levels {
-  public:
-    /// Looks at all values. Pictures have whole numbers from 0 to 255, or these divided by 255. Others, such
-    /// as normalised ones, are cut into 256 levels.
-    Levels(const std::vector<NpyArray>& arrays, std::optional<double> white) {
-        double least = std::numeric_limits<double>::infinity(), most = -least;
-        eachValue(arrays, [&](double value, std::size_t) {
-            if (!(std::abs(value) <= kLargest)) broken_ = broken_.value_or(value);
-            least = std::min(least, value), most = std::max(most, value);
-        });
-        white_ = white.value_or(most <= 1 ? 1 : 255);
-        if (white) return;
-        eachValue(arrays, [&](double value, std::size_t width) {
-            const bool inside = value >= 0 && value <= white_;
-            const double rounded = inside ? of(value) * white_ / 255 : 0;
-            // Dividing by 255 rounds, and half floats have ten bits.
-            const double apart = white_ == 255 ? 0 : width == 2 ? 1e-3 : 1e-6;
-            exact_ = exact_ && inside && std::abs(value - rounded) <= apart * rounded;
-        });
-        if (!exact_ && (least < 0 || most > white_))
-            black_ = least, white_ = most > least ? most : least + std::max(1.0, std::abs(least));
-        dim_ = least >= 0 && most > 1 && most <= kMaxDimValue;
-        if (dim_) black_ = 0, white_ = most;
-    }
-    /// A value that is no number, or too large to reckon with.
-    const std::optional<double>& broken() const { return broken_; }
-    ImageSchema schema() const { return {black_, white_}; }
-    /// True if the values are so small, such as 0 to 16, that the largest one was taken as white.
-    bool dim() const { return dim_; }
-    bool exact() const { return exact_; }
-    std::string note() const {
-        return "Pixel values from " + plainNumber(black_) + " to " + plainNumber(white_) +
-               " are rescaled to 256 levels from black to white";
-    }
-    /// Rounds, as halving a whole number does.
-    std::uint8_t of(double value) const {
-        value = std::clamp(value, black_, white_);
-        return static_cast<std::uint8_t>(static_cast<int>((value - black_) * 510 / (white_ - black_) + 1) /
-                                         2);
-    }
-
-  private:
-    template <class Use>
-    static void eachValue(const std::vector<NpyArray>& arrays, const Use& use) {
-        std::array<double, 4096> some;
-        for (const NpyArray& array : arrays)
-            for (std::size_t from = 0, size = array.size(); from < size; from += some.size()) {
-                const auto part = std::span(some).first(std::min(some.size(), size - from));
-                array.read(from, part);
-                for (const double value : part) use(value, array.width);
-            }
-    }
-    static constexpr double kLargest = 1e30, kMaxDimValue = 32;
-    double black_ = 0, white_ = 255;
-    bool exact_ = true, dim_ = false;
-    std::optional<double> broken_;
-};
-
 /// All arrays of a data set. Those of samples are read whole only if that is asked for or needed.
 struct ArraySet {
     /// What users should know of how the pictures were read; empty: nothing.
-    std::string note() const { return !layout.flat && levels && !levels->exact() ? levels->note() : ""; }
+    std::string note() const {
+        if (layout.flat && samples.front().dims.size() > 2)
+            return "Each sample is flattened into features. Set data.read_as to image if it is an image";
+        return !layout.flat && levels ? levels->note() : "";
+    }
 
     std::vector<ArrayPair> pairs;
     std::vector<NpyArray> samples;
     std::vector<std::vector<std::uint8_t>> labels;
     std::vector<std::string> classes;
     SampleLayout layout;
-    std::optional<Levels> levels;  ///< of pictures, once they are read
+    std::optional<PixelLevels> levels;  ///< of pictures, once they are read
 };
 
 /// Numbers the different labels in their order. `labelOf`: that of a sample; `nameOf`: as people know it.
@@ -257,7 +204,6 @@ void numberLabels(const std::vector<ArrayLabels>& all, const LabelOf& labelOf, c
             if (different.size() == kMostArrayClasses) refuseManyLabels(file);
             different.insert(place, label);
         }
-    if (different.size() < 2) refuseFile(file, "has only one class; classification needs at least two");
     for (const auto& label : different) set.classes.push_back(nameOf(label));
     for (const ArrayLabels& labels : all) {
         std::vector<std::uint8_t>& numbers = set.labels.emplace_back(labels.size());
@@ -268,7 +214,8 @@ void numberLabels(const std::vector<ArrayLabels>& all, const LabelOf& labelOf, c
 }
 
 /// `samples`: their arrays are needed, too. About `most` bytes of each are read.
-ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const LoadWatch& watch) {
+ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const LoadWatch& watch,
+                 std::size_t minClasses = 2) {
     constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
     ArraySet set;
     set.pairs = findPairs(resolvedPath(data.path));
@@ -299,6 +246,8 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
             set);
     else
         refuseFile(file, "the training and test labels must both be strings or both be numbers");
+    if (set.classes.size() < minClasses)
+        refuseFile(file, "has only one class; classification needs at least two");
 
     if (data.readAs == ReadAs::Table) set.layout = {{SampleShape{set.layout.dims}.features()}, false, true};
     if (data.readAs == ReadAs::Image && set.layout.flat) {
@@ -310,14 +259,15 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
         set.layout = {{1, side, side}};
     }
     // Under differential privacy, neither the layout nor the white level may depend on the values.
-    const std::optional<double> white =
-        data.use.privateRows && bytes ? data.pixelMax.value_or(255) : data.pixelMax;
+    const std::optional<double> white = data.use.privateRows && (bytes || data.keepValues.value_or(false))
+                                            ? data.pixelMax.value_or(bytes ? 255 : 1)
+                                            : data.pixelMax;
     const bool likeMnist =
         data.readAs == ReadAs::Auto && set.layout.flat && set.layout.dims[0] == kSide * kSide;
     if (data.use.privateRows && !white && (likeMnist || !set.layout.flat))
         refuseFile(set.pairs[0].samples.text(),
                    "may hold images, whose white level must not be guessed from private samples. Set "
-                   "data.pixel_max (usually 1 or 255), or set data.read_as to table");
+                   "data.pixel_max (usually 1 or 255) or data.keep_values, or set data.read_as to table");
     const auto parts = static_cast<double>(set.pairs.size());
     if (samples || (likeMnist && !bytes))
         for (std::size_t i = 0; i < set.pairs.size(); ++i)
@@ -326,10 +276,10 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
                 watch.part(static_cast<double>(i) / parts, static_cast<double>(i + 1) / parts), most);
     if (likeMnist && bytes) set.layout = {{1, kSide, kSide}};
     if (set.samples[0].bytes.empty() || (set.layout.flat && !likeMnist)) return set;
-    set.levels.emplace(set.samples, white);
-    if (likeMnist && set.levels->exact()) set.layout = {{1, kSide, kSide}};
-    if (!set.layout.flat && set.levels->broken())
-        refuseFile(set.pairs[0].samples.text(), "contains " + std::to_string(*set.levels->broken()) +
+    set.levels = guessLevels(set.samples, white, data.keepValues);
+    if (likeMnist && set.levels->exact) set.layout = {{1, kSide, kSide}};
+    if (!set.layout.flat && set.levels->broken)
+        refuseFile(set.pairs[0].samples.text(), "contains " + std::to_string(*set.levels->broken) +
                                                     ", but pixel values must be finite and at most 1e30");
     return set;
 }
@@ -343,12 +293,12 @@ Samples samplesFrom(const ArraySet& set, std::size_t part, const SampleNumbers* 
     const auto features = static_cast<std::size_t>(samples.shape.features()),
                channels = static_cast<std::size_t>(set.layout.channelsLast ? set.layout.dims[0] : 1);
     const std::size_t count = chosen ? chosen->size() : set.labels[part].size();
-    requireMemoryForData(count * static_cast<std::uint64_t>(samples.shape.bytes()),
-                         "the samples of " + set.pairs[part].samples.text());
-    if (set.layout.flat)
-        samples.values.reserve(count * features);
-    else
-        samples.pixels.reserve(count * features);
+    const ImageSchema image = set.layout.flat ? ImageSchema{} : set.levels->schema;
+    requireMemoryForData(
+        count * (static_cast<std::uint64_t>(samples.shape.bytes()) + (image.keepsValues ? 4 * features : 0)),
+        "the samples of " + set.pairs[part].samples.text());
+    if (set.layout.flat || image.keepsValues) samples.values.reserve(count * features);
+    if (!set.layout.flat) samples.pixels.reserve(count * features);
     std::vector<double> values(features);
     for (std::size_t i = 0; i < count; ++i) {
         if (i % 1024 == 0) watch.at(1);
@@ -358,7 +308,10 @@ Samples samplesFrom(const ArraySet& set, std::size_t part, const SampleNumbers* 
         for (std::size_t channel = 0; channel < channels; ++channel)
             for (std::size_t k = channel; k < features; k += channels) {
                 if (!set.layout.flat) {
-                    samples.pixels.push_back(set.levels->of(values[k]));
+                    samples.pixels.push_back(set.levels->byteOf(values[k]));
+                    if (image.keepsValues)
+                        samples.values.push_back(
+                            static_cast<float>((values[k] - image.black) / (image.white - image.black)));
                     continue;
                 }
                 samples.values.push_back(static_cast<float>(values[k]));
@@ -377,6 +330,13 @@ bool needsScaling(double smallestDeviation, double largestValue) {
     constexpr double kMaxRatio = 20;
     if (std::isinf(smallestDeviation)) return false;  // all features are constant
     return largestValue > kMaxRatio * std::min(smallestDeviation, 1.0) || largestValue < 1 / kMaxRatio;
+}
+
+void standardiseRows(Samples& samples, const std::vector<ColumnSchema>& columns) {
+    for (std::size_t i = 0; i < samples.values.size(); ++i) {
+        const ColumnSchema& column = columns[i % columns.size()];
+        samples.values[i] = static_cast<float>((samples.values[i] - column.mean) / column.std);
+    }
 }
 
 /// Records each feature's mean and standard deviation, and either standardises or warns about their scales.
@@ -408,11 +368,7 @@ void describeArrayRows(Dataset& data, bool standardise) {
                                   " in magnitude, which can keep the model from learning. Set "
                                   "data.standardise to true to scale them");
     if (!standardise) return;
-    for (std::vector<float>* values : {&data.train.values, &data.test.values})
-        for (std::size_t i = 0; i < values->size(); ++i) {
-            const ColumnSchema& column = schema.columns[i % features];
-            (*values)[i] = static_cast<float>(((*values)[i] - column.mean) / column.std);
-        }
+    for (Samples* samples : {&data.train, &data.test}) standardiseRows(*samples, schema.columns);
 }
 
 }  // namespace
@@ -433,10 +389,15 @@ Dataset NpyData::load(const LoadOptions& options) const {
                      hasTest ? samplesFrom(set, 1, nullptr, options.watch)
                              : samplesFrom(set, 0, &chosen.test, options.watch)};
         if (const std::string note = set.note(); !note.empty()) data.schema.notes.push_back(note);
-        if (!set.layout.flat && set.levels->dim())
+        if (!set.layout.flat && set.levels->dim)
             data.schema.warnings.push_back(
-                "The largest pixel value is " + plainNumber(set.levels->schema().white) +
+                "The largest pixel value is " + plainNumber(set.levels->schema.white) +
                 ", so that value is read as white. Set data.pixel_max to choose another white level");
+        if (readAs == ReadAs::Auto && !use.privateRows && looksLikeTimeSeries(set.samples.front()))
+            data.schema.warnings.emplace_back(
+                "The samples are read as images, but look like time series, whose sensors each need their "
+                "own scale. Set data.read_as to table and data.standardise to true, or set data.read_as to "
+                "image");
         data.schema.classes = set.classes;
         data.schema.fromTestRows = use.privateRows;
         data.schema.summary =
@@ -444,7 +405,7 @@ Dataset NpyData::load(const LoadOptions& options) const {
         if (set.layout.flat)
             describeArrayRows(data, standardise);
         else
-            data.schema.image = set.levels->schema();
+            data.schema.image = set.levels->schema;
         checkClassCoverage(data);
         return data;
     });
@@ -479,6 +440,42 @@ OwnSamples lookAt(const NpyData& data, std::size_t most) {
                 if (place.file != path) own.files.push_back(place.file);
         return own;
     });
+}
+
+bool holdsTimeSeries(const NpyData& data) {
+    constexpr std::size_t kBytesLookedAt = 4'000'000;
+    try {
+        return looksLikeTimeSeries(
+            readArray(findPairs(resolvedPath(data.path)).front().samples, {}, kBytesLookedAt));
+    } catch (const BadInput&) {
+        return false;  // loading the data reports it
+    }
+}
+
+Dataset readPrivateArrays(const std::string& path, const DataSchema& host, const SampleShape& shape) {
+    ArraySet set = readSet({.path = path, .readAs = shape.isImage() ? ReadAs::Image : ReadAs::Table}, true,
+                           kWholeArrays, {}, 1);
+    Dataset data;
+    if (set.levels && host.image) {
+        // Pixels from 0 to 1 and from 0 to 255 mean the same.
+        const auto isUsual = [](const ImageSchema& image) {
+            return image.black == 0 && (image.white == 1 || image.white == 255);
+        };
+        ImageSchema& own = set.levels->schema;
+        const bool bothUsual = isUsual(own) && isUsual(*host.image);
+        if (!bothUsual && ((own.black < 0) != (host.image->black < 0) || own.white > 4 * host.image->white))
+            data.schema.warnings.push_back("Its pixels range from " + roundedNumber(own.black) + " to " +
+                                           roundedNumber(own.white) + ", but the host's from " +
+                                           roundedNumber(host.image->black) + " to " +
+                                           roundedNumber(host.image->white));
+        if (!bothUsual) own = *host.image;
+    }
+    data.schema.classes = set.classes;
+    data.train = samplesFrom(set, 0, nullptr, {});
+    if (set.pairs.size() > 1) data.test = samplesFrom(set, 1, nullptr, {});
+    if (host.standardised && !host.columns.empty())
+        for (Samples* samples : {&data.train, &data.test}) standardiseRows(*samples, host.columns);
+    return data;
 }
 
 }  // namespace rondo

@@ -116,8 +116,9 @@ FileFacts csvFacts(const CsvData& data, std::size_t most, const LoadWatch& watch
     const double times = timesLonger(data.path, most);
     const TableReading reading(forBeginning(data, times), most, 1, watch);
     FileFacts facts{reading.shape(), reading.schema().train};
-    if (const auto client = reading.clientColumn())
-        facts.clients = std::ssize(reading.schema().columns[*client].categories);
+    facts.clientNames = reading.schema().clients();
+    facts.clients = std::ssize(facts.clientNames);
+    if (facts.clients > 0) facts.classNames = reading.schema().classes;
     if (times == 1) return facts;
     facts.train = std::llround(times * static_cast<double>(reading.usableRows()));
     if (data.testPath.empty()) facts.train -= heldBackOf(facts.train, data.test, data.path, "row");

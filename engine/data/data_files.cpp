@@ -154,8 +154,7 @@ FileFacts rememberedOwn(const Own& data, const auto& look) {
 }
 
 FileFacts remembered(const ImagesData& data) {
-    const FileFacts facts = rememberedOwn(data, [&] { return lookAt(data); });
-    return {{data.shape().dims, facts.shape.classes}, facts.train};
+    return rememberedOwn(data, [&] { return lookAt(data); });
 }
 FileFacts remembered(const NpyData& data) {
     return rememberedOwn(data, [&] { return lookAt(data, kQuickBytes); });
@@ -237,7 +236,8 @@ std::optional<FileFacts> requireFiles(const DataSpec& data) {
 }
 
 DataFacts inspectData(const DataSpec& data) {
-    if (const auto files = factsOfFiles(data)) return {files->shape, files->train, files->clients};
+    if (const auto files = factsOfFiles(data))
+        return {files->shape, files->train, files->clients, true, files->clientNames, files->classNames};
     return std::visit(
         [&](const auto& kind) -> DataFacts {
             return {kind.shape(), kind.train > 0 ? std::optional(kind.train) : std::nullopt, 0,

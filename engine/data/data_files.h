@@ -18,6 +18,7 @@ struct FileFacts {
     SampleShape shape;
     std::int64_t train = 0;    ///< training samples
     std::int64_t clients = 0;  ///< different values in a table's client column; 0 if it has none
+    std::vector<std::string> clientNames = {}, classNames = {};  ///< empty without such clients
 };
 
 /// Reads as little as possible: the headers and labels of IDX files and arrays, the names of pictures, the
@@ -51,5 +52,8 @@ struct OwnSamples {
 OwnSamples lookAt(const ImagesData& data);
 /// Reads about `most` bytes of arrays in which flat numbers may be pictures.
 OwnSamples lookAt(const NpyData& data, std::size_t most);
+
+/// True if the beginning of the arrays looks like (samples, time, sensors).
+bool holdsTimeSeries(const NpyData& data);
 
 }  // namespace rondo

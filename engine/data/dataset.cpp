@@ -158,7 +158,7 @@ void Samples::gather(std::span<const std::int64_t> chosen, std::span<float> out)
     const float scale = shape.positions > 1 ? 1.0f : kScale;
     for (const std::int64_t sample : chosen) {
         const std::size_t from = static_cast<std::size_t>(sample) * features;
-        if (pixels.empty()) {
+        if (!values.empty()) {
             std::memcpy(row, values.data() + from, features * sizeof(float));
         } else {
             const std::uint8_t* bytes = pixels.data() + from;

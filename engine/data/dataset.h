@@ -18,6 +18,7 @@ inline constexpr std::uint8_t kNotCounted = 255;
 
 /// Samples with labels, in memory. Images and symbols are bytes in `pixels`, points are floats in `values`;
 /// the other of the two is empty. In a batch, images are scaled to [0, 1] and symbols keep their numbers.
+/// Images that keep their values also have them in `values`, on that scale but neither rounded nor clamped.
 /// Sample i with F features and P positions has the features [i·F, (i+1)·F) and the labels [i·P, (i+1)·P).
 struct Samples {
     SampleShape shape;

@@ -9,6 +9,7 @@
 
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/categories.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/picture.h"
@@ -26,10 +27,15 @@ constexpr int kMaxImageNesting = 16;
 
 class ImageSearch {
   public:
-    ImageSearch(std::shared_ptr<const FileTree> files, const std::string& folder) {
+    ImageSearch(std::shared_ptr<const FileTree> files, const std::string& folder, const FolderLayout& layout)
+        : shallow_(layout.shallow) {
         found_.files = std::move(files);
         std::string root = folder;
         Folders classes = foldersBelow(root);
+        if (layout.clients) {
+            takeClients(root, classes);
+            return;
+        }
         const Folders parts = classes;
         const auto testNames = {"test", "testing", "test_set", "test_data", "test_images", "seg_test"},
                    otherNames = {"valid",      "val",
@@ -49,7 +55,7 @@ class ImageSearch {
             else
                 root = std::move(below), classes = std::move(inside);
         }
-        if (classes.size() < 2 || classes.size() > kMostImageClasses)
+        if (classes.size() < layout.minClasses || classes.size() > kMostImageClasses)
             refuseFile(root, "has " + counted(classes.size(), "subfolder") +
                                  "; it needs one subfolder of images per class, for 2 to 255 classes");
         for (const auto& [name, path] : classes) {
@@ -110,6 +116,41 @@ class ImageSearch {
     /// Paths by names. Bytes of UTF-8 have the order of Unicode.
     using Folders = std::map<std::string, std::string>;
 
+    void takeClients(const std::string& root, const Folders& folders) {
+        if (partOf(folders, {"train", "training", "test"}))
+            refuseFile(
+                root,
+                "has a train or test folder, which is not a client; put those inside each client's folder");
+        std::vector<ImageFolder> parts;
+        std::map<std::string, std::string> spellings;
+        for (const auto& [name, path] : folders) {
+            if (imagesIn(path, 1) == 0) continue;
+            found_.clients.push_back(name);
+            for (std::string& own :
+                 parts.emplace_back(ImageSearch(found_.files, path, {.minClasses = 1}).found()).classes)
+                own = spellings.try_emplace(own.size() > 2 ? foldedSpelling(own) : own, own).first->second;
+        }
+        for (const auto& spelling : spellings) found_.classes.push_back(spelling.second);
+        std::ranges::sort(found_.classes);
+        if (spellings.size() < 2 || spellings.size() > kMostImageClasses)
+            refuseFile(root, "its clients have " + counted(spellings.size(), "class folder") +
+                                 " together, expected 2 to 255");
+        std::int32_t client = 0;
+        for (const ImageFolder& part : parts) {
+            for (const auto list : {&ImageFolder::train, &ImageFolder::test})
+                for (const LabelledImage& image : part.*list) {
+                    const auto label = std::ranges::lower_bound(found_.classes, part.classes[image.label]) -
+                                       found_.classes.begin();
+                    (found_.*list).push_back({image.file, static_cast<std::uint8_t>(label), client});
+                }
+            std::ranges::copy(part.folders, std::back_inserter(found_.folders));
+            std::ranges::copy(part.warnings, std::back_inserter(found_.warnings));
+            ++client;
+        }
+        if (found_.train.size() + found_.test.size() > kMostImages)
+            refuseFile(root, "has more than the limit of " + counted(kMostImages, "image"));
+    }
+
     template <class Use>
     void eachEntry(const std::string& folder, const Use& use) {
         found_.folders.push_back(folder);
@@ -133,8 +174,13 @@ class ImageSearch {
     Folders foldersBelow(std::string& folder) {
         Folders all = foldersIn(folder);
         for (int depth = 0; depth < kMostFoldersAbove; ++depth) {
-            const std::optional<std::string> main = mainFolderAmong(all);
+            std::optional<std::string> main = mainFolderAmong(all);
             Folders next = main ? foldersIn(*main) : Folders();
+            for (int below = 0; !shallow_ && all.size() > 1 && next.size() == 1 && below < kMostFoldersAbove;
+                 ++below) {
+                main = next.begin()->second;
+                next = foldersIn(*main);
+            }
             if (next.size() < (all.size() == 1 ? 1 : 2)) break;
             folder = *main;
             all = std::move(next);
@@ -180,9 +226,9 @@ class ImageSearch {
         std::vector<std::size_t> nested(classes.size()), all(classes.size());
         for (const LabelledImage& image : found_.train) {
             const std::string& top = classes.at(found_.classes[image.label]);
-            const std::size_t end = image.file.find('/', top.size() + 1);
+            const std::size_t end = image.file.rfind('/');
             ++all[image.label];
-            if (end == std::string::npos) continue;
+            if (end <= top.size()) continue;
             ++nested[image.label];
             subfolders[image.label].insert(image.file.substr(top.size() + 1, end - top.size() - 1));
         }
@@ -196,7 +242,8 @@ class ImageSearch {
         found_.warnings.push_back(
             "The class " + name + " has its images in " + counted(subfolders[*largest].size(), "subfolder") +
             " (" + listOfNames({subfolders[*largest].begin(), subfolders[*largest].end()}, 4) +
-            "). If those are the classes, set data.path to the folder " + classes.at(name));
+            "). If those are the classes, set data.path to the folder " + classes.at(name) +
+            ", or set data.client_folders if " + name + " is a client");
     }
     bool isKnownClass(const std::string& name) const {
         return std::ranges::any_of(found_.classes, [&](const auto& known) { return sameName(known, name); });
@@ -275,6 +322,7 @@ class ImageSearch {
                                       unused.first + ". An image needs a class folder to get a label");
     }
 
+    const bool shallow_;
     ImageFolder found_;
     std::set<std::string> visited_;  ///< folders whose images were taken or counted
     std::vector<std::string> skipped_;
@@ -282,14 +330,26 @@ class ImageSearch {
 
 }  // namespace
 
-ImageFolder findImages(const std::string& folder) {
+ImageFolder findImages(const std::string& folder, const FolderLayout& layout) {
     std::error_code error;
     if (!fs::exists(folder, error)) refuseFile(folder, "no such folder" + windowsPathHint(folder));
-    if (fs::is_directory(folder, error)) return ImageSearch(filesOnDisk(), folder).found();
+    if (fs::is_directory(folder, error)) return ImageSearch(filesOnDisk(), folder, layout).found();
     if (!fs::is_regular_file(folder, error)) refuseFile(folder, "is not a folder or a zip archive");
-    ImageFolder found = ImageSearch(filesInZip(folder), folder).found();
+    ImageFolder found = ImageSearch(filesInZip(folder), folder, layout).found();
     found.folders = {folder};
     return found;
+}
+
+bool looksLikeClientFolders(const std::string& folder) {
+    try {
+        const ImageFolder found = findImages(folder, {.clients = true});
+        std::vector<std::set<std::int32_t>> owners(found.classes.size());
+        for (const LabelledImage& image : found.train) owners[image.label].insert(image.client);
+        return 2 * std::ranges::count_if(owners, [](const auto& clients) { return clients.size() > 1; }) >=
+               std::ssize(owners);
+    } catch (const BadInput&) {
+        return false;
+    }
 }
 
 }  // namespace rondo

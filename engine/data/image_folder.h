@@ -12,6 +12,7 @@ namespace rondo {
 struct LabelledImage {
     std::string file;
     std::uint8_t label = 0;  ///< the place of its class in ImageFolder::classes
+    std::int32_t client = 0;
 };
 
 /// The pictures of a folder in which each class has a folder of its own. Nothing of them is read yet.
@@ -23,6 +24,13 @@ struct ImageFolder {
     /// The zip archive, or all folders that were looked into. The result holds until one of them changes.
     std::vector<std::string> folders;
     std::vector<std::string> warnings;  ///< about skipped files and doubtful classes
+    std::vector<std::string> clients;   ///< empty unless each has a folder
+};
+
+struct FolderLayout {
+    bool clients = false;  ///< each subfolder is searched for classes, which then match by name
+    bool shallow = false;  ///< see ImagesData::shallowSearch
+    std::size_t minClasses = 2;
 };
 
 /// Looks for the classes in `folder`; in its folders `train` and `test` (or `valid`, `val`) if it has them;
@@ -31,6 +39,9 @@ struct ImageFolder {
 /// what is wrong with it: it has too few or too many classes, a class without pictures, or more than a
 /// million pictures. Cost: a list of the entries, about 50 ms for 100,000. `folder` may also be a zip
 /// archive.
-ImageFolder findImages(const std::string& folder);
+ImageFolder findImages(const std::string& folder, const FolderLayout& layout = {});
+
+/// True if the subfolders are no classes, but each have class folders, most of which several of them share.
+bool looksLikeClientFolders(const std::string& folder);
 
 }  // namespace rondo

@@ -5,14 +5,17 @@
 #include <thread>
 
 #include "engine/base/plain_number.h"
+#include "engine/base/platform/cores.h"
 #include "engine/base/shared_work.h"
 #include "engine/base/text.h"
 #include "engine/data/class_coverage.h"
+#include "engine/data/column_guess.h"
 #include "engine/data/data_files.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
+#include "engine/data/private_data.h"
 #include "engine/data/sample_summary.h"
 
 namespace rondo {
@@ -59,6 +62,18 @@ std::optional<double> guessedWhiteLevel(const FileTree& files, std::span<const L
     return PictureFormat{}.white;
 }
 
+ImageFolder imagesOf(const ImagesData& spec) {
+    return findImages(resolvedPath(spec.path), {spec.clientFolders, spec.shallowSearch});
+}
+
+void describeClientFolders(const ImageFolder& found, Dataset& data) {
+    for (const LabelledImage& image : found.train) data.train.writers.push_back(image.client);
+    for (const LabelledImage& image : found.test) data.testClients.push_back(image.client);
+    data.schema.clientFolders = found.clients;
+    data.schema.notes.push_back("The folders " + listOfNames(found.clients) +
+                                " are read as clients. Turn off data.client_folders if they are the classes");
+}
+
 std::uint64_t plannedPixelValues(const ImagePlan& plan) {
     return static_cast<std::uint64_t>(plan.format.bytes()) *
            (plan.folder.train.size() + plan.folder.test.size());
@@ -68,7 +83,7 @@ std::uint64_t plannedPixelValues(const ImagePlan& plan) {
 
 ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::size_t maxProbed) {
     const std::string expected(spec.expectedPath);
-    ImagePlan plan{forDataPath(spec.path, expected, [&] { return findImages(resolvedPath(spec.path)); }),
+    ImagePlan plan{forDataPath(spec.path, expected, [&] { return imagesOf(spec); }),
                    {spec.side, spec.colour}};
     ImageFolder& found = plan.folder;
     const bool hasTest = !found.test.empty();
@@ -108,6 +123,7 @@ ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::si
     schema.image = ImageSchema{.white = white.value_or(255)};
     schema.summary =
         summaryOfSamples(shape, found.classes, {count, std::ssize(found.test), !hasTest, spec.train});
+    if (spec.clientFolders) describeClientFolders(found, plan.data);
     checkClassCoverage(plan.data);
     return plan;
 }
@@ -131,12 +147,30 @@ Dataset ImagesData::load(const LoadOptions& options) const {
 
 OwnSamples lookAt(const ImagesData& data) {
     return forDataPath(data.path, std::string(data.expectedPath), [&] {
-        ImageFolder found = findImages(resolvedPath(data.path));
+        ImageFolder found = imagesOf(data);
         return OwnSamples{{{data.shape().dims, static_cast<std::int64_t>(found.classes.size())},
-                           static_cast<std::int64_t>(found.train.size())},
+                           static_cast<std::int64_t>(found.train.size()),
+                           std::ssize(found.clients),
+                           found.clients,
+                           data.clientFolders ? found.classes : std::vector<std::string>()},
                           !found.test.empty(),
                           std::move(found.folders)};
     });
+}
+
+Dataset readPrivateImages(const std::string& path, const DataSchema& host, const SampleShape& shape) {
+    const ImageFolder found = findImages(path, {.minClasses = 1});
+    PictureFormat format{shape.dims[1], shape.dims[0] == 3};
+    if (host.image && host.image->white > 255) format.white = host.image->white;
+    const auto read = [&](const std::vector<LabelledImage>& images) {
+        requireMemoryForData(images.size() * static_cast<std::uint64_t>(format.bytes()),
+                             "the images of " + path);
+        Samples samples{{{format.channels(), format.side, format.side}},
+                        readImages(*found.files, images, format, platform::usableCores(), {})};
+        for (const LabelledImage& image : images) samples.labels.push_back(image.label);
+        return samples;
+    };
+    return {read(found.train), read(found.test), {.classes = found.classes, .warnings = found.warnings}};
 }
 
 }  // namespace rondo

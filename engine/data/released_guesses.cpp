@@ -38,10 +38,11 @@ bool releaseSeesRowNumbers(const TableColumn& cells, const std::string& name, bo
 
 /// Opens the table without skipping its lines of types, and changes `data` so that it is read that way again.
 TableFile openAsReleased(CsvData& data) {
-    TableFile file = openTable("data.path", data.path, data.header, SIZE_MAX, {});
+    data.keepTotals = true;
+    TableFile file = openTable("data.path", data.path, data.header, SIZE_MAX, {}, {}, true);
     if (file.table.typeLines().empty()) return file;
     data.header = HeaderRow::Yes;
-    return openTable("data.path", data.path, data.header, SIZE_MAX, {});
+    return openTable("data.path", data.path, data.header, SIZE_MAX, {}, {}, true);
 }
 
 }  // namespace
@@ -62,7 +63,8 @@ CsvData withReleasedGuesses(CsvData data) {
     const std::vector<TableColumn>& cells = rows.cells();
     std::optional<TableRows> test;
     if (!data.testPath.empty()) {
-        test.emplace(openTable("data.test_path", data.testPath, data.header, SIZE_MAX, {}), schema.columns);
+        test.emplace(openTable("data.test_path", data.testPath, data.header, SIZE_MAX, {}, {}, true),
+                     schema.columns);
         test->read(schema, {}, kMaxCategories);
     }
 
@@ -121,6 +123,27 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
 
 DataSpec withPooledRows(DataSpec data) {
     if (auto* table = std::get_if<CsvData>(&data)) table->use.pooledRows = true;
+    return data;
+}
+
+std::vector<DataSpec> withEarlierLayouts(const DataSpec& data) {
+    if (const auto* images = std::get_if<ImagesData>(&data)) {
+        ImagesData shallow = *images;
+        shallow.shallowSearch = true;
+        return {shallow};
+    }
+    const auto* table = std::get_if<CsvData>(&data);
+    if (!table) return {};
+    CsvData withTotals = *table;
+    withTotals.keepTotals = true;
+    CsvData withTitle = withTotals;
+    withTitle.header = HeaderRow::Yes;
+    return {withTotals, withTitle};
+}
+
+DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {
+    if (auto* arrays = std::get_if<NpyData>(&data); arrays && !arrays->keepValues && !image.keepsValues)
+        arrays->keepValues = false;
     return data;
 }
 

@@ -136,7 +136,9 @@ Result<Samples> unpackSamples(std::span<const std::byte> bytes) {
                           " per sample");
     const std::uint64_t count = labels / static_cast<std::uint64_t>(samples.shape.positions);
     const std::uint64_t held = std::max(samples.pixels.size(), samples.values.size());
-    if (!samples.pixels.empty() && !samples.values.empty()) return notSamples("both pixels and floats given");
+    if (!samples.pixels.empty() && !samples.values.empty() &&
+        !(samples.shape.isImage() && samples.pixels.size() == samples.values.size()))
+        return notSamples("both pixels and floats given");
     if (held % features != 0 || held / features != count)
         return notSamples(std::to_string(held) + " features, expected " + std::to_string(features) +
                           " for each of " + counted(count, "sample"));

@@ -38,8 +38,8 @@ class PackedSamples {
 std::vector<std::byte> packed(const Samples& samples);
 
 /// Refuses inconsistent samples: sizes that don't match, labels beyond the classes, values that aren't
-/// numbers, both pixels and values. Lengths are compared with the bytes that are left before memory is
-/// allocated.
+/// numbers, pixels and values that differ in number. Lengths are compared with the bytes that are left before
+/// memory is allocated.
 Result<Samples> unpackSamples(std::span<const std::byte> bytes);
 
 }  // namespace rondo

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/base/json/json_fields.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/data/row_reader.h"
 
@@ -31,6 +32,9 @@ void imageFields(auto& io, auto& image) {
     io("black", image.black);
     io("white", image.white);
     io("background", image.background);
+    io.optional("keeps_values", image.keepsValues);
+    io.optional("mean", image.normalisation.mean);
+    io.optional("std", image.normalisation.std);
 }
 
 void majorityFields(auto& io, auto& majority) {
@@ -41,6 +45,7 @@ void majorityFields(auto& io, auto& majority) {
 void schemaFields(auto& io, auto& schema) {
     io.optional("summary", schema.summary);
     io("classes", schema.classes);
+    io.optional("client_folders", schema.clientFolders);
     io.defaulted("standardised", schema.standardised);
     io.optional("from_test_rows", schema.fromTestRows);
     io.optional("rows_by_client", schema.rowsByClient);
@@ -62,15 +67,27 @@ std::int64_t ColumnSchema::inputs() const {
     return type == ColumnType::Category ? std::ssize(categories) : 1;
 }
 
+std::string ImageSchema::inputsText() const {
+    const auto list = [](const std::vector<double>& values) {
+        std::string text;
+        for (const double value : values) text += (text.empty() ? "" : ", ") + roundedNumber(value, 4);
+        return values.size() > 1 ? "(" + text + ")" : text;
+    };
+    if (normalisation.empty())
+        return keepsValues ? "Pixels keep their stored values" : "Pixels range from 0 to 1";
+    return (keepsValues ? "The stored pixels" : "Pixels from 0 to 1") +
+           (" are normalised with mean " + list(normalisation.mean)) + " and standard deviation " +
+           list(normalisation.std);
+}
+
 std::string DataSchema::className(std::int64_t index) const {
     return index >= 0 && index < std::ssize(classes) ? classes[static_cast<std::size_t>(index)]
                                                      : std::to_string(index);
 }
 
 const std::vector<std::string>& DataSchema::clients() const {
-    static const std::vector<std::string> none;
     const auto column = std::ranges::find(columns, ColumnRole::Client, &ColumnSchema::role);
-    return column == columns.end() ? none : column->categories;
+    return column == columns.end() ? clientFolders : column->categories;
 }
 
 bool DataSchema::poolsPrivateRows() const {
@@ -84,6 +101,7 @@ DataSchema DataSchema::shareable() const {
     shared.summary.clear();
     shared.train = 0;
     shared.fingerprint.clear();
+    shared.clientFolders.clear();
     shared.notes.clear();
     shared.warnings.clear();
     for (ColumnSchema& column : shared.columns) {
@@ -144,6 +162,10 @@ Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string&
                  [&](JsonFieldReader& io) { majorityFields(io, schema.majority.emplace()); });
     if (problems.empty() && schema.image && !(schema.image->white > schema.image->black))
         problems.push_back({where, "the schema's white level is not above its black level"});
+    if (const Normalisation scaling = schema.image.value_or(ImageSchema{}).normalisation;
+        scaling.mean.size() != scaling.std.size() ||
+        !std::ranges::all_of(scaling.std, [](double value) { return value > 0; }))
+        problems.push_back({where, "the schema needs a positive standard deviation for each mean"});
     if (!problems.empty()) return problems;
     return schema;
 }

@@ -60,6 +60,12 @@ constexpr auto namesOf(Background) {
 struct ImageSchema {
     double black = 0, white = 255;
     Background background = Background::Mixed;
+    bool keepsValues =
+        false;  ///< the stored values are the inputs, and `black` and `white` only serve to draw them
+    Normalisation normalisation = {};  ///< applied last
+
+    /// A sentence without a full stop: "Pixels range from 0 to 1".
+    std::string inputsText() const;
     bool operator==(const ImageSchema&) const = default;
 };
 
@@ -87,7 +93,8 @@ struct DataSchema {
     std::int64_t train = 0, test = 0;  ///< numbers of samples
     std::string fingerprint;           ///< of all samples, in hexadecimal; empty for generated data
     std::vector<std::string> notes;    ///< decisions that are probably right; a sentence each, no full stop
-    std::vector<std::string> warnings;  ///< doubtful guesses, each naming the setting that overrides it
+    std::vector<std::string> warnings;       ///< doubtful guesses, each naming the setting that overrides it
+    std::vector<std::string> clientFolders;  ///< of images that lie in a folder for each client
 
     /// The class's name, or its number if the schema has no name for it.
     std::string className(std::int64_t label) const;

@@ -58,9 +58,18 @@ bool repeatsHeader(const std::vector<Cell>& row, const std::vector<std::string>&
     return row[0].text.find(names[0]) != std::string_view::npos;
 }
 
-bool namesTotal(const std::vector<Cell>& row) {
-    return std::ranges::any_of(std::array{"total", "totals", "grand total", "sum", "mean", "average"},
-                               [&](const char* name) { return sameName(row[0].text, name); });
+bool namesSum(std::string_view cell) {
+    if (cell.ends_with(':')) cell.remove_suffix(1);
+    return std::ranges::any_of(std::array{"total", "totals", "grand total", "sum"},
+                               [&](const char* name) { return sameName(cell, name); });
+}
+
+bool namesTotal(std::string_view cell) {
+    constexpr std::size_t kMaxLength = 12;
+    if (cell.empty() || cell.size() > kMaxLength ||
+        std::string_view("TtGgSsMmAa").find(cell[0]) == std::string_view::npos)
+        return false;
+    return namesSum(cell) || sameName(cell, "mean") || sameName(cell, "average");
 }
 
 void noteExample(TableColumn::Example& example, std::size_t line, std::string_view text) {
@@ -192,7 +201,8 @@ class Table::Rows {
 /// What the constructor finds in all rows.
 class Table::Survey {
   public:
-    explicit Survey(std::size_t width) : columns_(width) {}
+    explicit Survey(std::size_t width, bool keepTotals = false)
+        : columns_(width), totalsAreValues_(keepTotals) {}
 
     void add(const std::vector<Cell>& row, const RowReader& reader) {
         const std::size_t width = filledWidth(row);
@@ -201,14 +211,25 @@ class Table::Survey {
                           "; put quotes around text that contains the separator");
         for (std::size_t i = 0; i < width; ++i)
             if (!row[i].text.empty()) columns_[i].add(row[i].text);
+        totalsAreValues_ = totalsAreValues_ || std::ranges::any_of(row, namesTotal, &Cell::text);
     }
     /// A row with nothing but text in its first cell: a note, if no row follows.
     bool isNote(const std::vector<Cell>& row) const {
         return columns_.size() > 2 && filledWidth(row) == 1 && !cellNumber(row[0].text).isNumber();
     }
-    /// A last row such as "Total,912,4.5" below a first column that holds no other word.
+    /// A last row such as "Total,912,4.5". Unless the word stands below numbers in the first column, no
+    /// earlier row may have it and it must be the row's only word. "Average" could be a class, so it also
+    /// needs an empty cell.
     bool isTotal(const std::vector<Cell>& row) const {
-        return columns_[0].words == 0 && columns_[0].numbers > 0 && namesTotal(row);
+        if (columns_[0].words == 0 && columns_[0].numbers > 0 && namesTotal(row[0].text)) return true;
+        const auto name = std::ranges::find_if(row, namesTotal, &Cell::text);
+        if (totalsAreValues_ || name == row.end()) return false;
+        const auto isBlank = [](const Cell& cell) { return cell.text == "-" || isMissingCell(cell.text); };
+        const auto isWord = [&](const Cell& cell) {
+            return !isBlank(cell) && !cellNumber(cell.text).isNumber();
+        };
+        return std::ranges::count_if(row, isWord) == 1 &&
+               (namesSum(name->text) || row.size() < columns_.size() || std::ranges::any_of(row, isBlank));
     }
     /// The columns that have a name or any cell.
     std::vector<Column> filledColumns(const std::vector<std::string>& names) const {
@@ -289,9 +310,11 @@ class Table::Survey {
         }
     };
     std::vector<Seen> columns_;
+    bool totalsAreValues_;
 };
 
-Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow header, bool knownNames)
+Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow header, bool knownNames,
+             bool keepTotals)
     : text_(std::move(text)), cut_(cut) {
     std::string_view body = text_;
     const char named = namedSeparator(body);
@@ -305,7 +328,7 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
     hasHeader_ = head.hasNames;
     begin_ = before + head.begin, firstLine_ = head.line;
 
-    Survey survey(head.width);
+    Survey survey(head.width, keepTotals);
     RowReader reader(std::string_view(text_).substr(begin_), separator_, cut, firstLine_);
     std::vector<Cell> row;
     struct Note {

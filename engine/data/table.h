@@ -71,7 +71,7 @@ class Table {
     /// `text`: UTF-8 with "\n" at line ends. `cut`: it is the beginning of a longer one, so its last row may
     /// be half a row and is left out. `knownNames`: the first row has names, whatever it looks like.
     explicit Table(std::string text, bool cut = false, const LoadWatch& watch = {},
-                   HeaderRow header = HeaderRow::Auto, bool knownNames = false);
+                   HeaderRow header = HeaderRow::Auto, bool knownNames = false, bool keepTotals = false);
     /// A table with the same columns and line numbers, but only the rows for which `mask` equals `value`.
     Table select(const std::vector<bool>& mask, bool value, const LoadWatch& watch) const;
 

@@ -162,7 +162,7 @@ std::vector<std::optional<std::size_t>> TableFile::placesOf(const std::vector<Co
 }
 
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
-                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected) {
+                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected, bool keepTotals) {
     TableFile file{setting, path, Table(std::string())};
     if (path.empty()) throw BadInput(Problem{setting, "is not set; choose a table"});
     if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, watch);
@@ -195,7 +195,7 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
             header = HeaderRow::Yes;
         }
         const bool knownNames = startsWithNames(text, expected);
-        file.table = Table(std::move(text), cut, watch, header, knownNames);
+        file.table = Table(std::move(text), cut, watch, header, knownNames, keepTotals);
     } catch (const BadInput& bad) {
         file.refuse(bad.what());
     }

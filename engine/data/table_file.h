@@ -45,6 +45,7 @@ struct TableFile {
 /// the names of the `expected` columns is a header, even above too few rows to recognise it by its form.
 /// Throws BadInput.
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
-                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {});
+                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {},
+                    bool keepTotals = false);
 
 }  // namespace rondo

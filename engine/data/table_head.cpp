@@ -9,6 +9,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/data/cell_number.h"
+#include "engine/data/column_guess.h"
 
 namespace rondo {
 
@@ -196,6 +197,25 @@ bool isTitle(const HeadRow& row, std::size_t width) {
            !cellNumber(row.text(0)).isNumber();
 }
 
+/// R writes no name above its row numbers. A title above such a header may have any number of words. A line
+/// of units has none above the row numbers either, but leaves that cell empty.
+bool isTitleAboveRowNames(std::span<const HeadRow> rows, std::size_t width) {
+    if (rows.size() < 4 || width < 3 || filledWidth(rows[1].cells) + 1 != width) return false;
+    const auto isName = [](const Cell& cell) {
+        return !cell.text.empty() && !cellNumber(cell.text).isNumber();
+    };
+    const auto names = std::span(rows[1].cells).first(width - 1);
+    std::set<std::string_view> different;
+    for (const Cell& name : names) different.insert(name.text);
+    const bool countsRows = rows[2].text(0) == "1" && rows[3].text(0) == "2";
+    const bool quotesDiffer = names[0].quoted && rows[2].cells[0].quoted && !rows[0].cells[0].quoted;
+    return different.size() == names.size() && std::ranges::all_of(names, isName) &&
+           filledWidth(rows[2].cells) == width && cellNumber(rows[2].text(0)).isNumber() &&
+           (quotesDiffer ||
+            (countsRows && !hasNameAmong(std::string(rows[0].text(0)),
+                                         {"id", "index", "no", "nr", "row", "time", "t", "day"})));
+}
+
 /// Removes rare copies of a first row without numbers. They are the headers of appended files, and would make
 /// its names look like ordinary categories.
 void dropRepeatedHeaders(std::vector<HeadRow>& rows) {
@@ -231,6 +251,7 @@ TableHead findHead(std::string_view text, const TableLayout& layout, bool cut, s
     while (top + 1 < rows.size() && rows[top].cells.size() < layout.width &&
            hasNames(rows[top + 1], below(top + 2), layout.width))
         ++top;
+    if (header == HeaderRow::Auto && isTitleAboveRowNames(below(top), layout.width)) ++top;
     rows.erase(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(top));
     if (rows.empty()) return head;
     head.width = std::max(layout.width, filledWidth(rows[0].cells));

@@ -167,7 +167,8 @@ SampleShape TableReading::shape() const {
 }
 
 ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
-    TableFile file = openTable("data.path", data_.path, data_.header, most, watch.part(0, 0.8));
+    TableFile file =
+        openTable("data.path", data_.path, data_.header, most, watch.part(0, 0.8), {}, data_.keepTotals);
     if (file.table.columns().size() < 2)
         file.refuse(
             "has only one column, but needs a label and a feature, separated by a comma, semicolon or tab");
@@ -182,7 +183,7 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
     noteSkippedLines(schema_, file);
     if (!data_.testPath.empty()) {
         test_ = std::make_unique<TableRows>(openTable("data.test_path", data_.testPath, data_.header, most,
-                                                      watch.part(0.8, 1), schema_.columns),
+                                                      watch.part(0.8, 1), schema_.columns, data_.keepTotals),
                                             schema_.columns);
         noteSkippedLines(schema_, test_->file());
     } else if (data_.use.privateRows) {

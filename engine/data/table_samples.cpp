@@ -1,5 +1,8 @@
 #include "engine/data/table_samples.h"
 
+#include <algorithm>
+
+#include "engine/base/plain_number.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/table_checks.h"
 #include "engine/data/table_rows.h"
@@ -40,6 +43,14 @@ EncodedRows encodeTable(const std::string& file, const DataSchema& schema) {
         else
             rows.appendInputs(schema, row, encoded.inputs);
     }
+    const auto label = static_cast<std::size_t>(
+        std::ranges::find(schema.columns, ColumnRole::Label, &ColumnSchema::role) - schema.columns.begin());
+    if (labelled) encoded.unknownLabel = rows.cells()[label].texts.text;
+    for (std::size_t row = 0; row < encoded.labels.size() && encoded.unknownLabel.empty(); ++row)
+        if (const TableColumn& cells = rows.cells()[label];
+            !encoded.labels[row] && !rows.isMissing(label, row))
+            encoded.unknownLabel =
+                cells.hasWords() ? cells.words[cells.codes[row]] : plainNumber(cells.number(row));
     for (const std::uint8_t pixel : pixels)
         encoded.inputs.push_back(static_cast<float>(pixel) * (1.0F / 255));
     return encoded;

@@ -17,6 +17,7 @@ struct EncodedRows {
     /// label is missing or is not one of the model's classes.
     std::vector<std::optional<std::uint8_t>> labels;
     std::vector<std::string> warnings;  ///< unknown categories, filled cells, columns matched by position
+    std::string unknownLabel;           ///< the first label that is not one of the classes
 };
 
 /// Reads a table for inference, with the schema of the training data. Columns are matched by name, or by

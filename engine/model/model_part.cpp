@@ -69,9 +69,12 @@ class Sharer {
   private:
     /// Works on each value, or each attention head, independently.
     static bool isByItself(const OpPlan& op) {
-        return !op.opensBranch && std::ranges::all_of(op.before, [](const FixedPlan& fixed) {
-            return fixed.kind == Fixed::Relu || fixed.kind == Fixed::Gelu || fixed.kind == Fixed::Attention;
-        });
+        return !op.opensBranch && !op.swapsBranch &&
+               std::ranges::all_of(op.before, [](const FixedPlan& fixed) {
+                   return fixed.kind == Fixed::Relu || fixed.kind == Fixed::Gelu ||
+                          fixed.kind == Fixed::Attention || fixed.kind == Fixed::Tanh ||
+                          fixed.kind == Fixed::Sigmoid || fixed.kind == Fixed::Dropout;
+               });
     }
     static bool isBetween(const OpPlan& op) {
         return std::holds_alternative<PassPlan>(op.kind) && !op.closesBranch && isByItself(op);
@@ -129,8 +132,13 @@ class Sharer {
         addShare(shared, std::move(slim));
     }
 
+    OpPlan onSlicedInput(OpPlan op) const {
+        for (FixedPlan& fixed : op.before) fixed.dropout.slice = rank_;
+        return op;
+    }
+
     void addBetween(Shared& shared, const OpPlan& op) {
-        OpPlan slim = op;
+        OpPlan slim = onSlicedInput(op);
         slim.heads /= ranks_;
         slim.outputElements /= ranks_;
         slim.keptElements /= ranks_;
@@ -141,7 +149,7 @@ class Sharer {
     /// its own behind the sum.
     void addRows(Shared& shared, const OpPlan& op) {
         const LinearPlan whole = std::get<LinearPlan>(op.kind);
-        OpPlan slim = op;
+        OpPlan slim = onSlicedInput(op);
         slim.kind = LinearPlan{whole.in / ranks_, whole.out, false};
         slice(shared, op.tensors[0], whole.out, ranks_, whole.in);
         offset_ += op.tensors[0].elements();
@@ -153,8 +161,10 @@ class Sharer {
         addShare(shared, std::move(slim));
 
         OpPlan rest;
-        rest.kind = BiasPlan{whole.out};
-        rest.tensors = {op.tensors[1]};
+        if (whole.bias) {
+            rest.kind = BiasPlan{whole.out};
+            rest.tensors = {op.tensors[1]};
+        }
         rest.closesBranch = op.closesBranch;
         rest.outputElements = rest.keptElements = op.outputElements;
         rest.forwardFlops = rest.backwardWeightFlops = static_cast<double>(op.outputElements);

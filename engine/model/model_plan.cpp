@@ -9,6 +9,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/base/result.h"
+#include "engine/base/shape_words.h"
 #include "engine/base/text.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/model/layer_outline.h"
@@ -59,6 +60,29 @@ std::int64_t ModelPlan::frozenParameters() const {
 }
 double ModelPlan::forwardFlops() const {
     return sum<double>(layers, &LayerPlan::forwardFlops);
+}
+
+bool ModelPlan::trainsBatchNorm() const {
+    for (const LayerPlan& layer : std::span(layers).subspan(static_cast<std::size_t>(frozenLayers)))
+        for (const OpPlan& op : layer.ops)
+            if (std::holds_alternative<BatchNormPlan>(op.kind)) return true;
+    return false;
+}
+
+Normalisation ModelPlan::normalisation() const {
+    if (layers.empty() || layers.front().ops.front().before.empty()) return {};
+    return layers.front().ops.front().before.front().normalisation;
+}
+
+void ModelPlan::setNormalisation(const Normalisation& normalisation) {
+    std::vector<FixedPlan>& before = layers.front().ops.front().before;
+    std::erase_if(before, [](const FixedPlan& fixed) { return fixed.kind == Fixed::Normalise; });
+    if (normalisation.empty()) return;
+    if (!input.isImage() || std::ssize(normalisation.mean) != input.dims[0] ||
+        std::ssize(normalisation.std) != input.dims[0])
+        throw BadInput(Problem{
+            "data.mean", "the normalisation does not have one value for each channel of the model's input"});
+    before.insert(before.begin(), FixedPlan(Fixed::Normalise))->normalisation = normalisation;
 }
 
 namespace {
@@ -144,12 +168,8 @@ class Planner {
     void before(const FixedPlan& fixed) {
         pending_.before.push_back(fixed);
         if (fixed.kind == Fixed::Flatten) return;  // another view of the same floats
-        if (fixed.kind == Fixed::Pool) {
-            const auto side = [&fixed](std::int64_t length) {
-                return (length - fixed.size) / fixed.stride + 1;
-            };
-            picture(channels_, side(height_), side(width_));
-        }
+        if (fixed.kind == Fixed::Pool || fixed.kind == Fixed::AdaptivePool)
+            picture(channels_, fixed.pooled(height_), fixed.pooled(width_));
         if (fixed.kind == Fixed::Mean) picture(channels_, 1, 1);
         pending_.keptElements += elements();
     }
@@ -164,9 +184,10 @@ class Planner {
         normalise(norm);
     }
 
-    void linear(const std::string& name, std::int64_t out) {
-        pending_.kind = LinearPlan{features_, out};
-        pending_.tensors = {{name + ".weight", {out, features_}}, {name + ".bias", {out}}};
+    void linear(const std::string& name, std::int64_t out, bool bias = true) {
+        pending_.kind = LinearPlan{features_, out, bias};
+        pending_.tensors = {{name + ".weight", {out, features_}}};
+        if (bias) pending_.tensors.push_back({name + ".bias", {out}});
         const double flops = 2.0 * static_cast<double>(positions_ * features_) * static_cast<double>(out);
         features_ = out;
         height_ = width_ = 0;
@@ -301,22 +322,27 @@ class Planner {
                        [&](const ConvWords& words) { listedConvolution(layer, words); },
                        [&](const PoolWords& words) { listedPool(layer, words); },
                        [&](const LinearWords& words) {
-                           listedLinear(words.width);
+                           listedLinear(words);
                            endListed(layer);
                        },
                        [&](const ReluWords&) { before(Fixed::Relu); },
                        [&](const GeluWords&) { before(Fixed::Gelu); },
                        [&](const NormWords& words) { listedNorm(layer, words.groups); },
                        [&](const FlattenWords&) { listedFlatten(); },
+                       [&](const DropoutWords& words) { listedDropout(words); },
+                       [&](LayerName name) { listedByName(layer, name); },
                    },
                    *layer.words);
     }
 
-    void listedLinear(std::int64_t out) {
+    void listedLinear(const LinearWords& words) {
         nextListed("fc" + std::to_string(++linears_));
         if (height_ > 0) before(Fixed::Flatten);
-        linear(plan_.layers.back().name, out);
+        linear(owner_, words.width, words.bias);
     }
+
+    /// The "branch" of a residual block that has not ended yet.
+    const ListedLayer* openBlock() const { return block_ ? &block_->start : nullptr; }
 
     /// Throws BadInput if this is a convolution or pooling and there are no pictures here.
     void requirePictureFor(const ListedLayer& listed) const {
@@ -347,9 +373,75 @@ class Planner {
     void endConvolution() {
         if (height_ > 0 && !plan_.layers.empty() && !pending_.before.empty()) finish(0);
     }
-    void nextListed(std::string name) {
+    /// A residual block is one layer, because two tensors pass through it.
+    void nextListed(const std::string& name) {
+        owner_ = name;
+        norms_ = 0;
+        if (block_) return;
         endConvolution();
-        layer(std::move(name));
+        layer(name);
+    }
+    /// A normalisation is named after the latest convolution or linear layer: "conv1.norm", "conv1.norm2".
+    std::string nextNormName() {
+        if (plan_.layers.empty()) layer(owner_);
+        return owner_ + ".norm" + (++norms_ > 1 ? std::to_string(norms_) : "");
+    }
+
+    void listedDropout(const DropoutWords& words) {
+        if (words.probability == 0) return;
+        FixedPlan fixed(Fixed::Dropout);
+        fixed.dropout = {words.probability, words.channels, dropouts_++};
+        before(fixed);
+    }
+
+    void listedByName(const ListedLayer& listed, LayerName name) {
+        switch (name) {
+            case LayerName::Tanh:
+                return before(Fixed::Tanh);
+            case LayerName::Sigmoid:
+                return before(Fixed::Sigmoid);
+            case LayerName::BatchNorm:
+                return batchNorm(nextNormName());
+            case LayerName::Branch:
+                return listedBranch(listed);
+            case LayerName::Shortcut:
+                return listedShortcut(listed);
+            case LayerName::Add:
+                return listedAdd(listed);
+        }
+    }
+
+    void listedBranch(const ListedLayer& listed) {
+        if (block_) throw BadInput(listed.expected("add first, because residual blocks cannot be nested"));
+        endConvolution();
+        layer("block" + std::to_string(++blocks_));
+        block_ = {listed, shape(), false};
+        openBranch();
+        finish(0);
+    }
+
+    void listedShortcut(const ListedLayer& listed) {
+        if (!block_ || std::exchange(block_->hasShortcut, true))
+            throw BadInput(listed.expected("at most one shortcut, between branch and add"));
+        const std::vector<std::int64_t> input = std::exchange(block_->otherShape, shape());
+        features_ = input[0];
+        if (input.size() == 3) picture(input[0], input[1], input[2]);
+        pending_.swapsBranch = true;
+        finish(0);
+    }
+
+    void listedAdd(const ListedLayer& listed) {
+        if (!block_ || plan_.layers.back().parameters() == 0)
+            throw BadInput(listed.expected("branch and a layer with weights before it"));
+        if (block_->otherShape != shape())
+            throw BadInput(listed.expected("equal shapes, but it would add " + shapeWords(shape()) + " to " +
+                                           shapeWords(block_->otherShape) +
+                                           "; a shortcut with a 1x1 convolution can match them"));
+        block_.reset();
+        closeBranch();
+        pending_.forwardFlops = static_cast<double>(elements());
+        pending_.keptElements += elements();
+        finish(0);
     }
 
     void listedFlatten() {
@@ -360,41 +452,42 @@ class Planner {
     }
 
     void listedPool(const ListedLayer& listed, const PoolWords& words) {
-        requirePicture(listed, words.size);
+        requirePicture(listed, words.adaptive ? 1 : words.size, words.padding);
         // ReLU and maximum give the same bits in either order; behind the pool there are fewer values.
-        const bool swaps = !pending_.before.empty() && pending_.before.back().kind == Fixed::Relu;
+        const bool swaps =
+            !words.average && !pending_.before.empty() && pending_.before.back().kind == Fixed::Relu;
         if (swaps) {
             pending_.before.pop_back();
             pending_.keptElements -= elements();
         }
-        before(FixedPlan::pool(words.size, words.stride));
+        FixedPlan pool = FixedPlan::pool(words.size, words.stride);
+        if (words.adaptive) pool.kind = Fixed::AdaptivePool;
+        pool.padding = words.padding;
+        pool.average = words.average;
+        before(pool);
         if (swaps) before(Fixed::Relu);
     }
 
     void listedConvolution(const ListedLayer& listed, const ConvWords& words) {
-        if (!words.same || height_ == 0) requirePicture(listed, words.kernel);
+        const std::int64_t padding = words.same ? words.kernel / 2 : words.padding;
+        requirePicture(listed, words.kernel, padding);
         nextListed("conv" + std::to_string(++convolutions_));
-        convolution(plan_.layers.back().name, {channels_, words.channels, words.kernel,
-                                               words.same ? words.kernel / 2 : 0, words.stride});
+        convolution(owner_, {channels_, words.channels, words.kernel, padding, words.stride, words.bias});
         endListed(listed);
     }
 
     void listedNorm(const ListedLayer& listed, std::int64_t groups) {
-        if (plan_.layers.empty()) throw BadInput(listed.expected("a conv or linear layer before it"));
         if (normalised() % groups != 0 || features_ == groups)
             throw BadInput(listed.expected("a group count that divides the " +
                                            counted(normalised(), height_ > 0 ? "channel" : "feature") +
                                            " and leaves at least 2 values per group"));
-        const LayerPlan& last = plan_.layers.back();
-        const auto norms = std::ranges::count_if(
-            last.ops, [](const OpPlan& op) { return std::holds_alternative<GroupNormPlan>(op.kind); });
-        groupNorm(last.name + ".norm" + (norms > 0 ? std::to_string(norms + 1) : ""), groups);
+        groupNorm(nextNormName(), groups);
     }
 
-    void requirePicture(const ListedLayer& listed, std::int64_t window) const {
+    void requirePicture(const ListedLayer& listed, std::int64_t window, std::int64_t padding) const {
         requirePictureFor(listed);
-        if (window > std::min(height_, width_))
-            throw BadInput(listed.expected("a size of at most " + std::to_string(std::min(height_, width_)) +
+        if (const std::int64_t side = std::min(height_, width_) + 2 * padding; window > side)
+            throw BadInput(listed.expected("a size of at most " + std::to_string(side) +
                                            ", because its input is " + std::to_string(height_) + "×" +
                                            std::to_string(width_)));
     }
@@ -456,7 +549,15 @@ class Planner {
     ModelPlan plan_;
     OpPlan pending_;
     std::int64_t positions_, features_, channels_ = 0, height_ = 0, width_ = 0;
-    int linears_ = 0, convolutions_ = 0, blocks_ = 0;
+    int linears_ = 0, convolutions_ = 0, blocks_ = 0, norms_ = 0;
+    std::uint64_t dropouts_ = 0;
+    std::string owner_ = "input";
+    struct ResidualBlock {
+        ListedLayer start;
+        std::vector<std::int64_t> otherShape;  ///< of the tensor that waits for the sum
+        bool hasShortcut;
+    };
+    std::optional<ResidualBlock> block_;
 };
 
 /// Plans listed layers one by one and notes what each gives. The plan is whole if there are no problems.
@@ -469,7 +570,9 @@ class ListedPlanner {
             outline.layers.back().hint = "Rondo already appends an output layer for the " +
                                          std::to_string(input.classes) +
                                          " classes, so this is an extra layer";
-        const auto classes = [&] { planner_.listedLinear(input.classes); };
+        if (const ListedLayer* block = planner_.openBlock(); block && outline.problems.empty())
+            outline.problems.push_back(block->expected("add at the end of this residual block"));
+        const auto classes = [&] { planner_.listedLinear({input.classes, model.outputBias}); };
         note(outline.layers.emplace_back(), true, classes);
     }
 

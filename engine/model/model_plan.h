@@ -44,9 +44,22 @@ struct BiasPlan {
 /// Nothing but the operations in `before`.
 struct PassPlan {};
 
-/// Operations without parameters. Pool: the maximum of each window. Attention: causal, from queries, keys and
-/// values side by side [B, T, 3·width] to [B, T, width]. Mean: of each channel of a picture.
-enum class Fixed { Pool, Relu, Gelu, Attention, Mean, Flatten };
+/// Operations without parameters. Pool: the maximum or average of each window. Attention: causal, from
+/// queries, keys and values side by side [B, T, 3·width] to [B, T, width]. Mean: of each channel of a
+/// picture.
+enum class Fixed {
+    Pool,
+    Relu,
+    Gelu,
+    Attention,
+    Mean,
+    Flatten,
+    AdaptivePool,
+    Tanh,
+    Sigmoid,
+    Dropout,
+    Normalise
+};
 struct FixedPlan {
     FixedPlan(Fixed operation) : kind(operation) {}
     /// Windows of size × size points, one for every `stride` points.
@@ -57,7 +70,20 @@ struct FixedPlan {
         return plan;
     }
     Fixed kind;
-    std::int64_t size = 2, stride = 2;  ///< of Pool
+    std::int64_t size = 2, stride = 2, padding = 0;  ///< of Pool; AdaptivePool has size × size outputs
+    bool average = false;
+    struct Dropout {
+        double probability = 0;
+        bool channels = false;
+        std::uint64_t index = 0;  ///< among the model's dropout layers
+        std::int64_t slice = 0;   ///< which of the equal slices of the features a tensor rank holds
+    } dropout;
+    Normalisation normalisation;
+
+    /// The height or width of a pooling's output.
+    std::int64_t pooled(std::int64_t length) const {
+        return kind == Fixed::AdaptivePool ? size : (length + 2 * padding - size) / stride + 1;
+    }
 };
 
 struct TensorPlan {
@@ -80,6 +106,8 @@ struct OpPlan {
     std::vector<TensorPlan> tensors;
     std::int64_t heads = 0;    ///< of Attention
     bool opensBranch = false;  ///< the result of `before` remains as the stream, that of `kind` is the branch
+    bool swapsBranch =
+        false;  ///< the result becomes the stream, so that the next operations project the shortcut
     bool closesBranch = false;        ///< the result is added to the stream, which ends the branch
     std::int64_t shortcutStride = 1;  ///< with closesBranch: every so many points of the stream are used,
                                       ///< with empty channels for missing ones
@@ -127,6 +155,11 @@ struct ModelPlan {
     /// Those that workers exchange and optimisers change: all behind the frozen ones.
     std::int64_t trainedParameters() const { return parameters() - frozenParameters(); }
     double forwardFlops() const;
+    bool trainsBatchNorm() const;
+
+    /// Images always enter a model with pixels from 0 to 1, and its first operation normalises them.
+    Normalisation normalisation() const;
+    void setNormalisation(const Normalisation& normalisation);
 };
 
 /// The plan of a model. Throws BadInput if it can't work on such samples (pictures too small for its

@@ -16,6 +16,8 @@ struct DataFacts {
     std::optional<std::int64_t> trainSamples;  ///< empty if only files that are missing could tell
     std::int64_t clients = 0;                  ///< distinct values of a table's client column, or 0
     bool shapeKnown = true;                    ///< false if `shape` stands in for that of missing files
+    std::vector<std::string> clientNames = {},
+                             classNames = {};  ///< empty unless the data has its own clients
     bool operator==(const DataFacts&) const = default;
 };
 

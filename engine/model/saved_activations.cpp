@@ -1,6 +1,7 @@
 #include "engine/model/saved_activations.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "engine/base/functions.h"
@@ -30,7 +31,10 @@ class SavedTensorCounter {
         for (const OpPlan& op : layer.ops) {
             for (const FixedPlan& fixed : op.before) apply(fixed, op.heads);
             needsGradient_ |= trained && !op.tensors.empty();
+            if (op.opensBranch) stream_ = {elements_, height_, width_, saved_, channelsLast_};
             apply(op);
+            if (op.swapsBranch) std::tie(elements_, height_, width_, saved_, channelsLast_) = stream_;
+            if (op.closesBranch) produce(elements_);
         }
         return std::exchange(bytes_, 0);
     }
@@ -61,6 +65,13 @@ class SavedTensorCounter {
     void apply(const FixedPlan& fixed, std::int64_t heads) {
         const std::int64_t channels = elements_ / (height_ * width_);
         switch (fixed.kind) {
+            case Fixed::Normalise:
+                return produce(elements_);
+            case Fixed::Dropout:
+                save(kFloat * (fixed.dropout.channels ? channels : elements_));  // the mask
+                return produce(elements_);
+            case Fixed::Tanh:
+            case Fixed::Sigmoid:
             case Fixed::Relu:
                 produce(elements_);
                 return saveCurrent();
@@ -68,10 +79,13 @@ class SavedTensorCounter {
                 saveCurrent();
                 return produce(elements_);
             case Fixed::Pool:
-                saveCurrent();
-                slideWindow(fixed.size, fixed.stride, 0);
+            case Fixed::AdaptivePool:
+                // LibTorch computes a global average as a mean, which saves nothing.
+                if (fixed.kind == Fixed::Pool || !fixed.average || fixed.size > 1) saveCurrent();
+                height_ = fixed.pooled(height_);
+                width_ = fixed.pooled(width_);
                 produce(channels * height_ * width_);
-                return save(kIndex * elements_);
+                return save(fixed.average ? 0 : kIndex * elements_);
             case Fixed::Attention:  // queries, keys and values by head, and the softmax of the scores
                 save(kFloat * (elements_ + heads * positions_ * positions_));
                 return produce(elements_ / 3);
@@ -112,6 +126,8 @@ class SavedTensorCounter {
     const std::int64_t positions_;
     std::int64_t elements_, height_ = 1, width_ = 1;  ///< of the current tensor
     bool needsGradient_, saved_ = false, channelsLast_ = false;
+    std::tuple<std::int64_t, std::int64_t, std::int64_t, bool, bool>
+        stream_;  ///< the same of a residual block's input
     std::int64_t bytes_ = 0;
 };
 
@@ -125,7 +141,7 @@ std::int64_t inputBytesPerSample(const ModelPlan& model, int layer) {
 std::int64_t liveElements(const ModelPlan& model, const LayerPlan& layer, int index) {
     std::int64_t peak = 0, input = inputBytesPerSample(model, index) / 4, stream = 0;
     for (const OpPlan& op : layer.ops) {
-        if (op.opensBranch) stream = input;
+        if (op.opensBranch || op.swapsBranch) stream = input;
         peak = std::max(peak, stream + input + std::max(op.keptElements, op.outputElements));
         if (op.closesBranch) stream = 0;
         input = op.outputElements;

@@ -100,6 +100,14 @@ std::vector<WeightedLayer> fusedWeights(const ModelPlan& plan, std::span<const f
         const auto count = static_cast<std::size_t>(shape.weights());
         const auto channels = static_cast<std::size_t>(shape.output.channels);
         layer.weights.resize(count);
+        if (shape.normalisesInput) {
+            const Normalisation scaling = plan.normalisation();
+            for (std::size_t c = 0; c < channels; ++c) {
+                layer.weights[c * channels + c] = static_cast<float>(1 / scaling.std[c]);
+                layer.biases.push_back(static_cast<float>(-scaling.mean[c] / scaling.std[c]));
+            }
+            continue;
+        }
         for (std::size_t c = 0, perChannel = count / channels; c < channels; ++c)
             toChannelsLast(shape, weights.subspan(at + c * perChannel, perChannel),
                            std::span(layer.weights).subspan(c * perChannel, perChannel));

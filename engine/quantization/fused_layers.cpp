@@ -65,7 +65,20 @@ class Fuser {
             case Fixed::Relu:
                 return addRelu();
             case Fixed::Pool:
-                return addPool(fixed.size, fixed.stride);
+                if (fixed.average) return unsupported("average pooling");
+                return fixed.padding > 0 ? unsupported("padded pooling") : addPool(fixed.size, fixed.stride);
+            case Fixed::Normalise:
+                begin(current_).normalisesInput = true;
+                layers_.back().name = "normalise";
+                return;
+            case Fixed::Dropout:
+                return;
+            case Fixed::AdaptivePool:
+                return unsupported("adaptive pooling");
+            case Fixed::Tanh:
+                return unsupported("tanh");
+            case Fixed::Sigmoid:
+                return unsupported("sigmoid");
             case Fixed::Flatten:
                 flattened_ = current_;
                 current_ = {1, 1, current_.elements()};
@@ -119,6 +132,7 @@ class Fuser {
     }
 
     void addConvolution(const ConvPlan& conv) {
+        if (conv.padding >= conv.kernel) return unsupported("a padding as wide as the kernel");
         const auto side = [&](std::int64_t length) {
             return (length + 2 * conv.padding - conv.kernel) / conv.stride + 1;
         };
@@ -131,7 +145,8 @@ class Fuser {
 
     void addNorm() {
         const bool followsLayer = !layers_.empty() && layers_.back().weighted && !layers_.back().relu &&
-                                  layers_.back().pool == 1 && !layers_.back().batchNormOffset;
+                                  layers_.back().pool == 1 && !layers_.back().batchNormOffset &&
+                                  !layers_.back().normalisesInput && flattened_.channels == 0;
         if (!followsLayer) return unsupported("batch normalisation that does not directly follow a layer");
         layers_.back().batchNormOffset = weights_;
     }

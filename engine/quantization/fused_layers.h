@@ -25,6 +25,7 @@ struct FusedLayer {
     std::int64_t kernel = 1, padding = 0, stride = 1;
     std::int64_t pool = 1, poolStride = 1;  ///< pooling window and stride; equal if `weighted`
     bool relu = false;
+    bool normalisesInput = false;  ///< a 1 × 1 convolution with the model's normalisation as its weights
 
     // Offsets into the model's flat parameter vector.
     std::int64_t weightOffset = 0;

@@ -19,7 +19,7 @@ std::vector<std::pair<std::string, std::string>> ExportedData::metadata() const 
             "One float for each feature column, in order: a number as it is, a date as days since 1970, NaN "
             "for a missing number, and a category as its index (-1 if it is unknown).";
     else if (schema->image)
-        format = "Pixels range from 0 to 1.";
+        format = schema->image->inputsText() + ".";
     else if (!schema->columns.empty())
         format = std::string(
                      "The feature columns in order. Categories are one-hot encoded, a missing number "

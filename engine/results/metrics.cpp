@@ -62,6 +62,27 @@ Value perClient(const Report& report) {
     return sum / static_cast<double>(report.clients.size());
 }
 
+/// The mean over the clients that have baselines.
+Value meanOfCompared(const Report& report, const auto& valueOf) {
+    double sum = 0, count = 0;
+    for (const ClientScore& score : report.clientScores) {
+        if (!score.aloneAccuracy) continue;
+        sum += valueOf(score);
+        ++count;
+    }
+    return count > 0 ? sum / count : Value();
+}
+
+template <auto Member>
+Value meanAccuracy(const Report& report) {
+    return meanOfCompared(report, [](const ClientScore& score) { return (score.*Member).value_or(0); });
+}
+
+Value clientsThatGain(const Report& report) {
+    return meanOfCompared(
+        report, [](const ClientScore& score) { return score.testAccuracy > score.aloneAccuracy ? 1 : 0; });
+}
+
 Value perStep(const Report& report, Value total) {
     return total && report.steps > 0 && !report.serving ? *total / static_cast<double>(report.steps)
                                                         : Value();
@@ -114,6 +135,18 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::WorstClientAccuracy, "worst_client_accuracy", "Worst client accuracy", Unit::Fraction,
      Better::Higher, field<&Report::worstClientAccuracy>, nullptr, kInResults | kInCompare | kInTerminal,
      "The final model's lowest test accuracy on any client's data."},
+    {Metric::AloneAccuracy, "alone_accuracy", "Clients alone", Unit::Fraction, Better::Higher,
+     meanAccuracy<&ClientScore::aloneAccuracy>, nullptr, kInResults | kInTerminal,
+     "The clients' mean accuracy if each trains only on its own data."},
+    {Metric::FederatedAccuracy, "federated_accuracy", "Clients federated", Unit::Fraction, Better::Higher,
+     meanAccuracy<&ClientScore::testAccuracy>, nullptr, kInResults | kInTerminal,
+     "The same clients' mean accuracy with the federated model."},
+    {Metric::PooledAccuracy, "pooled_accuracy", "Data pooled", Unit::Fraction, Better::Higher,
+     meanAccuracy<&ClientScore::pooledAccuracy>, nullptr, kInResults | kInTerminal,
+     "The same clients' mean accuracy with one model trained on all their data."},
+    {Metric::ClientsThatGain, "clients_that_gain", "Clients that gain", Unit::Fraction, Better::Higher,
+     clientsThatGain, nullptr, kInResults | kInTerminal,
+     "The fraction of these clients for which the federated model beats their own."},
     {Metric::BestAccuracy, "best_accuracy", "Best accuracy", Unit::Fraction, Better::Higher, bestAccuracy,
      nullptr, 0},
     {Metric::BackdoorAccuracy, "backdoor_accuracy", "Backdoor success", Unit::Fraction, Better::Lower,

@@ -106,6 +106,8 @@ struct ReportFields {
         io("name", scores[index].name);
         io("test_samples", scores[index].testSamples);
         io("test_accuracy", scores[index].testAccuracy);
+        io.optional("alone_accuracy", scores[index].aloneAccuracy);
+        io.optional("pooled_accuracy", scores[index].pooledAccuracy);
     }
 
     static void fault(Io& io, auto& fault) {

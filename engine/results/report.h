@@ -86,6 +86,8 @@ struct ClientScore {
     std::string name;
     std::int64_t testSamples = 0;
     std::optional<double> testAccuracy;  ///< empty if no test sample stands for the client's data
+    std::optional<double> aloneAccuracy = {},
+                          pooledAccuracy = {};  ///< of the baselines, if they were trained
 };
 
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.

@@ -28,9 +28,7 @@ void markAsRelieving(RemedyCandidates& all, std::size_t first, const std::vector
 
 /// Batch normalisation and compression depend on how the samples and the gradients are divided.
 RemedyPrice priceOfRegrouping(const ResolvedRun& run) {
-    for (const LayerPlan& layer : run.model().layers)
-        for (const OpPlan& op : layer.ops)
-            if (std::holds_alternative<BatchNormPlan>(op.kind)) return RemedyPrice::ChangesTraining;
+    if (run.model().trainsBatchNorm()) return RemedyPrice::ChangesTraining;
     return std::holds_alternative<NoCompression>(run.spec().compression) ? RemedyPrice::None
                                                                          : RemedyPrice::ChangesTraining;
 }

@@ -113,9 +113,6 @@ const char* whyEqualSplit(const RunSpec& spec) {
         return "split.kind same gives every worker the same samples";
     if (spec.attack != AttackSpec{} || spec.defence != DefenceSpec{})
         return "attacks and robust aggregation assume that all workers have the same weight";
-    const auto* lenet = std::get_if<LenetModel>(&spec.model);
-    if (lenet && lenet->norm == Norm::Batch && spec.workers > 1)
-        return "batch normalisation uses each worker's own samples, so the result would change";
     return nullptr;
 }
 

@@ -6,6 +6,7 @@
 
 #include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/base/version.h"
+#include "engine/spec/layer_words.h"
 
 namespace rondo {
 
@@ -33,6 +34,16 @@ bool overridesSchema(const ImagesData& data) {
 bool usesBatchNorm(const RunSpec& run) {
     const auto* lenet = std::get_if<LenetModel>(&run.model);
     return lenet && lenet->norm == Norm::Batch;
+}
+
+bool usesUsualLayers(const RunSpec& run) {
+    constexpr std::size_t kMaxBasicLayers = 128;
+    const auto* model = std::get_if<LayersModel>(&run.model);
+    if (!model) return usesBatchNorm(run) && !serves(run) && cutsModel(run);
+    return !model->outputBias || model->layers.size() > kMaxBasicLayers ||
+           std::ranges::any_of(listedLayers(model->layers), [](const ListedLayer& layer) {
+               return layer.words && !isBasic(*layer.words);
+           });
 }
 
 bool usesImportedSchedule(const RunSpec& run) {
@@ -76,6 +87,17 @@ constexpr std::array kCapabilities{
                [](const RunSpec& run) { return !run.weights.startFrom.empty(); }},
     Capability{"frozen_layers", "frozen layers", "model.frozen",
                [](const RunSpec& run) { return run.weights.frozen > 0; }},
+    Capability{"usual_layers", "dropout, residual blocks and other newer layers", "model", usesUsualLayers},
+    Capability{kImageTransformsCapability, "the normalisation and augmentation of images", "data",
+               [](const RunSpec& run) {
+                   const auto* arrays = std::get_if<NpyData>(&run.data);
+                   return run.images != ImageTransforms{} || (arrays && arrays->keepValues.has_value());
+               }},
+    Capability{"baselines", "federated baselines", "algorithm.baselines",
+               [](const RunSpec& run) {
+                   const auto* federated = std::get_if<FederatedAlgorithm>(&run.algorithm);
+                   return federated && federated->baselines;
+               }},
     Capability{"custom_layers", "custom layers", "model.kind",
                [](const RunSpec& run) { return isKind<LayersModel>(run.model); }},
     Capability{"column_split", "the split by column", "split",
@@ -91,7 +113,9 @@ constexpr std::array kCapabilities{
     Capability{"named_clients", "data that names its clients", "data.client",
                [](const RunSpec& run) {
                    const auto* table = std::get_if<CsvData>(&run.data);
-                   return table && (!table->client.empty() || run.split == SplitSpec(ColumnSplit{}));
+                   if (const auto* images = std::get_if<ImagesData>(&run.data)) return images->clientFolders;
+                   return table && (!table->client.empty() || table->keepTotals ||
+                                    run.split == SplitSpec(ColumnSplit{}));
                }},
     Capability{"non_iid_workers", "non-IID data for workers", "split",
                [](const RunSpec& run) { return workersOwnSamples(run); }},

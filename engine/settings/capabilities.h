@@ -32,6 +32,8 @@ inline constexpr std::string_view kServerCopyCapability = "server_copy";
 inline constexpr std::string_view kProbeCapability = "probe";
 /// Announced by a worker whose federated clients train on its machine's own data.
 inline constexpr std::string_view kLocalDataCapability = "local_data";
+/// Announced by programs that read the normalisation and the schema at the end of BeginWorld.
+inline constexpr std::string_view kImageTransformsCapability = "image_transforms";
 
 /// The capabilities that a run uses.
 std::vector<const Capability*> capabilitiesOf(const RunSpec& spec);

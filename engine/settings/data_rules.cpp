@@ -32,8 +32,10 @@ void checkMissingParts(const RunSpec& spec, std::int64_t parts, RuleCheck& check
 
 void checkClientColumn(const ResolvedRun& run, const ColumnSplit& split, const Owners& owners,
                        RuleCheck& check) {
-    check.require(std::holds_alternative<CsvData>(run.spec().data), "split.kind",
-                  "column needs a table, so data.kind must be csv");
+    const auto* images = std::get_if<ImagesData>(&run.spec().data);
+    check.require(std::holds_alternative<CsvData>(run.spec().data) || (images && images->clientFolders),
+                  "split.kind",
+                  "column needs a table, so data.kind must be csv, or images with data.client_folders");
     // A worker knows the shape of the data, but neither its samples nor its clients.
     check.require(!split.column.empty() || run.data().clients > 0 || !run.data().trainSamples, "split.column",
                   "name the column that says which client a row belongs to");
@@ -67,6 +69,7 @@ bool supportsBatchNorm(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     if (!traits.trains || !traits.batchNorm) return traits.batchNorm;
     const bool compressed = !std::holds_alternative<NoCompression>(spec.compression);
+    if (traits.shardsModel()) return !compressed;
     if (!traits.hasClients()) return traits.replicasAgree || (!compressed && spec.attack == AttackSpec{});
     const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
     const auto* adam = std::get_if<AdamOptimizer>(&spec.optimizer);
@@ -103,16 +106,59 @@ void checkSplit(const ResolvedRun& run, RuleCheck& check) {
     checkAmounts(spec.split, run.data(), owners, check);
 }
 
+void checkBatchNorm(const ResolvedRun& run, RuleCheck& check) {
+    const RunSpec& spec = run.spec();
+    if (!run.model().trainsBatchNorm()) return;
+    const bool listed = std::holds_alternative<LayersModel>(spec.model);
+    const char* const setting = listed ? "model.layers" : "model.norm";
+    const char* const advice = listed ? "use norm group instead of norm batch" : "use group or none";
+    check.require(supportsBatchNorm(spec), setting,
+                  "these settings would corrupt the running statistics of batch normalisation; ", advice,
+                  ". "
+                  "batch needs algorithm.kind single, all_reduce, zero, local_sgd or map_reduce, model "
+                  "parallelism with a pipeline flush and no compression, gossip without "
+                  "compression or attacks, or plain FedAvg (server.kind average; no correction, proximal_mu, "
+                  "buffer, late updates, compression, "
+                  "weight decay or optimizer.kind nesterov)");
+    if (!traitsOf(spec).trains) return;
+    const auto* dp = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
+    check.require(!dp || dp->multiplier == 0, setting,
+                  "differential privacy does not support batch normalisation: noise would make the running "
+                  "variances negative, and without noise they would reveal the data; ",
+                  advice);
+    check.require(spec.batchSplit == BatchSplit::Equal || spec.workers == 1, "batch_split",
+                  "speed cannot be used here: batch normalisation uses each worker's own samples, so the "
+                  "result would change; use equal");
+}
+
+void checkImageTransforms(const ResolvedRun& run, RuleCheck& check) {
+    const ImageTransforms& images = run.spec().images;
+    const SampleShape& shape = run.data().shape;
+    const auto& [mean, deviation] = images.given;
+    check.require(!images.normalise || (!mean.empty() && !deviation.empty()) ||
+                      !std::holds_alternative<DifferentialPrivacySpec>(run.spec().privacy),
+                  "data.normalise",
+                  "under differential privacy, no statistic may come from the data; give public values in "
+                  "data.mean and data.std");
+    if (!run.data().shapeKnown) return;
+    for (const auto& [setting, isSet] : {std::pair("data.normalise", images.normalise),
+                                         {"data.mean", !mean.empty()},
+                                         {"data.std", !deviation.empty()},
+                                         {"data.random_crop", images.cropPadding > 0},
+                                         {"data.random_flip", images.flip}})
+        check.require(!isSet || shape.isImage(), setting, "applies only to images; remove it");
+    if (!shape.isImage()) return;
+    for (const auto& [setting, count] :
+         {std::pair("data.mean", std::ssize(mean)), {"data.std", std::ssize(deviation)}})
+        check.require(count <= 1 || count == shape.dims[0], setting, "has ", counted(count, "value"),
+                      ", but the images have ", counted(shape.dims[0], "channel"));
+    const std::int64_t side = std::min(shape.dims[1], shape.dims[2]);
+    check.require(images.cropPadding < side, "data.random_crop", images.cropPadding,
+                  ", expected less than the image size of ", side, " pixels");
+}
+
 void checkModel(const ResolvedRun& run, RuleCheck& check) {
     const RunSpec& spec = run.spec();
-    const auto* lenet = std::get_if<LenetModel>(&spec.model);
-    check.require(
-        !lenet || lenet->norm != Norm::Batch || supportsBatchNorm(spec), "model.norm",
-        "these settings would corrupt the running statistics of batch normalisation; use group or none. "
-        "batch needs algorithm.kind single, all_reduce, zero, local_sgd or map_reduce, gossip without "
-        "compression or attacks, or "
-        "plain FedAvg (server.kind average; no correction, proximal_mu, buffer, late updates, compression, "
-        "weight decay or optimizer.kind nesterov)");
     check.require(
         !std::holds_alternative<TextData>(spec.data) ||
             !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy),

@@ -56,6 +56,13 @@ class FormLister final : public JsonValueVisitor {
         row.value = boost::json::array(value.begin(), value.end());
         row.allowed = "at most " + std::to_string(most) + " integers, each " + row.allowed;
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits& each,
+               std::size_t max) override {
+        if (unwanted(field, !values.empty())) return;
+        FormRow& row = limited(Editor::Reals, field, each);
+        row.value = boost::json::array(values.begin(), values.end());
+        row.allowed = "at most " + std::to_string(max) + " numbers, each " + row.allowed;
+    }
     void texts(const Field& field, std::vector<std::string>& value, std::size_t most) override {
         if (unwanted(field, !value.empty())) return;
         FormRow& row = add(Editor::Texts, field);

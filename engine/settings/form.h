@@ -23,6 +23,7 @@ struct FormRow {
         OptionalInteger,
         OptionalReal,
         Integers,
+        Reals,
         Texts,
         Pairs,
         Choice,

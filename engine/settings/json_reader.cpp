@@ -122,6 +122,17 @@ class Reader final : public JsonValueVisitor {
             if (!readInteger(pathOf(field) + "." + std::to_string(i), (*items)[i], numbers[i], each)) return;
         value = std::move(numbers);
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits& each,
+               std::size_t max) override {
+        const json::value* found = find(field);
+        if (!found) return;
+        const auto items = found->is_double() ? std::optional(json::array(1, *found)) : listOf(*found);
+        if (!items || items->size() > max)
+            return wrong(field, *found, "a list of at most " + std::to_string(max) + " numbers");
+        values.assign(items->size(), 1);
+        for (std::size_t i = 0; i < values.size(); ++i)
+            readReal(pathOf(field) + "." + std::to_string(i), (*items)[i], values[i], each);
+    }
     void texts(const Field& field, std::vector<std::string>& value, std::size_t most) override {
         const json::value* found = find(field);
         if (!found) return;

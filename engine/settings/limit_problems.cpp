@@ -30,6 +30,11 @@ class LimitChecker final : public SpecVisitor {
         if (!checkLength(field, values.size(), most)) return;
         for (std::int64_t& value : values) integer(field, value, each);
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits& each,
+               std::size_t max) override {
+        if (!checkLength(field, values.size(), max)) return;
+        for (double& value : values) real(field, value, each);
+    }
     void texts(const Field& field, std::vector<std::string>& values, std::size_t most) override {
         checkLength(field, values.size(), most);
     }

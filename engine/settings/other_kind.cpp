@@ -43,6 +43,9 @@ class Described final : public SpecVisitor {
                   std::size_t) override {
         note(field);
     }
+    void reals(const Field& field, std::vector<double>&, const RealLimits&, std::size_t) override {
+        note(field);
+    }
     void texts(const Field& field, std::vector<std::string>&, std::size_t) override { note(field); }
     void pairs(const Field& field, std::vector<std::pair<std::int64_t, std::int64_t>>&, const IntegerLimits&,
                std::size_t) override {

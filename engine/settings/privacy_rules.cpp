@@ -42,15 +42,6 @@ void checkBudget(const DifferentialPrivacySpec& dp, const RunSpec& spec, RuleChe
                   *dp.budget, "; use at least ", first, ", more noise, or fewer clients per round");
 }
 
-/// True if training updates the running mean and variance of a batch normalisation.
-bool trainsBatchStatistics(const ModelPlan& model) {
-    for (const LayerPlan& layer :
-         std::span(model.layers).subspan(static_cast<std::size_t>(model.frozenLayers)))
-        for (const OpPlan& op : layer.ops)
-            if (std::holds_alternative<BatchNormPlan>(op.kind)) return true;
-    return false;
-}
-
 }  // namespace
 
 void checkDifferentialPrivacy(const ResolvedRun& run, RuleCheck& check) {
@@ -66,9 +57,10 @@ void checkDifferentialPrivacy(const ResolvedRun& run, RuleCheck& check) {
     const ClientCorrection correction = traitsOf(spec).correction;
     check.require(correction == ClientCorrection::None, "algorithm.correction", correction,
                   " uses client statistics that differential privacy does not protect; use none");
-    check.require(dp->multiplier == 0 || !trainsBatchStatistics(run.model()), "model.norm",
-                  "differential privacy does not support batch normalisation: noise would make the running "
-                  "variances negative, and without noise they would reveal the data; use group or none");
+    const auto* federated = std::get_if<FederatedAlgorithm>(&spec.algorithm);
+    check.require(
+        !federated || !federated->baselines, "algorithm.baselines",
+        "the baselines train without noise, so differential privacy would not cover them; turn them off");
     if (dp->at == NoiseAddedBy::Server || dp->secureAggregation) return;  // which has the same two rules
     check.require(std::holds_alternative<NoCompression>(spec.compression), "compression.kind",
                   spec.compression,

@@ -9,6 +9,7 @@
 #include "engine/base/user_path.h"
 #include "engine/data/client_tables.h"
 #include "engine/data/data_files.h"
+#include "engine/data/image_folder.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -40,9 +41,11 @@ std::optional<DataSpec> dataAt(const std::string& path) {
 std::optional<boost::json::value> settingsForData(const std::string& path) {
     const std::string place = resolvedPath(path);
     std::error_code unknown;
-    const std::optional<DataSpec> data =
-        std::filesystem::exists(place, unknown) ? dataAt(place) : std::nullopt;
+    std::optional<DataSpec> data = std::filesystem::exists(place, unknown) ? dataAt(place) : std::nullopt;
     if (!data) return std::nullopt;
+    if (auto* arrays = std::get_if<NpyData>(&*data); arrays && holdsTimeSeries(*arrays))
+        arrays->readAs = ReadAs::Table;
+    if (auto* images = std::get_if<ImagesData>(&*data)) images->clientFolders = looksLikeClientFolders(place);
     constexpr std::int64_t kWorkers = 2, kEpochs = 20, kMinSteps = 300, kMaxSteps = 3000, kLenetSide = 28;
     const std::optional<FileFacts> facts = factsOfFiles(*data);
     const std::int64_t samples = facts ? facts->train : 1000;

@@ -60,6 +60,8 @@ void checkServing(const RunSpec& spec, RuleCheck& check);
 void checkRobustness(const ResolvedRun& run, RuleCheck& check);
 /// The only rules that may be checked when the model cannot be planned.
 void checkModel(const ResolvedRun& run, RuleCheck& check);
+void checkBatchNorm(const ResolvedRun& run, RuleCheck& check);
+void checkImageTransforms(const ResolvedRun& run, RuleCheck& check);
 /// The number of ranks, overrides, faults and given compute times.
 void checkCluster(const RunSpec& spec, RuleCheck& check);
 

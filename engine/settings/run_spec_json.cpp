@@ -291,6 +291,11 @@ class SettingsWriter final : public JsonValueVisitor {
         if (isLeftOut(field) && value.empty()) return;
         put(field, json::array(value.begin(), value.end()));
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits&, std::size_t) override {
+        json::array numbers;
+        for (const double value : values) numbers.push_back(settingNumber(value));
+        if (!numbers.empty()) put(field, std::move(numbers));
+    }
     void texts(const Field& field, std::vector<std::string>& value, std::size_t) override {
         if (!field.unset) put(field, json::value_from(value));
     }

@@ -112,6 +112,8 @@ constexpr auto kOptionNames = std::to_array<OptionName>({
     {"privacy.kind", "dp", "Differential privacy"},
     {"privacy.secure_mode", "true", "On"},
     {"privacy.secure_mode", "false", "Off"},
+    {"data.keep_values", "true", "On"},
+    {"data.keep_values", "false", "Off"},
     {"cluster.gpu.kind", "a100-80gb", "A100 80 GB"},
     {"cluster.gpu.kind", "a100-40gb", "A100 40 GB"},
     {"cluster.gpu.kind", "h100-80gb", "H100 80 GB"},

@@ -62,6 +62,8 @@ Problems validate(const ResolvedRun& run) {
         checkDistillation(run, check);
     }
     checkRobustness(run, check);
+    checkBatchNorm(run, check);
+    checkImageTransforms(run, check);
     checkModel(run, check);
     checkCluster(spec, check);
     return check.problems.empty() ? partitionProblems(spec, run.model()) : std::move(check.problems);

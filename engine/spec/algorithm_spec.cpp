@@ -420,6 +420,12 @@ void FederatedAlgorithm::describe(SpecVisitor& v) {
                "any round; 0 waits for the whole round",
                "updates"},
               buffer, {0, RunLimits::clients});
+    v.boolean({.key = "baselines",
+               .label = "Baseline comparison",
+               .help = "After the run, train each client alone and one model on all data pooled, with as "
+                       "many passes over the data",
+               .unset = !baselines},
+              baselines);
     chooseKind(v,
                {"server", "Server optimiser",
                 "How the server applies the clients' mean update (FedOpt, Reddi et al. 2021)"},

@@ -290,6 +290,7 @@ struct FederatedAlgorithm {
     ClientCorrection correction = ClientCorrection::None;
     std::int64_t buffer = 0;  ///< updates the server waits for, from any client; 0: all of a round
     ServerRuleSpec server;
+    bool baselines = false;  ///< also trains each client alone, and on the pooled data
     void describe(SpecVisitor&);
     bool operator==(const FederatedAlgorithm&) const = default;
 };

@@ -83,7 +83,8 @@ AlgorithmTraits declaredTraits(const PipelineAlgorithm& a) {
             .exchange = "Each pipeline stage sends activations forward and their gradients backward.",
             .shardsLayers = true,
             .mesh = {.pipeline = AlgorithmTraits::kAllWorkers},
-            .flushes = a.stages.flushes()};
+            .flushes = a.stages.flushes(),
+            .batchNorm = a.stages.flushes()};
 }
 
 AlgorithmTraits declaredTraits(const TensorAlgorithm&) {
@@ -91,7 +92,8 @@ AlgorithmTraits declaredTraits(const TensorAlgorithm&) {
             .workerMessage = "ring all-reduce between tensor ranks",
             .exchange = "Tensor ranks use a ring all-reduce on activations, not on weight gradients.",
             .shardsTensors = true,
-            .mesh = {.tensor = AlgorithmTraits::kAllWorkers}};
+            .mesh = {.tensor = AlgorithmTraits::kAllWorkers},
+            .batchNorm = true};
 }
 
 AlgorithmTraits declaredTraits(const HybridAlgorithm& a) {
@@ -105,7 +107,8 @@ AlgorithmTraits declaredTraits(const HybridAlgorithm& a) {
             .mesh = {static_cast<int>(a.data), static_cast<int>(a.pipeline), static_cast<int>(a.tensor)},
             .flushes = a.stages.flushes(),
             .compression = a.data > 1 ? CompressionSupport::Any : CompressionSupport::None,
-            .unequalBatches = a.stages.flushes()};
+            .unequalBatches = a.stages.flushes(),
+            .batchNorm = a.stages.flushes()};
 }
 
 AlgorithmTraits declaredTraits(const ZeroAlgorithm& a) {

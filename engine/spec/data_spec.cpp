@@ -137,6 +137,11 @@ void CsvData::describe(SpecVisitor& v) {
             .newer = true,
             .unset = client.empty()},
            client);
+    v.boolean({.key = "keep_totals",
+               .label = "Keep totals",
+               .help = "Read a last row as a sample even if it has Total or Mean in a column of text",
+               .unset = !keepTotals},
+              keepTotals);
     choose(v,
            {.key = "date_order",
             .label = "Date order",
@@ -154,6 +159,11 @@ void ImagesData::describe(SpecVisitor& v) {
     v.integer({"side", "Image size", "Images are resized to this height and width", "pixels"}, side,
               {4, 128});
     v.boolean({"colour", "Colour", "Keep three colour channels instead of converting to greyscale"}, colour);
+    v.boolean({.key = "client_folders",
+               .label = "Client folders",
+               .help = "Each subfolder belongs to one client, and holds that client's class folders",
+               .unset = !clientFolders},
+              clientFolders);
     ownSamples(v, test, train);
     whiteLevel(v, pixelMax);
 }
@@ -168,6 +178,48 @@ void NpyData::describe(SpecVisitor& v) {
               standardise);
     imageOrTable(v, readAs);
     whiteLevel(v, pixelMax);
+    v.optionalBoolean({"keep_values", "Keep values",
+                       "Pass images to the model as they are stored, without rescaling them to the range 0 "
+                       "to 1; auto does so for floats that look normalised"},
+                      keepValues);
+}
+
+void ImageTransforms::describe(SpecVisitor& v, const DataSpec& data, bool trains) {
+    constexpr std::size_t kMaxChannels = 3;
+    const bool images = std::visit([](const auto& kind) { return kind.shape().isImage(); }, data);
+    v.boolean({.key = "normalise",
+               .label = "Normalise",
+               .help = "Scale each channel to mean 0 and variance 1, with statistics from the training "
+                       "images unless they are given",
+               .applies = images,
+               .unset = !normalise},
+              normalise);
+    v.reals(
+        {.key = "mean",
+         .label = "Channel means",
+         .help =
+             "Subtracted from pixels that range from 0 to 1, as in torchvision's Normalize: 0.1307 for MNIST",
+         .applies = images},
+        given.mean, {.low = -1e6, .high = 1e6}, kMaxChannels);
+    v.reals({.key = "std",
+             .label = "Channel std",
+             .help = "The standard deviations by which the pixels are then divided: 0.3081 for MNIST",
+             .applies = images},
+            given.std, {.low = 1e-6, .high = 1e6}, kMaxChannels);
+    v.integer({.key = "random_crop",
+               .label = "Random crop",
+               .help = "Pad each training image with this many black pixels, and crop it to its size at a "
+                       "random position; 0 turns it off",
+               .unit = "pixels",
+               .applies = images && trains,
+               .newer = true},
+              cropPadding, {0, 64});
+    v.boolean({.key = "random_flip",
+               .label = "Random flip",
+               .help = "Mirror each training image horizontally with a probability of one half",
+               .applies = images && trains,
+               .unset = !flip},
+              flip);
 }
 
 void CifarData::describe(SpecVisitor& v) {

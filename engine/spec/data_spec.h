@@ -25,6 +25,7 @@ struct SampleShape {
     /// Numbers without an order, like those of a table.
     bool isPoint() const { return !isSequence() && dims.size() == 1; }
     bool isInPlane() const { return isPoint() && dims[0] == 2; }
+    bool isImage() const { return dims.size() == 3; }
     std::int64_t features() const {
         std::int64_t n = 1;
         for (const auto d : dims) n *= d;
@@ -154,6 +155,7 @@ struct CsvData {
     /// Columns, by name or number, whose role or type is not left to the guess.
     std::vector<std::string> ignore = {}, numeric = {}, categorical = {};
     std::string client = {};  ///< the column that names each row's client, whatever the split does with it
+    bool keepTotals = false;  ///< "Total" at the end of a column of text is an ordinary value
     DateOrder dateOrder = DateOrder::Auto;
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
@@ -175,7 +177,10 @@ struct ImagesData {
     double test = 0.2;       ///< held back unless there is a folder for it: below 1 a share, else a number
     std::int64_t train = 0;  ///< at most so many; 0 = all
     std::optional<double> pixelMax =
-        {};  ///< the value that means white in 16-bit files; guessed if not given
+        {};                      ///< the value that means white in 16-bit files; guessed if not given
+    bool clientFolders = false;  ///< each subfolder is a client, with class folders of its own
+    /// Not a setting: takes raw/v2/CLASS beside docs/ for two classes, as some saved models do.
+    bool shallowSearch = false;
     DataUse use = {};
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
@@ -194,6 +199,7 @@ struct NpyData {
     bool standardise = false;  ///< scale each feature of a row to mean 0 and variance 1
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
+    std::optional<bool> keepValues = {};  ///< images are neither rescaled nor rounded; guessed if not given
     DataUse use = {};
     /// Of a file that isn't there: pictures, as for tables.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
@@ -217,6 +223,25 @@ struct CifarData {
 };
 using DataSpec = std::variant<DigitsData, SpiralsData, MoonsData, IdxData, SequencesData, TextData, CsvData,
                               ImagesData, NpyData, CifarData>;
+
+/// Maps each channel's values to (value − mean) / std. Empty lists leave them as they are.
+struct Normalisation {
+    std::vector<double> mean = {}, std = {};
+    bool empty() const { return mean.empty() && std.empty(); }
+    bool operator==(const Normalisation&) const = default;
+};
+
+/// What happens to images on their way to the model. These are keys of "data", whatever its kind.
+struct ImageTransforms {
+    bool normalise = false;    ///< computes what `given` lacks from the training images
+    Normalisation given = {};  ///< one value can stand for all channels
+    std::int64_t cropPadding = 0;
+    bool flip = false;
+
+    bool augments() const { return cropPadding > 0 || flip; }
+    void describe(SpecVisitor&, const DataSpec& data, bool trains);
+    bool operator==(const ImageTransforms&) const = default;
+};
 
 /// Has no effect on kinds of data whose schema never depends on their samples.
 void setUse(DataSpec& data, const DataUse& use);

@@ -1,12 +1,15 @@
 #include "engine/spec/layer_words.h"
 
+#include <algorithm>
 #include <boost/json/value.hpp>
 #include <charconv>
+#include <limits>
 #include <optional>
 #include <utility>
 
 #include "engine/base/functions.h"
 #include "engine/base/json/read_json.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/spec/spec_visitor.h"
 
@@ -25,7 +28,7 @@ class LayerText {
         bool named = false, pair = false;
         while (!text.empty()) {
             char next = plain(takeCharacter(text));
-            if (next == '.' && isLetter(sign)) {  // "nn.Conv2d"
+            if (next == '.' && isLetter(sign) && name_ != "dropout") {  // "nn.Conv2d"
                 name_.clear();
                 before = sign = ' ';
                 continue;
@@ -45,7 +48,8 @@ class LayerText {
             }
             before = next;
         }
-        if (take("2") && !take("d")) next_ = 0;  // "Conv2d"
+        is2d_ = take({"2", "d"});  // "Conv2d"
+        removeDefaults();
     }
 
     const std::string& name() const { return name_; }
@@ -54,6 +58,21 @@ class LayerText {
         if (ended() || parts_[next_] != word) return false;
         ++next_;
         return true;
+    }
+    bool take(std::initializer_list<std::string_view> words) {
+        const std::size_t before = next_;
+        if (std::ranges::all_of(words, [this](std::string_view word) { return take(word); })) return true;
+        next_ = before;
+        return false;
+    }
+    bool is2d() const { return is2d_; }
+    /// Reads a decimal number such as 0.25; -1 if none is next.
+    double decimal() {
+        std::string digits;
+        while (!ended() && (isDigit(parts_[next_][0]) || parts_[next_] == ".")) digits += parts_[next_++];
+        double value = -1;
+        const char* const end = digits.data() + digits.size();
+        return std::from_chars(digits.data(), end, value).ptr == end ? value : -1;
     }
     /// Goes on if a number within these limits is next; else 0.
     std::int64_t number(const IntegerLimits& limits) {
@@ -74,6 +93,28 @@ class LayerText {
     bool ended() const { return next_ == parts_.size(); }
 
   private:
+    /// Removes arguments that change nothing, which PyTorch includes when it prints a model.
+    void removeDefaults() {
+        const std::size_t first = next_;
+        while (!ended()) {
+            const std::size_t begin = next_;
+            if (!takeDefault()) {
+                ++next_;
+                continue;
+            }
+            parts_.erase(parts_.begin() + static_cast<std::ptrdiff_t>(begin),
+                         parts_.begin() + static_cast<std::ptrdiff_t>(next_));
+            next_ = begin;
+        }
+        next_ = first;
+    }
+    bool takeDefault() {
+        return take({"inplace", "true"}) || take({"inplace", "false"}) || take({"use", "bias", "true"}) ||
+               take({"bias", "true"}) || take({"dilation", "1"}) || take({"groups", "1"}) ||
+               take({"ceil", "mode", "false"}) || take({"eps", "1", "e", "05"}) ||
+               take({"momentum", "0", ".", "1"}) || take({"affine", "true"}) ||
+               take({"track", "running", "stats", "true"});
+    }
     static bool isDigit(char sign) { return sign >= '0' && sign <= '9'; }
     static bool isLetter(char sign) { return sign >= 'a' && sign <= 'z'; }
     /// In lower case; '?' for what is in no layer.
@@ -92,6 +133,7 @@ class LayerText {
     std::string name_;
     std::vector<std::string> parts_;
     std::size_t next_ = 0;
+    bool is2d_ = false;
 };
 
 /// A layer, or what was expected instead.
@@ -103,11 +145,37 @@ struct ReadLayer {
 
 constexpr const char* kOwnActivation = "the activation as a separate layer after this one, such as relu";
 
-/// The padding that is next: half the kernel, none, or another one, which there isn't.
-bool readPadding(LayerText& text, ConvWords& conv) {
-    if (text.take("valid") || text.take("0")) return true;
-    conv.same = text.take("same") || (conv.kernel % 2 == 1 && text.take(std::to_string(conv.kernel / 2)));
-    return conv.same;
+bool takeNoBias(LayerText& text) {
+    return text.take("nobias") || text.take({"no", "bias"}) || text.take({"bias", "false"}) ||
+           text.take({"use", "bias", "false"});
+}
+
+bool readPadding(LayerText& text, std::int64_t& padding) {
+    return text.take("valid") || text.take({"0", "x", "0"}) || text.take("0") ||
+           (padding = text.square(kWindows)) > 0;
+}
+
+/// Reads what follows the kernel size. In PyTorch's order, the stride and the padding need no names.
+bool readConvOptions(LayerText& text, ConvWords& conv, bool pytorchOrder) {
+    for (bool strideGiven = false, paddingGiven = false; !text.ended();) {
+        if (takeNoBias(text)) {
+            conv.bias = false;
+            continue;
+        }
+        const bool isStride = text.take("stride") || text.take("strides"),
+                   isPadding = !isStride && text.take("padding");
+        const bool isSame = !isStride && text.take("same"), isNamed = isStride || isPadding || isSame;
+        if (!isNamed && !pytorchOrder) return false;
+        if (isNamed ? isStride : !strideGiven) {
+            conv.stride = text.square(kWindows);
+            if (std::exchange(strideGiven, true) || conv.stride == 0) return false;
+            continue;
+        }
+        if (std::exchange(paddingGiven, true) || !(isSame || readPadding(text, conv.padding))) return false;
+        conv.same = isSame || (conv.padding > 0 && 2 * conv.padding + 1 == conv.kernel);
+        if (conv.same) conv.padding = 0;
+    }
+    return true;
 }
 
 ReadLayer convIn(LayerText& text) {
@@ -115,58 +183,82 @@ ReadLayer convIn(LayerText& text) {
         if (text.take("kernel")) text.take("size");
         return text.number(kWidths);
     };
-    ConvWords conv{.channels = text.number(kWidths), .kernel = kernelNext()};
-    const bool bothSides = text.take("x");
-    bool read = conv.channels > 0 && conv.kernel > 0 && (!bothSides || text.number(kWidths) == conv.kernel);
+    const bool namesInput = text.take({"in", "channels"});
+    ConvWords conv{.channels = text.number(kWidths)};
+    const bool namesOutput = text.take({"out", "channels"});
+    conv.kernel = kernelNext();
     // PyTorch's Conv2d(1, 16, 5) begins with the channels of its input.
-    if (const std::int64_t third = read && !bothSides ? kernelNext() : 0; third > 0)
-        return {{},
-                "only the output channels, because the input is inferred: " +
-                    textOf(ConvWords{conv.kernel, third}),
-                false};
-    read = read && allows(kWindows, conv.kernel);
-    for (bool strideGiven = false, paddingGiven = false; read && !text.ended();) {
-        if (text.take("activation")) return {{}, kOwnActivation, false};
-        const bool padding = text.take("padding");
-        if (padding || (!conv.same && text.take("same"))) {
-            read = !std::exchange(paddingGiven, true);
-            if (!padding)
-                conv.same = true;
-            else
-                read = read && readPadding(text, conv);
-        } else if (!std::exchange(strideGiven, true) && (text.take("stride") || text.take("strides"))) {
-            read = (conv.stride = text.square(kWindows)) > 0;
-        } else {
-            read = false;
-        }
-    }
+    const std::int64_t third = kernelNext();
+    if (third > 0) conv = {conv.kernel, third};
+    const bool read =
+        conv.channels > 0 && allows(kWindows, conv.kernel) && (third > 0 || !(namesInput || namesOutput)) &&
+        (!text.take("x") || text.number(kWidths) == conv.kernel) && readConvOptions(text, conv, third > 0);
+    if (!read && text.take("activation")) return {{}, kOwnActivation, false};
     if (read && conv.same && conv.kernel % 2 == 0) return {{}, "an odd kernel size for same padding", false};
+    if (read && third > 0)
+        return {{}, "only the output channels, because the input is inferred: " + textOf(conv), false};
     if (read) return {conv, {}, false};
     return {{},
             "channels (" + wordsFor(kWidths) + ") and a square kernel (" + wordsFor(kWindows) +
-                ") as in conv 16 5x5, optionally followed by same and stride 2",
+                ") as in conv 16 5x5, optionally followed by same or padding 1, stride 2 and no bias",
             false};
 }
 
+template <bool Average>
 ReadLayer poolIn(LayerText& text) {
     if (text.take("kernel") || text.take("pool")) text.take("size");
-    const std::int64_t size = text.square(kWindows);
+    PoolWords pool{.size = text.square(kWindows), .average = Average};
+    bool read = !text.take("padding") || readPadding(text, pool.padding);
     const bool given = text.take("stride") || text.take("strides") || !text.ended();
-    const std::int64_t stride = given ? text.square(kWindows) : size;
-    if (size > 0 && stride > 0 && text.ended()) return {PoolWords{size, stride}, {}, false};
-    return {{}, "a size of " + wordsFor(kWindows) + " as in pool 2, optionally followed by stride 2", false};
+    pool.stride = given ? text.square(kWindows) : pool.size;
+    if (text.take("padding") || !text.ended()) read = read && readPadding(text, pool.padding);
+    if (read && pool.size > 0 && pool.stride > 0 && 2 * pool.padding <= pool.size && text.ended())
+        return {pool, {}, false};
+    return {{},
+            "a size of " + wordsFor(kWindows) +
+                " as in pool 2, optionally followed by stride 2 and a padding of up to half the size",
+            false};
+}
+
+template <bool Average>
+ReadLayer adaptivePoolIn(LayerText& text) {
+    text.take({"output", "size"});
+    const std::int64_t side = text.ended() ? 1 : text.square(kWindows);
+    if (side > 0 && text.ended()) return {PoolWords{side, side, 0, Average, true}, {}, false};
+    return {{}, "a square output size of " + wordsFor(kWindows) + " as in adaptive avgpool 1", false};
 }
 
 ReadLayer linearIn(LayerText& text) {
-    const std::int64_t width = text.number(kWidths);
-    if (width > 0 && text.ended()) return {LinearWords{width}, {}, false};
-    if (width > 0 && text.take("activation")) return {{}, kOwnActivation, false};
+    const bool namesInput = text.take({"in", "features"});
+    const std::int64_t first = text.number({1, std::numeric_limits<std::int32_t>::max()});
+    text.take({"out", "features"});
     // PyTorch's Linear(784, 64) begins with the number of its inputs.
-    if (const std::int64_t second = text.number(kWidths); second > 0 && text.ended())
-        return {{},
-                "only the output width, because the input is inferred: " + textOf(LinearWords{second}),
-                false};
+    const std::int64_t second = text.number(kWidths);
+    const LinearWords linear{second > 0 ? second : first, !takeNoBias(text)};
+    if (second > 0 && text.ended())
+        return {{}, "only the output width, because the input is inferred: " + textOf(linear), false};
+    if (allows(kWidths, first) && !namesInput && text.ended()) return {linear, {}, false};
+    if (first > 0 && text.take("activation")) return {{}, kOwnActivation, false};
     return {{}, "a width of " + wordsFor(kWidths) + " as in linear 64", false};
+}
+
+ReadLayer dropoutIn(LayerText& text) {
+    constexpr double kMinProbability = 0.001;
+    DropoutWords dropout;
+    if (text.take("p") || text.take("rate") || !text.ended()) dropout.probability = text.decimal();
+    dropout.channels = text.take("channels") || text.is2d();
+    const double p = dropout.probability;
+    if ((p == 0 || p >= kMinProbability) && p < 1 && text.ended()) return {dropout, {}, false};
+    return {
+        {}, "a probability from 0.001 to below 1 as in dropout 0.5, optionally followed by channels", true};
+}
+
+ReadLayer batchNormIn(LayerText& text) {
+    text.take({"1", "d"});
+    text.take({"num", "features"});
+    text.number(kWidths);  // the channels are inferred
+    if (text.ended()) return {LayerName::BatchNorm, {}, false};
+    return {{}, "norm batch, which has PyTorch's default momentum and epsilon", true};
 }
 
 ReadLayer groupsIn(LayerText& text) {
@@ -176,49 +268,55 @@ ReadLayer groupsIn(LayerText& text) {
 }
 
 /// For layers that are nothing but a name.
-template <class Words>
+template <auto Words>
 ReadLayer nameIn(LayerText& text) {
-    if (text.ended()) return {Words{}, {}, false};
-    return {{}, textOf(Words{}) + " without arguments", true};
+    if (text.ended()) return {Words, {}, false};
+    return {{}, textOf(Words) + " without arguments", true};
 }
 
 constexpr std::pair<std::string_view, ReadLayer (*)(LayerText&)> kReaders[]{
     {"conv", convIn},
     {"convolution", convIn},
-    {"pool", poolIn},
-    {"maxpool", poolIn},
-    {"maxpooling", poolIn},
+    {"pool", poolIn<false>},
+    {"maxpool", poolIn<false>},
+    {"maxpooling", poolIn<false>},
+    {"avgpool", poolIn<true>},
+    {"averagepool", poolIn<true>},
+    {"averagepooling", poolIn<true>},
+    {"adaptivepool", adaptivePoolIn<false>},
+    {"adaptivemaxpool", adaptivePoolIn<false>},
+    {"adaptiveavgpool", adaptivePoolIn<true>},
+    {"globalaveragepooling", adaptivePoolIn<true>},
+    {"dropout", dropoutIn},
+    {"normbatch", batchNormIn},
+    {"batchnorm", batchNormIn},
+    {"batchnormalization", batchNormIn},
+    {"tanh", nameIn<LayerName::Tanh>},
+    {"sigmoid", nameIn<LayerName::Sigmoid>},
+    {"branch", nameIn<LayerName::Branch>},
+    {"shortcut", nameIn<LayerName::Shortcut>},
+    {"add", nameIn<LayerName::Add>},
     {"linear", linearIn},
     {"dense", linearIn},
     {"fc", linearIn},
-    {"relu", nameIn<ReluWords>},
-    {"gelu", nameIn<GeluWords>},
-    {"normlayer", nameIn<NormWords>},
-    {"layernorm", nameIn<NormWords>},
+    {"relu", nameIn<ReluWords{}>},
+    {"gelu", nameIn<GeluWords{}>},
+    {"normlayer", nameIn<NormWords{}>},
+    {"layernorm", nameIn<NormWords{}>},
     {"normgroup", groupsIn},
     {"groupnorm", groupsIn},
-    {"flatten", nameIn<FlattenWords>},
+    {"flatten", nameIn<FlattenWords{}>},
 };
 
-constexpr std::string_view kMaximum = "max pooling, such as pool 2; average pooling is not supported";
-constexpr std::string_view kNorms =
-    "norm layer or norm group 8; batch normalisation is not supported in a list of layers";
-/// Layers that other libraries have, and what to write instead. Only the pools change shapes.
+constexpr std::string_view kActivations = "relu, gelu, tanh or sigmoid";
+/// Layers that other libraries have, and what to write instead. None of them changes the shape.
 constexpr std::pair<std::string_view, std::string_view> kOthers[]{
-    {"avgpool", kMaximum},
-    {"averagepool", kMaximum},
-    {"averagepooling", kMaximum},
-    {"dropout", "another layer; dropout is not supported, so regularise with optimizer.weight_decay"},
     {"softmax", "no softmax layer, because the cross-entropy loss includes it"},
     {"logsoftmax", "no softmax layer, because the cross-entropy loss includes it"},
-    {"norm", kNorms},
-    {"normbatch", kNorms},
-    {"batchnorm", kNorms},
-    {"sigmoid", "relu or gelu"},
-    {"tanh", "relu or gelu"},
-    {"leakyrelu", "relu or gelu"},
-    {"elu", "relu or gelu"},
-    {"silu", "relu or gelu"},
+    {"norm", "norm batch, norm layer or norm group 8"},
+    {"leakyrelu", kActivations},
+    {"elu", kActivations},
+    {"silu", kActivations},
 };
 
 ReadLayer layerIn(std::string_view written) {
@@ -229,7 +327,7 @@ ReadLayer layerIn(std::string_view written) {
     for (const auto& [name, reader] : kReaders)
         if (text.name() == name) return reader(text);
     for (const auto& [name, instead] : kOthers)
-        if (text.name() == name) return {{}, std::string(instead), instead != kMaximum};
+        if (text.name() == name) return {{}, std::string(instead), true};
     return {{}, std::string(kAny), text.name().empty() && text.ended()};
 }
 
@@ -251,25 +349,45 @@ std::vector<ListedLayer> listedLayers(std::span<const std::string> texts) {
 
 std::string textOf(const LayerWords& layer) {
     const auto number = [](std::int64_t value) { return ' ' + std::to_string(value); };
-    return std::visit(Overloaded{
-                          [&](const ConvWords& conv) {
-                              return "conv" + number(conv.channels) + number(conv.kernel) + 'x' +
-                                     std::to_string(conv.kernel) + (conv.same ? " same" : "") +
-                                     (conv.stride > 1 ? " stride" + number(conv.stride) : "");
-                          },
-                          [&](const PoolWords& pool) {
-                              return "pool" + number(pool.size) +
-                                     (pool.stride != pool.size ? " stride" + number(pool.stride) : "");
-                          },
-                          [&](const LinearWords& linear) { return "linear" + number(linear.width); },
-                          [](const ReluWords&) { return std::string("relu"); },
-                          [](const GeluWords&) { return std::string("gelu"); },
-                          [&](const NormWords& norm) {
-                              return norm.groups == 1 ? "norm layer" : "norm group" + number(norm.groups);
-                          },
-                          [](const FlattenWords&) { return std::string("flatten"); },
-                      },
-                      layer);
+    const auto padding = [&](const auto& words) {
+        return words.padding > 0 ? " padding" + number(words.padding) : "";
+    };
+    return std::visit(
+        Overloaded{
+            [&](const ConvWords& conv) {
+                return "conv" + number(conv.channels) + number(conv.kernel) + 'x' +
+                       std::to_string(conv.kernel) + (conv.same ? " same" : "") +
+                       (conv.stride > 1 ? " stride" + number(conv.stride) : "") + padding(conv) +
+                       (conv.bias ? "" : " no bias");
+            },
+            [&](const PoolWords& pool) {
+                return std::string(pool.adaptive ? "adaptive " : "") + (pool.average ? "avgpool" : "pool") +
+                       number(pool.size) + (pool.stride != pool.size ? " stride" + number(pool.stride) : "") +
+                       padding(pool);
+            },
+            [&](const LinearWords& linear) {
+                return "linear" + number(linear.width) + (linear.bias ? "" : " no bias");
+            },
+            [](const DropoutWords& dropout) {
+                return "dropout " + plainNumber(dropout.probability) + (dropout.channels ? " channels" : "");
+            },
+            [](LayerName name) { return std::string(nameOf(name)); },
+            [](const ReluWords&) { return std::string("relu"); },
+            [](const GeluWords&) { return std::string("gelu"); },
+            [&](const NormWords& norm) {
+                return norm.groups == 1 ? "norm layer" : "norm group" + number(norm.groups);
+            },
+            [](const FlattenWords&) { return std::string("flatten"); },
+        },
+        layer);
+}
+
+bool isBasic(const LayerWords& layer) {
+    if (const auto* conv = std::get_if<ConvWords>(&layer)) return conv->bias && conv->padding == 0;
+    if (const auto* pool = std::get_if<PoolWords>(&layer))
+        return *pool == PoolWords{pool->size, pool->stride};
+    if (const auto* linear = std::get_if<LinearWords>(&layer)) return linear->bias;
+    return !std::holds_alternative<DropoutWords>(layer) && !std::holds_alternative<LayerName>(layer);
 }
 
 void makePlain(std::vector<std::string>& texts) {
@@ -296,9 +414,11 @@ std::optional<std::vector<std::string>> inWords(const ModelSpec& model) {
     if (lenet->norm == Norm::None)
         return Texts{"conv 6 5x5 same", "relu",       "pool 2", "conv 16 5x5", "relu",
                      "pool 2",          "linear 120", "relu",   "linear 84",   "relu"};
-    return Texts{
-        "conv 6 5x5 same", "norm group 2", "relu",         "pool 2", "conv 16 5x5", "norm group 8", "relu",
-        "pool 2",          "linear 120",   "norm group 8", "relu",   "linear 84",   "norm group 4", "relu"};
+    const auto norm = [&](std::int64_t groups) {
+        return lenet->norm == Norm::Batch ? textOf(LayerName::BatchNorm) : textOf(NormWords{groups});
+    };
+    return Texts{"conv 6 5x5 same", norm(2),      "relu",  "pool 2", "conv 16 5x5", norm(8), "relu",
+                 "pool 2",          "linear 120", norm(8), "relu",   "linear 84",   norm(4), "relu"};
 }
 
 std::span<const LayerExample> layerExamples() {
@@ -312,6 +432,15 @@ std::span<const LayerExample> layerExamples() {
         {"norm layer", "layer normalisation"},
         {"norm group 8", "group normalisation with 8 groups"},
         {"flatten", "flattens an image into a vector"},
+        {"norm batch", "batch normalisation"},
+        {"dropout 0.5", "zeroes half of the values in training"},
+        {"avgpool 2", "2×2 average pooling"},
+        {"adaptive avgpool 1", "global average pooling"},
+        {"tanh", "tanh activation"},
+        {"sigmoid", "sigmoid activation"},
+        {"branch", "begins a residual block"},
+        {"shortcut", "begins the block's projection shortcut"},
+        {"add", "ends a residual block"},
     };
     return kExamples;
 }

@@ -19,15 +19,20 @@ struct ConvWords {
     std::int64_t channels = 0, kernel = 0;
     bool same = false;  ///< padded by half the kernel, which is odd: only the stride makes pictures smaller
     std::int64_t stride = 1;
+    std::int64_t padding = 0;  ///< unless `same`
+    bool bias = true;
     bool operator==(const ConvWords&) const = default;
 };
-/// The maximum of each window of size × size points.
+/// The maximum or the average of each window of size × size points.
 struct PoolWords {
-    std::int64_t size = 0, stride = 0;
+    std::int64_t size = 0, stride = 0, padding = 0;
+    bool average = false;
+    bool adaptive = false;  ///< `size` is the side of the output, and the windows follow from it
     bool operator==(const PoolWords&) const = default;
 };
 struct LinearWords {
     std::int64_t width = 0;
+    bool bias = true;
     bool operator==(const LinearWords&) const = default;
 };
 struct ReluWords {
@@ -45,8 +50,22 @@ struct NormWords {
 struct FlattenWords {
     bool operator==(const FlattenWords&) const = default;
 };
-using LayerWords =
-    std::variant<ConvWords, PoolWords, LinearWords, ReluWords, GeluWords, NormWords, FlattenWords>;
+struct DropoutWords {
+    double probability = 0.5;
+    bool channels = false;  ///< drops whole channels, like Dropout2d
+    bool operator==(const DropoutWords&) const = default;
+};
+/// Further layers without arguments. A residual block is: branch, its layers, perhaps shortcut and the layers
+/// of a projection, add.
+enum class LayerName : std::uint8_t { Tanh, Sigmoid, BatchNorm, Branch, Shortcut, Add };
+constexpr auto namesOf(LayerName) {
+    return nameList("tanh", "sigmoid", "norm batch", "branch", "shortcut", "add");
+}
+using LayerWords = std::variant<ConvWords, PoolWords, LinearWords, ReluWords, GeluWords, NormWords,
+                                FlattenWords, DropoutWords, LayerName>;
+
+/// True for the layers that every worker with the capability "custom_layers" knows.
+bool isBasic(const LayerWords& layer);
 
 struct ListedLayer {
     std::string place;                ///< "model.layers.2"
@@ -68,8 +87,8 @@ std::string textOf(const LayerWords& words);
 /// Writes all texts that can be read in this way, so that equal layers are equal texts.
 void makePlain(std::vector<std::string>& texts);
 
-/// The layers of a model that has a name, without the last one, which gives the classes. A batch
-/// normalisation, which can't be listed, becomes one over groups. Empty if there are no words for this model.
+/// The layers of a model that has a name, without the last one, which gives the classes. Empty if there are
+/// no words for this model.
 std::optional<std::vector<std::string>> inWords(const ModelSpec& model);
 
 /// One text for each kind of layer, for a menu.

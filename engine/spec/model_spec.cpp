@@ -213,8 +213,13 @@ void LayersModel::describe(SpecVisitor& v) {
     v.texts({"layers", "Layers",
              "Layers from input to output, such as: conv 16 5x5, relu, pool 2, linear 64, relu. The final "
              "classification layer is added automatically"},
-            layers, 128);
+            layers, 1024);
     makePlain(layers);
+    v.boolean({.key = "output_bias",
+               .label = "Output bias",
+               .help = "The final classification layer has a bias",
+               .unset = outputBias},
+              outputBias);
 }
 
 void WeightsSpec::describe(SpecVisitor& v) {

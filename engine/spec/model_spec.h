@@ -64,6 +64,7 @@ struct Resnet20Model {
 struct LayersModel {
     static constexpr std::string_view kind = "layers";
     std::vector<std::string> layers{"linear 64", "relu"};
+    bool outputBias = true;
     void describe(SpecVisitor&);
     bool operator==(const LayersModel&) const = default;
 };

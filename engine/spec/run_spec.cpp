@@ -147,7 +147,7 @@ void RunSpec::describe(SpecVisitor& v) {
                .newer = true,
                .unset = accumulation == 1},
               accumulation, {1, RunLimits::microBatches});
-    chooseKind(v, {"data", "Data", "The dataset"}, data);
+    chooseKind(v, {"data", "Data", "The dataset"}, data, [&] { images.describe(v, data, trains); });
     chooseKind(
         v,
         {"split",

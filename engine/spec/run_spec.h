@@ -63,6 +63,7 @@ struct RunSpec {
     BatchSplit batchSplit = BatchSplit::Equal;
     std::int64_t accumulation = 1;  ///< micro-batches into which a data-parallel worker splits its batch
     DataSpec data;
+    ImageTransforms images;
     SplitSpec split;
     double quantitySkew = 0;  ///< of the amounts of samples: deviation of their logarithm
     /// Where workers have samples of their own: parts of the data that are left out, since their workers have

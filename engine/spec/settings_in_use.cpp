@@ -33,6 +33,9 @@ class UseLister final : public SpecVisitor {
                   std::size_t) override {
         if (!values.empty()) add(field.key);
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits&, std::size_t) override {
+        if (!values.empty()) add(field.key);
+    }
     void texts(const Field& field, std::vector<std::string>& values, std::size_t) override {
         if (!values.empty()) add(field.key);
     }

@@ -64,6 +64,8 @@ class SpecVisitor {
     virtual void optionalReal(const Field&, std::optional<double>&, const RealLimits&) = 0;
     virtual void integers(const Field&, std::vector<std::int64_t>&, const IntegerLimits& each,
                           std::size_t most) = 0;
+    /// An empty list is not written.
+    virtual void reals(const Field&, std::vector<double>&, const RealLimits& each, std::size_t max) = 0;
     /// Each without commas and semicolons, which separate them where they are typed in one line.
     virtual void texts(const Field&, std::vector<std::string>&, std::size_t most) = 0;
     /// Pairs of whole numbers, [[0, 1], [1, 2]] in the file.

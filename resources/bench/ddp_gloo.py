@@ -22,7 +22,24 @@ from torch import nn  # noqa: E402
 SAMPLES = 4096
 
 
+class Block(nn.Module):
+    def __init__(self, inputs: int, outputs: int, stride: int) -> None:
+        super().__init__()
+        self.branch = nn.Sequential(normalised_conv(inputs, outputs, 3, stride), nn.ReLU(True), normalised_conv(outputs, outputs, 3, 1))
+        self.shortcut = normalised_conv(inputs, outputs, 1, stride) if stride > 1 else nn.Identity()
+
+    def forward(self, x: torch.Tensor) -> torch.Tensor:
+        return torch.relu(self.branch(x) + self.shortcut(x))
+
+
+def normalised_conv(inputs: int, outputs: int, kernel: int, stride: int) -> nn.Module:
+    return nn.Sequential(nn.Conv2d(inputs, outputs, kernel, stride, kernel // 2, bias=False), nn.BatchNorm2d(outputs))
+
+
 def model_of(kind: str) -> nn.Module:
+    if kind == "resnet":  # resnet.json has its conversion
+        return nn.Sequential(normalised_conv(1, 16, 3, 1), nn.ReLU(True), Block(16, 16, 1), Block(16, 32, 2), Block(32, 64, 2),
+                             nn.AdaptiveAvgPool2d(1), nn.Flatten(), nn.Linear(64, 10))
     if kind == "mlp":
         return nn.Sequential(nn.Flatten(), nn.Linear(784, 200), nn.ReLU(), nn.Linear(200, 200), nn.ReLU(), nn.Linear(200, 10))
     if kind == "lenet":

@@ -1,4 +1,5 @@
 """Started by rondo-cli as: rondo_launch.py (MEMORY_BYTES | --real FOLDER WORLD_SIZE) SCRIPT [ARGUMENTS]
+and by the window as: rondo_launch.py --convert FILE EXPRESSION FOLDER SIZES
 
 README.md has the protocol.
 """
@@ -22,13 +23,20 @@ def why_unusable() -> str:
     return "" if torch.distributed.is_available() else "has a PyTorch without torch.distributed"
 
 
+def answer(reason: str) -> None:
+    os.write(ENGINE_DESCRIPTOR, json.dumps([{"do": "fail" if reason else "clock", "text": reason}]).encode() + b"\n")
+
+
 def main() -> None:
     reason = why_unusable()
-    os.write(ENGINE_DESCRIPTOR, json.dumps([{"do": "fail" if reason else "clock", "text": reason}]).encode() + b"\n")
+    answer(reason)
     sys.dont_write_bytecode = True
     if not reason and sys.argv[1] == "--real":
         from rondo import real_launch
         real_launch.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), sys.argv[4:])
+    elif not reason and sys.argv[1] == "--convert":
+        from rondo.models.from_file import convert_file
+        answer(convert_file(sys.argv[2], sys.argv[3], sys.argv[4], list(map(int, sys.argv[5:]))))
     elif not reason:
         from rondo.simulator.launcher import launch
         launch(ENGINE_DESCRIPTOR, int(sys.argv[1]), sys.argv[2:])

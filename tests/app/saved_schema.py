@@ -67,7 +67,8 @@ def onnx_outputs(model, x):
     operators = {"Gather": lambda a, i: a[:, i], "IsNaN": numpy.isnan, "Where": numpy.where, "Sub": numpy.subtract,
                  "Div": numpy.divide, "Mul": numpy.multiply, "Equal": numpy.equal, "Less": numpy.less,
                  "Relu": lambda a: a.clip(0), "Identity": lambda a: a, "Reshape": lambda a, _: a.reshape(len(a), -1),
-                 "Gemm": lambda a, w, b: a @ w.T + b}
+                 "Gemm": lambda a, w, b: a @ w.T + b,
+                 "BatchNormalization": lambda a, scale, shift, mean, variance: (a - mean) / (variance + 1e-5) ** 0.5 * scale + shift}
     for node in model.graph.node:
         values[node.output[0]] = operators[node.op_type](*(values[name] for name in node.input))
     return values["output"]
@@ -125,6 +126,8 @@ def images():
     inverted = cli("ask", "m.safetensors", "negative.png", "--json")
     assert "inverted" in inverted.stderr and json.loads(inverted.stdout)["predictions"] == predictions[:1]
     check_raw_exports([[one] for one in pixels], predictions)
+    cli(*run({"kind": "images", "path": "bars", "side": 12, "normalise": True}, "--weights", "m.safetensors"))
+    check_raw_exports([[one] for one in pixels], [answer("ask", "m.safetensors", file)["predictions"][0] for file in files])
 
 
 def resume():

@@ -185,8 +185,8 @@ class TestBench : public QObject {
         const Outcome outcome = call({"bench", "training", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonArray results = outcome.json()["results"].toArray();
-        QCOMPARE(results.size(), 9);
-        QCOMPARE(outcome.err.count(QRegularExpression("\n(lenet|mlp|cnn) +[124] ")), 9);
+        QCOMPARE(results.size(), 10);
+        QCOMPARE(outcome.err.count(QRegularExpression("\n(lenet|mlp|cnn|resnet) +[124] ")), 10);
         const bool hasPeer = outcome.json()["peer"].toString().contains("DDP");
         for (const auto& entry : results) {
             const QJsonObject row = entry.toObject();

@@ -54,6 +54,10 @@ class TestExportModel final : public QObject {
                 QStringList{"model.kind=layers",
                             "model.layers=conv 8 3x3 same stride 2, norm group 4, gelu, pool 2, linear "
                             "12, norm layer, relu"},
+            pictures + QStringList{"model.kind=layers",
+                                   "model.layers=conv 4 4x4 padding 1 no bias, tanh, pool 3 stride 2 padding "
+                                   "1, branch, conv 6 3x3 same stride 2, dropout 0.2, shortcut, conv 6 1x1 "
+                                   "stride 2, add, sigmoid, avgpool 2, adaptive avgpool 1"},
             {"data.kind=sequences", "model.kind=transformer", "model.width=16"}};
         QStringList folders;
         for (const QStringList& model : models) {

@@ -81,6 +81,8 @@ class TestQuantizeCommand final : public QObject {
         QTest::addColumn<QStringList>("settings");
         const QStringList digits{"data.train=3000", "data.test=1000", R"(stop={"steps":400})"};
         QTest::newRow("mlp") << QStringList{"model.kind=mlp", "model.hidden=[100]"} + digits;
+        QTest::newRow("normalised") << QStringList{"model.kind=lenet"} + digits +
+                                           QStringList{"data.normalise=true"};
         QTest::newRow("lenet, batch") << QStringList{"model.kind=lenet", "model.norm=batch"} + digits;
         QTest::newRow("lenet, MNIST") << QStringList{"model.kind=lenet", "data.kind=idx",
                                                      "data.path=" + at("mnist-10k"), R"(stop={"steps":300})"};

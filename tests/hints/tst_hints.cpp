@@ -692,6 +692,16 @@ class TestHints : public QObject {
     }
 
     // McMahan et al. 2017: communication is dear, computation cheap.
+    void who_gains() {
+        const auto gainsIn = [](const Report& report) {
+            return std::ranges::count_if(report.clientScores, [](const ClientScore& one) {
+                return one.testAccuracy > one.aloneAccuracy;
+            });
+        };
+        QVERIFY(gainsIn(reportOf(preset_->all().at(0))) >= 4);
+        QVERIFY(gainsIn(reportOf(preset_->all().at(1))) <= 2);
+    }
+
     void rounds_or_epochs() {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{2});

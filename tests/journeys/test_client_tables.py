@@ -14,6 +14,9 @@ class ClientTables(Journey):
             rows = (f"{age:.2f},{dose:.2f},{'ill' if age + shift > dose else 'well'}\n" for age, dose in points)
             (folder / f"{name}.csv").write_text("age,dose,label\n" + "".join(rows))
         self.start()
+        self.click(".*", "QLineEdit")
+        self.xdotool("type", "csv")
+        self.find("Drop a CSV file.*")
         self.xdotool("key", "alt+f")
         self.click("Open folder…", "QAction")
         self.choose_file("Open a folder", folder)
@@ -24,6 +27,8 @@ class ClientTables(Journey):
             self.click(split, "FrontPage")
             self.click("Run", "TopBar")
             self.find(bars, "ClientBars")
+        self.click("Add baselines", "ClientPanel")
+        self.find("Worst: west, .*; alone .*; pooled .*", "ClientBars")
 
 
 if __name__ == "__main__":

@@ -5,7 +5,8 @@ import struct
 import unittest
 
 import torch
-from command_line import CommandLineTest
+from command_line import ROOT, CommandLineTest
+from PIL import Image
 
 SIZES = {"east": 300, "north, 2": 200, "west": 60}
 
@@ -50,6 +51,60 @@ class ClientData(CommandLineTest):
             self.assertAlmostEqual(client["test_accuracy"], correct / len(rows))
         self.assertEqual(report["worst_client_accuracy"], report["clients"][2]["test_accuracy"])
         self.assertLess(report["worst_client_accuracy"], 0.3)
+
+    def test_baselines_equal_separate_runs(self):
+        """With full batches, the order of the samples does not matter."""
+        common = "data.test_path=held", "batch=1000", "optimizer.learning_rate=0.3", "algorithm.local_epochs=2"
+        report = self.train(*common, "algorithm.baselines=true")
+        self.assertEqual(report["weights_sha256"], self.train(*common)["weights_sha256"])
+        for client in report["clients"]:
+            for key, path in ("alone_accuracy", f"sites/{client['name']}.csv"), ("pooled_accuracy", "sites"):
+                alone = self.train(*common[1:3], f"data.path={path}", f"data.test_path=held/{client['name']}.csv", "workers=1",
+                                   'algorithm={"kind":"single"}', 'split={"kind":"iid"}', 'stop={"epochs":10}')
+                self.assertAlmostEqual(client[key], alone["test_accuracy"])
+
+    def images(self, *folders, count=12):
+        for folder in folders:
+            (self.folder / folder).mkdir(parents=True)
+            for i in range(count):
+                Image.new("L", (8, 8), i + 200 * folder.lower().endswith("day")).save(self.folder / folder / f"{i}.png")
+
+    def test_a_folder_of_images_for_each_client(self):
+        self.images("cameras/gate/day", "cameras/gate/night", "cameras/roof/Day", "cameras/roof/night", "cameras/cellar/night")
+        report = self.json("run", "cameras", "--set=stop.rounds=2")
+        self.assertEqual([client["name"] for client in report["clients"]], ["cellar", "gate", "roof"])
+        self.assertEqual(report["data"]["classes"], ["day", "night"])
+        self.assertEqual(sum(client["test_samples"] for client in report["clients"]), 12)
+
+    def test_classes_deep_below_a_folder_beside_the_docs(self):
+        self.images("set/raw/v2/day", "set/raw/v2/night")
+        self.images("set/docs", count=2)
+        self.assertEqual(self.json("run", "set", "--set=stop.steps=1")["data"]["classes"], ["day", "night"])
+
+    def test_totals_and_titles_change_nothing(self):
+        def fingerprint(text):
+            return self.json("run", self.write("one.csv", text), "--set=stop.steps=1")["data"]["fingerprint"]
+
+        rows = visits("west", "sites")
+        clean = "site,a,b,label\n" + "".join(f"{'xyz'[i % 3]},{a},{b},{label}\n" for i, (a, b, label) in enumerate(rows))
+        for total in "Total,,12.5,60", "TOTAL:,3,4,60", "Mean,0.1,0.2,", ",1,2,Sum":
+            self.assertEqual(fingerprint(f"{clean}{total}\n"), fingerprint(clean), total)
+        self.assertNotEqual(fingerprint(clean + "Total,1,2,ill\n"), fingerprint(clean))
+        from_r = '"a" "b" "label"\n' + "".join(f'"{i + 1}" {a} {b} "{label}"\n' for i, (a, b, label) in enumerate(rows))
+        for title in "Visits of the clinic", "Visits of the clinic in 2024":
+            for text in from_r, from_r.replace('"', ""):
+                self.assertEqual(fingerprint(f"{title}\n{text}"), fingerprint(table(rows)), title)
+
+    def test_checkpoints_of_earlier_readings_resume(self):
+        """Resuming checks the fingerprint of the samples."""
+        clients = {"split": {"kind": "column", "column": "site"}, "algorithm": {"kind": "federated", "clients": 4, "fraction": 1}}
+        for name, data, more in (("floats.npz", {"kind": "npy"}, {}), ("title.csv", {"kind": "csv"}, {}),
+                                 ("docs.zip", {"kind": "images", "side": 4}, {}),
+                                 ("total.csv", {"kind": "csv", "missing": "fill", "keep_totals": True}, clients)):
+            file = ROOT / "tests/outside/released/readings" / name
+            self.write("run.json", json.dumps({"run_on": "simulated", "workers": 1, "batch": 4, "model": {"kind": "logistic"},
+                                               "stop": {"steps": 4}, "data": {**data, "path": str(file)}, **more}))
+            self.assertEqual(self.json("run", "run.json", "--resume", file.with_suffix(".ckpt"))["steps"], 4)
 
     def test_files_as_people_save_them_equal_one_clean_table(self):
         self.write("all.csv", "site,a,b,label\n" + "".join(

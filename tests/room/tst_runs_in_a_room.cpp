@@ -48,7 +48,8 @@ struct Worker {
                    .code = place.code,
                    .name = name,
                    .returns = false,
-                   .ownData = std::move(ownData),
+                   .ownData =
+                       ownData ? RemoteRank::OwnData([ownData](const auto&...) { return ownData; }) : nullptr,
                    .onStatus =
                        [this](const JoinStatus& status) {
                            const std::lock_guard lock(mutex);
@@ -228,9 +229,7 @@ class TestRunsInARoom : public QObject {
         RunControl control(3, false);
         const Report report = all.room.train(spec, control, {.run = 1}).report;
         QCOMPARE(report.status, RunState::Finished);
-        QTRY_VERIFY_WITH_TIMEOUT(
-            other.hasShown("waiting for the next run: local data: this machine has samples of 1×8×8"),
-            60'000);
+        QTRY_VERIFY_WITH_TIMEOUT(other.hasShown("local data: this machine has samples of 1×8×8"), 60'000);
 
         spec.workers = 2;
         RunControl again(2, false);

@@ -50,6 +50,10 @@ class SettingLister final : public JsonValueVisitor {
                   std::size_t max) override {
         add(field, "list of integers", value, itemsUpTo(max) + ", each " + wordsFor(each));
     }
+    void reals(const Field& field, std::vector<double>& values, const RealLimits& each,
+               std::size_t max) override {
+        add(field, "list of numbers", values, itemsUpTo(max) + ", each " + wordsFor(each));
+    }
     void texts(const Field& field, std::vector<std::string>& value, std::size_t max) override {
         add(field, "list of strings", value, itemsUpTo(max));
     }

@@ -86,7 +86,9 @@ class TestGradientInversion : public QObject {
         QFETCH(int, kind);
         const ModelSpec models[]{MlpModel{{31}}, LogisticModel{}, LeastSquaresModel{}};
         for (const std::int64_t client : {0, 7}) {
-            const PictureGuessed guess = guessOf(oneImage(models[kind]), client);
+            RunSpec spec = oneImage(models[kind]);
+            spec.images.normalise = client == 7 && kind != 2;
+            const PictureGuessed guess = guessOf(spec, client);
             // No pixel is further off than the root of all squares together.
             QVERIFY2(std::sqrt(guess.distance * 784) < 1e-3, qPrintable(QString::number(guess.distance)));
             QCOMPARE(guess.guessed, guess.original);

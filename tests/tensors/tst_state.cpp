@@ -89,7 +89,8 @@ struct MadeStage {
     }();
     std::vector<float> initial = valuesOf(initialWeights(plan, 3));
     std::unique_ptr<StageWeights> make(const OptimizerSpec& optimizer) const {
-        return std::make_unique<StageWeights>(std::vector{partOf(plan, 0, 2, 1, 0)}, initial, 1, optimizer);
+        return std::make_unique<StageWeights>(std::vector{partOf(plan, 0, 2, 1, 0)}, initial, 1, optimizer,
+                                              1);
     }
 };
 

@@ -34,7 +34,9 @@ double bytesHeldByLoss(const Replica& replica, std::int64_t samples) {
     if (shape.positions > 1) labels.push_back(shape.positions);
     const torch::Tensor targets = torch::zeros(labels, torch::kLong);
     torch::Tensor loss =
-        replica.lossSum(replica.forward(torch::zeros(inputs), Differentiation::BackwardOnly), targets);
+        replica.lossSum(replica.forward(torch::zeros(inputs), Differentiation::BackwardOnly,
+                                        {std::vector<std::uint64_t>(static_cast<std::size_t>(inputs[0]))}),
+                        targets);
     const double held = allocatedBytes();
     loss.reset();
     return held - allocatedBytes();
@@ -56,6 +58,11 @@ class TestTensorMemory : public QObject {
         QTest::newRow("group norm") << ModelSpec(LenetModel{Norm::Group}) << 0;
         QTest::newRow("gelu") << ModelSpec(LayersModel{{"conv 6 5x5 stride 2", "gelu", "linear 32", "gelu"}})
                               << 0;
+        QTest::newRow("projection") << ModelSpec(LayersModel{
+                                           {"conv 6 5x5", "tanh", "branch", "conv 8 3x3 same stride 2",
+                                            "norm batch", "dropout 0.5", "shortcut", "conv 8 1x1 stride 2",
+                                            "add", "avgpool 2", "sigmoid", "adaptive avgpool 1"}})
+                                    << 0;
         QTest::newRow("resnet") << ModelSpec(Resnet20Model{}) << 0;
         QTest::newRow("transformer") << ModelSpec(TransformerModel{}) << 0;
     }

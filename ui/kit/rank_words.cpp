@@ -4,6 +4,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/ids.h"
 #include "engine/serving/serving_parts.h"
+#include "ui/run/store/data_names.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/run_store.h"
 #include "ui/tr.h"
@@ -31,6 +32,7 @@ RankNames RankNames::of(const RunSpec& spec) {
 RankNames RankNames::of(const RunStore& store) {
     RankNames names = of(store.spec());
     names.workers = store.workers();
+    if (names.clients && std::holds_alternative<ColumnSplit>(store.spec().split)) names.clientsIn = &store;
     if (!store.all<MemberChanged>().empty()) names.machines = &store.all<MemberChanged>();
     if (store.places().joined() > 0) names.servers = store.places().servers();
     return names;
@@ -51,6 +53,7 @@ int numberOf(int rank, const RankNames& names) {
 QString roleOfRank(int rank, const RankNames& names) {
     if (names.plainRanks) return tr("Rank %1").arg(rank);
     if (names.dispatcher && names.isServer(rank)) return tr("Dispatcher");
+    if (names.clientsIn && !names.isServer(rank)) return clientTitle(*names.clientsIn, rank);
     const QString kind = names.isServer(rank) ? tr("Server %1")
                          : names.stages       ? tr("Stage %1")
                          : names.clients      ? tr("Client %1")

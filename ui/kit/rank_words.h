@@ -32,7 +32,8 @@ struct RankNames {
     bool plainRanks = false;              ///< of a script or trace, whose roles are unknown
     /// The MachineLog of a class's run, which belongs to its store.
     const std::vector<MemberChanged>* machines = nullptr;
-    std::optional<double> moment;  ///< in run seconds: name only the machine that had the rank then
+    const RunStore* clientsIn = nullptr;  ///< whose data may name the clients
+    std::optional<double> moment;         ///< in run seconds: name only the machine that had the rank then
 
     /// For a run that doesn't split its model.
     RankNames(int count = 0, bool areStages = false) : workers(count), stages(areStages) {}

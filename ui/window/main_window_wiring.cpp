@@ -16,6 +16,7 @@
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
+#include "ui/pages/lab/model_file_dialog.h"
 #include "ui/pages/lab/model_questions.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_notices.h"
@@ -34,6 +35,7 @@
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/memory/memory_view.h"
+#include "ui/views/panels/client_panel.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
@@ -259,6 +261,13 @@ void MainWindow::connectPanels() {
         const auto differences = settingDifferences(document_.validSpec(), next);
         document_.changeTo(next, differences.empty() ? "cluster.overrides" : differences.front().row.path);
     });
+    connect(&panels_->get<ClientPanel>(), &ClientPanel::baselinesWanted, this, [this] {
+        RunSpec next = store_.spec();
+        std::get<FederatedAlgorithm>(next.algorithm).baselines = true;
+        document_.changeTo(next, "algorithm.baselines");
+        startRun();
+    });
+    connect(form_, &SetupForm::modelFileWanted, this, [this] { ModelFileDialog::ask(document_, *this); });
     form_->questionPage().setPictures([this] {
         DemoEditor::Pictures::result_type pictures;
         for (const Panel* panel : panels_->featurable())

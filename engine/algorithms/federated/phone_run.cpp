@@ -37,6 +37,8 @@ Problems phoneSettingProblems(const RunSpec& spec) {
             "phones send uncompressed updates; use none");
     require(!usesSecureAggregation(spec.privacy), "privacy",
             "the host sees each phone's update, so secure aggregation would protect nothing; turn it off");
+    require(spec.images == ImageTransforms{}, "data",
+            "phones neither normalise nor augment images; turn that off");
     require(spec.weights.frozen == 0, "model.frozen", "phones train all layers; use 0");
     require(spec.distill.from.empty(), "distill.teacher", "phones have no teacher model; remove it");
     return problems;
@@ -44,7 +46,8 @@ Problems phoneSettingProblems(const RunSpec& spec) {
 
 /// The window of the max pooling that the operation begins with; 1 if there is none.
 std::int64_t poolingBefore(const OpPlan& op) {
-    const bool pools = !op.before.empty() && op.before.front().kind == Fixed::Pool;
+    const bool pools = !op.before.empty() && op.before.front().kind == Fixed::Pool &&
+                       !op.before.front().average && op.before.front().padding == 0;
     return pools && op.before.front().size == op.before.front().stride ? op.before.front().size : 1;
 }
 
@@ -53,6 +56,7 @@ bool describeMlp(const ModelPlan& model, RemoteTask& task) {
     std::int64_t activations = 0;
     for (const LayerPlan& layer : model.layers)
         for (const OpPlan& op : layer.ops) {
+            if (op.opensBranch) return false;
             const bool mayPool = task.widths.empty() && task.pool == 1;
             if (mayPool) task.pool = poolingBefore(op);
             for (std::size_t i = mayPool && task.pool > 1 ? 1 : 0; i < op.before.size(); ++i) {

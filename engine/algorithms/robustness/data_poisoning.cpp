@@ -9,14 +9,8 @@ namespace rondo {
 
 namespace {
 
-std::span<std::uint8_t> imageAt(Samples& samples, std::size_t index) {
-    const auto size = static_cast<std::size_t>(samples.shape.features());
-    return std::span(samples.pixels).subspan(index * size, size);
-}
-
-}  // namespace
-
-void addTrigger(const SampleShape& shape, std::span<std::uint8_t> pixels) {
+template <class Pixel>
+void drawTrigger(const SampleShape& shape, std::span<Pixel> pixels, Pixel white) {
     constexpr std::int64_t kSideDivisor = 7;  // the trigger spans a seventh of the shorter side
     const std::int64_t height = shape.dims.at(1), width = shape.dims.at(2),
                        side = std::max<std::int64_t>(1, std::min(height, width) / kSideDivisor);
@@ -24,7 +18,19 @@ void addTrigger(const SampleShape& shape, std::span<std::uint8_t> pixels) {
         for (std::int64_t row = 0; row <= std::min(side, height - 1); ++row)
             for (std::int64_t column = 0; column <= std::min(side, width - 1); ++column)
                 pixels[static_cast<std::size_t>((channel * height + row) * width + column)] =
-                    row < side && column < side ? 255 : 0;
+                    row < side && column < side ? white : 0;
+}
+
+void addTriggerAt(Samples& samples, std::size_t index) {
+    const std::size_t first = index * static_cast<std::size_t>(samples.shape.features());
+    addTrigger(samples.shape, std::span(samples.pixels).subspan(first));
+    if (!samples.values.empty()) drawTrigger(samples.shape, std::span(samples.values).subspan(first), 1.0F);
+}
+
+}  // namespace
+
+void addTrigger(const SampleShape& shape, std::span<std::uint8_t> pixels) {
+    drawTrigger(shape, pixels, std::uint8_t{255});
 }
 
 Samples poisoned(const AttackSpec& attack, const Samples& samples, std::span<const std::int64_t> chosen,
@@ -39,7 +45,7 @@ Samples poisoned(const AttackSpec& attack, const Samples& samples, std::span<con
         for (std::size_t i = 0; i < chosen.size(); ++i) {
             Random random(seedFor(seed, "marked", static_cast<std::uint64_t>(chosen[i])));
             if (random.uniform() >= backdoor->marked) continue;
-            addTrigger(copy.shape, imageAt(copy, i));
+            addTriggerAt(copy, i);
             copy.labels[i] = static_cast<std::uint8_t>(backdoor->label);
         }
     return copy;
@@ -50,7 +56,7 @@ Samples backdoorTestSet(const BackdoorAttack& attack, const Samples& test) {
     for (std::int64_t i = 0; i < test.size(); ++i)
         if (test.labels[static_cast<std::size_t>(i)] != attack.label) otherClasses.push_back(i);
     Samples triggered = copyOf(test, otherClasses);
-    for (std::size_t i = 0; i < otherClasses.size(); ++i) addTrigger(triggered.shape, imageAt(triggered, i));
+    for (std::size_t i = 0; i < otherClasses.size(); ++i) addTriggerAt(triggered, i);
     std::fill(triggered.labels.begin(), triggered.labels.end(), static_cast<std::uint8_t>(attack.label));
     return triggered;
 }

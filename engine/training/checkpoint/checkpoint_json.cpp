@@ -224,6 +224,9 @@ void require(bool valid, const std::string& where, const std::string& what) {
 RunSpec specIn(const json::object& all, const std::string& where) {
     auto spec = runSpecFrom(all.at("spec"));
     if (spec) return std::move(*spec);
+    // An earlier release may have counted a table's row of totals as a client.
+    if (const auto withTotals = withValue(all.at("spec"), "data.keep_totals", true))
+        if (auto earlier = runSpecFrom(*withTotals)) return std::move(*earlier);
     Problems problems = spec.problems();
     for (Problem& problem : problems)
         problem.where = problem.where.empty() ? where : where + '.' + problem.where;

@@ -125,4 +125,9 @@ std::string cFileOf(const SavedModel& model, const std::string& file, Precision 
     return cFileOf(integers, footprintOf(model.plan, precision), name, exportedDataOf(model, file, raw));
 }
 
+std::optional<ImageSchema> imageSchemaIn(const std::string& file) {
+    const Result<TensorFile> opened = TensorFile::open(file);
+    return opened ? schemaIn(*opened, file).value_or(DataSchema{}).image : std::nullopt;
+}
+
 }  // namespace rondo

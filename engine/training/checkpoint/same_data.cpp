@@ -32,6 +32,7 @@ std::string firstListChange(const std::string& item, const std::vector<std::stri
 /// Earlier releases took only rows of 784 numbers for images, and divided pixels above 1 by at least 255.
 void setReleasedArrayGuesses(NpyData& data) {
     constexpr std::int64_t kFlatImage = 784;
+    data.keepValues = false;
     const bool images = std::ranges::any_of(findArrays(data.path), [&](const NpyPlace& place) {
         try {
             const auto shape = readArrayHeader(place).dims;
@@ -73,7 +74,9 @@ std::vector<std::string> scalingChanges(const DataSchema& before, const DataSche
     std::vector<std::string> changes;
     if (before.image && now.image) {
         const ImageSchema &was = *before.image, &is = *now.image;
-        if (was.black != is.black || was.white != is.white)
+        if (was.keepsValues != is.keepsValues && was.black == is.black && is.black < 0)
+            changes.emplace_back("its pixels are scaled differently, because data.keep_values differs");
+        if ((was.black != is.black || was.white != is.white) && !(was.keepsValues && is.keepsValues))
             changes.push_back("its pixels range from " + roundedNumber(is.black) + " to " +
                               roundedNumber(is.white) + " instead of " + roundedNumber(was.black) + " to " +
                               roundedNumber(was.white));

@@ -32,6 +32,7 @@ DataSpec asReleased(DataSpec data);
 template <class Read>
 auto readAsTrained(DataSpec data, const std::optional<DataSchema>& schema, const Read& read) {
     if (!schema) return read(asReleased(data));
+    if (schema->image) data = withScalingOf(*schema->image, std::move(data));
     if (schema->poolsPrivateRows()) data = withPooledRows(std::move(data));
     std::optional<decltype(read(data))> present;
     std::optional<BadInput> refusal;
@@ -53,6 +54,8 @@ auto readAsTrained(DataSpec data, const std::optional<DataSchema>& schema, const
     };
     if (auto earlier = readIfSame([&] { return asReleased(data); })) return *earlier;
     if (auto earlier = readIfSame([&] { return withGuessesOf(*schema, data); })) return *earlier;
+    for (const DataSpec& layout : withEarlierLayouts(data))
+        if (auto earlier = readIfSame([&] { return layout; })) return *earlier;
     if (refusal) throw BadInput(*refusal);
     return *present;
 }

@@ -15,6 +15,7 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/data/data_files.h"
+#include "engine/data/image_transforms.h"
 #include "engine/model/language_model.h"
 #include "engine/results/step_meters.h"
 #include "engine/settings/run_spec_json.h"
@@ -306,6 +307,7 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
         SavedModel saved =
             modelOf(checkpoint, checkpoint.input ? *checkpoint.input : shapeAsReleased(checkpoint.spec.data));
         saved.trained = trainedBy(settings ? *settings : checkpoint.spec);
+        if (checkpoint.schema) followSchema(saved.plan, *checkpoint.schema);
         saved.trained->schema = std::move(checkpoint.schema);
         saved.trained->privateRun = saved.trained->privateRun || trainedBy(checkpoint.spec).privateRun;
         return saved;
@@ -332,7 +334,15 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
     const auto trained = opened->metadata().find(kTrainedEntry);
     if (trained != opened->metadata().end()) saved.trained = trainedFrom(trained->second, folder);
     if (settings) saved.trained = trainedBy(*settings);
-    if (saved.trained) saved.trained->schema = schemaIn(*opened, file);
+    std::optional<DataSchema> schema = schemaIn(*opened, file);
+    // Weights from another program get the inputs that the settings describe.
+    if (!schema && settings && saved.plan.input.isImage() &&
+        (settings->images != ImageTransforms{} ||
+         (note == opened->metadata().end() && std::holds_alternative<NpyData>(settings->data))))
+        schema = normalisedSchema(loadDataset(settings->data, static_cast<std::uint64_t>(settings->seed)),
+                                  settings->images, {});
+    if (schema) followSchema(saved.plan, *schema);
+    if (saved.trained) saved.trained->schema = std::move(schema);
     return saved;
 }
 

@@ -194,6 +194,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     beginSaving([this](Rank rank, const Save& save) { world_->requestState(rank, save); });
     RunContext shared{spec_,
                       data_->train,
+                      data_->schema,
                       result_.model,
                       control_,
                       sink_,

@@ -20,6 +20,7 @@
 #include "engine/base/quantity.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/dataset.h"
+#include "engine/data/image_transforms.h"
 #include "engine/data/schema_text.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/model/language_model_plan.h"
@@ -216,7 +217,6 @@ void RunFrame::prepare(const DataSource& source) {
         });
     };
     const std::vector<std::string> otherData = readData(source, watch("loading the data, "));
-    result_.report.data = data_->schema;
     result_.report.data.fromTestRows = std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy);
     if (const std::string& teacher = spec_.distill.from; !teacher.empty())
         data_ = askTeacher(teacher, *data_, watch("computing teacher logits, "));
@@ -227,6 +227,7 @@ void RunFrame::prepare(const DataSource& source) {
     own_ = splitAmongWorkers(spec_, data_->train);
     orders_.emplace(data_->train.size(), static_cast<std::uint64_t>(spec_.seed), own_);
     result_.model = planModel(spec_, data_->train.shape);
+    followSchema(result_.model, result_.report.data);
     if (options_.phones)
         options_.phones->begin(phoneTaskOf(spec_, result_.model, data_->test), split_.clients());
     requireMemory(memoryForUpdates(spec_, result_.model));
@@ -323,7 +324,10 @@ std::vector<std::string> RunFrame::readData(const DataSource& source, const Load
         reading.data = data;
         return source(reading, watch);
     };
-    data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read) : read(spec_.data);
+    const std::optional<ImageSchema> trained =
+        resumed_ ? resumed_->schema.value_or(DataSchema{}).image : imageSchemaIn(spec_.weights.startFrom);
+    data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read)
+                     : read(trained && trained->black < 0 ? withScalingOf(*trained, spec_.data) : spec_.data);
     std::vector<std::string> warnings;
     if (resumed_) {
         readAsItWas();
@@ -342,6 +346,13 @@ std::vector<std::string> RunFrame::readData(const DataSource& source, const Load
     }
     if (!spec_.distill.from.empty())
         warnings.push_back(checkStartingData(spec_.distill.from, data_->schema, "distill.teacher"));
+    result_.report.data = normalisedSchema(*data_, spec_.images, trained);
+    if (const auto& image = result_.report.data.image; image && image->normalisation.empty() &&
+                                                       !image->keepsValues && !trained && !resumed_ &&
+                                                       fromFile() && isFromFiles(spec_.data))
+        warnings.emplace_back(
+            "The pixels range from 0 to 1. If the initial weights were trained on normalised images, set "
+            "data.mean and data.std to those values.");
     std::erase(warnings, std::string());
     return warnings;
 }
@@ -563,9 +574,10 @@ void RunFrame::publishStart() {
     const std::string unused = unusedSamplesText(traits_.hasClients() ? split_ : own_, *data_,
                                                  traits_.hasClients() ? "client" : "worker");
     if (!unused.empty()) notice(Notice::Kind::Warning, unused);
-    if (const DataSchema& schema = data_->schema; !schema.summary.empty() || !schema.notes.empty())
+    if (const DataSchema& schema = result_.report.data; !schema.summary.empty() || !schema.notes.empty())
         notice(Notice::Kind::Information, paragraphOf(schema));
-    for (const std::string& warning : data_->schema.warnings) notice(Notice::Kind::Warning, warning + ".");
+    for (const std::string& warning : result_.report.data.warnings)
+        notice(Notice::Kind::Warning, warning + ".");
     const BlasInfo blas = blasInfo();
     if (!blas.optimised)
         notice(Notice::Kind::Warning, "LibTorch is using the slow " + blas.description + ".");

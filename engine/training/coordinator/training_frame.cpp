@@ -12,6 +12,7 @@
 #include "engine/results/time_split.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/resume.h"
+#include "engine/training/coordinator/client_baselines.h"
 #include "engine/training/ranks/shared_run.h"
 #include "engine/training/tensors/evaluator.h"
 #include "engine/training/tensors/machine.h"
@@ -107,13 +108,22 @@ void TrainingFrame::withdrawVoidEpsilon() {
 
 /// The host's data says nothing about clients that have their own.
 void TrainingFrame::evaluateClients() {
+    const auto* federated = std::get_if<FederatedAlgorithm>(&spec_.algorithm);
+    const bool wantsBaselines = federated && federated->baselines && !options_.checkpoints.take;
     if (!traits_.hasClients() || result_.weights.empty() || data_->test.shape.isSequence() ||
-        usedPrivateData_ || options_.phones)
+        usedPrivateData_ || options_.phones) {
+        if (wantsBaselines)
+            notice(Notice::Kind::Warning,
+                   "There are no baselines, because this run cannot score its clients.");
         return;
+    }
     useOneTorchThread();
     Replica model(result_.model, static_cast<std::uint64_t>(spec_.seed));
     std::ranges::copy(result_.weights, model.weights().begin());
     scoreClients(result_.report, *data_, split_, predictedClasses(model, data_->test, data_->test.size()));
+    if (wantsBaselines)
+        notice(Notice::Kind::Information, addBaselines(result_.report, *data_, split_, result_.model,
+                                                       initialWeights_, control_.stopToken()));
 }
 
 void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr& failure) {

@@ -99,6 +99,7 @@ class WorldNumbers {
 struct MemberAbilities {
     bool undoesSteps = true;  ///< its state keeps no trace of an interrupted step that is repeated
     bool usesRunData = true;  ///< its federated clients are known not to train on the machine's own data
+    bool readsSchema = true;  ///< it knows BeginWorld's normalisation and schema
 };
 
 /// How long a worker has computed in the present world, and for how much work.
@@ -155,5 +156,9 @@ class WorkerPool {
     /// The host's clock, with which members compare theirs.
     virtual Nanoseconds now() const = 0;
 };
+
+/// Arrays and initial weights can need a normalisation that the settings do not show. If the member lacks it,
+/// this tells the member so and throws BadInput.
+void requireNormalisation(WorkerPool& pool, MemberId member);
 
 }  // namespace rondo

@@ -7,6 +7,7 @@
 #include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
+#include "engine/data/private_data.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/checkpoint/resume.h"
@@ -99,6 +100,14 @@ void World::beginRanks(const WorldStart& start) {
         order.plannedSteps = planned_;
         order.data = own.place;
         order.shape = run_.model.input;
+        order.normalisation = run_.model.normalisation();
+        const MemberAbilities abilities =
+            member.server ? MemberAbilities{} : run_.pool.abilitiesOf(member.id);
+        if (!member.server &&
+            (!order.normalisation.empty() || run_.schema.image.value_or(ImageSchema{}).keepsValues))
+            requireNormalisation(run_.pool, member.id);
+        if (traits_.hasClients() && abilities.readsSchema && !abilities.usesRunData)
+            order.schema = boost::json::serialize(toJson(schemaForPrivateData(run_.schema)));
         order.dataSha256 = run_.dataSha256;
         order.wantsSamples = run_.sink.wantsSamples();
         order.keepsState =

@@ -69,6 +69,7 @@ inline bool hasDriver(const RunSpec& spec) {
 struct RunContext {
     const RunSpec& spec;  ///< settings at the beginning of the run
     const Samples& train;
+    const DataSchema& schema;
     const ModelPlan& model;
     RunControl& control;
     EventSink& sink;

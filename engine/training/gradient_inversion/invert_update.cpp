@@ -8,6 +8,8 @@
 #include "engine/algorithms/visible_updates.h"
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
+#include "engine/data/image_transforms.h"
+#include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/start_weights.h"
 #include "engine/training/gradient_inversion/reconstruction.h"
 #include "engine/training/ranks/data_source.h"
@@ -64,6 +66,8 @@ RunSnapshot initialSnapshot(const RunSpec& spec, const std::stop_token& stop) {
     std::shared_ptr<const Dataset> data = loadData(spec, stop);
     if (!spec.distill.from.empty()) data = askTeacher(spec.distill.from, *data, stop);
     RunSnapshot snapshot{spec, planModel(spec, data->train.shape), std::move(data), {}, 0};
+    followSchema(snapshot.model,
+                 normalisedSchema(*snapshot.data, spec.images, imageSchemaIn(spec.weights.startFrom)));
     snapshot.weights = firstWeights(spec, snapshot.model);
     if (!spec.weights.startFrom.empty())
         takeWeightsFrom(spec.weights.startFrom, snapshot.model, snapshot.weights);

@@ -79,19 +79,12 @@ ObservedUpdate updateOfClient(std::int64_t client, const RunSnapshot& snapshot, 
     const Samples& train = snapshot.data->train;
     requireIndex(client, clientsOf(spec)->clients, "client");
     ClientData data{splitAmongClients(spec, train)};
-    const std::vector<BucketRange> buckets = planBuckets(snapshot.model, spec.algorithm);
-    Replica replica(snapshot.model, std::span(snapshot.weights));
-    // A client needs a clock to record its time, which nothing reads here.
-    RunControl control(1, false);
-    const auto runtime = makeLocalRuntime(1, control, SideLanePolicy::Inline);
-    EventSequence sequence;
-    NullSink unread;
-    LaneRecorder lane(*runtime, sequence, Lane::Compute, unread);
     const auto rounds =
         plannedSteps(spec, train.size(), [](std::int64_t) { return std::optional<std::int64_t>(); });
     const LearningRates rates(spec, rounds.value_or(0));
     const double rate = rates.at(snapshot.step);
-    TorchClients clients(spec, rates, train, data, buckets, replica, lane);
+    DetachedClients detached(spec, rates, train, data, snapshot.model, snapshot.weights);
+    TorchClients& clients = detached.clients;
 
     const UpdatePipeline pipeline(spec);
     const auto elements = static_cast<std::size_t>(snapshot.model.trainedParameters());
@@ -100,7 +93,7 @@ ObservedUpdate updateOfClient(std::int64_t client, const RunSnapshot& snapshot, 
     RoundTerms round{snapshot.step, std::ssize(cohort), 0, noise && noise->secure.value_or(false)};
     for (const std::int64_t member : cohort) round.samples += clients.samplesOf(member);
     const auto receive = [&](std::int64_t member, const MaskingClient* keys, ObservedUpdate& observed) {
-        std::ranges::copy(snapshot.weights, replica.weights().begin());
+        std::ranges::copy(snapshot.weights, detached.replica.weights().begin());
         const ClientWork work = clients.train(member, snapshot.step);
         if (member == client) observed.steps = work.steps;
         // An attacker that poisons its samples trains with a changed copy of them.
@@ -176,10 +169,12 @@ ObservedUpdate updateOfWorker(std::int64_t worker, const RunSnapshot& snapshot, 
             return std::vector<float>(static_cast<std::size_t>(snapshot.model.trainedParameters()));
         observed.images.insert(observed.images.end(), slice.samples.begin(), slice.samples.end());
         Replica replica(snapshot.model, std::span(snapshot.weights));
-        const Batch batch = batchOfWorker(spec, train, slice.samples, pipeline.isAttacker(member));
+        const Batch batch = randomised(batchOfWorker(spec, train, slice.samples, pipeline.isAttacker(member)),
+                                       spec, static_cast<std::uint64_t>(snapshot.step), slice.samples);
         const auto samples = static_cast<double>(slice.samples.size());
         const double divisor = sendsOwnMean ? samples : static_cast<double>(slice.globalBatch);
-        (trainingLossSum(spec.distill, snapshot.model.loss, replica.forward(batch.inputs), batch.targets,
+        (trainingLossSum(spec.distill, snapshot.model.loss,
+                         replica.forward(batch.inputs, Differentiation::Any, {batch.keys}), batch.targets,
                          batch.answers) /
          divisor)
             .backward();

@@ -18,8 +18,11 @@ namespace {
 constexpr int kRestarts = 4, kRestartIterations = 60, kRefineIterations = 300, kProgressInterval = 10;
 
 std::vector<std::int64_t> inferLabels(const InversionTarget& target, std::int64_t images) {
-    const auto bias = target.gradient.last(static_cast<std::size_t>(target.plan.input.classes));
-    std::vector<float> residual(bias.begin(), bias.end());
+    // The last tensor is the output bias, or else the weights, whose rows have the same signs after a ReLU.
+    const auto last = target.gradient.last(
+        static_cast<std::size_t>(target.plan.layers.back().ops.back().tensors.back().elements()));
+    std::vector<float> residual(static_cast<std::size_t>(target.plan.input.classes));
+    for (std::size_t i = 0; i < last.size(); ++i) residual[i * residual.size() / last.size()] += last[i];
     std::vector<std::int64_t> labels;
     while (std::ssize(labels) < images) {
         const auto lowest = std::ranges::min_element(residual);
@@ -32,20 +35,27 @@ std::vector<std::int64_t> inferLabels(const InversionTarget& target, std::int64_
 /// The first layer if it is a trainable linear layer with a bias, otherwise null.
 const LinearPlan* firstLinearLayer(const ModelPlan& plan) {
     const OpPlan& first = plan.layers.front().ops.front();
-    const bool onlyFlatten = std::ranges::all_of(
-        first.before, [](const FixedPlan& fixed) { return fixed.kind == Fixed::Flatten; });
+    const bool onlyFlatten = std::ranges::all_of(first.before, [](const FixedPlan& fixed) {
+        return fixed.kind == Fixed::Flatten || fixed.kind == Fixed::Normalise;
+    });
     const auto* linear = std::get_if<LinearPlan>(&first.kind);
     return plan.frozenLayers == 0 && onlyFlatten && linear && linear->bias ? linear : nullptr;
 }
 
-std::vector<float> invertLinearLayer(const LinearPlan& layer, std::span<const float> gradient) {
+std::vector<float> invertLinearLayer(const LinearPlan& layer, std::span<const float> gradient,
+                                     const Normalisation& scaling) {
     const auto inputs = static_cast<std::size_t>(layer.in), neurons = static_cast<std::size_t>(layer.out);
     const auto bias = gradient.subspan(inputs * neurons, neurons);
     const auto largest = std::ranges::max_element(bias, {}, [](float value) { return std::abs(value); });
     const auto row = gradient.subspan(static_cast<std::size_t>(largest - bias.begin()) * inputs, inputs);
     std::vector<float> image;
-    for (const float value : row)
-        image.push_back(*largest == 0 ? 0 : std::clamp(value / *largest, 0.0f, 1.0f));
+    for (const float value : row) {
+        float pixel = *largest == 0 ? 0 : value / *largest;
+        const std::size_t channel = image.size() * scaling.mean.size() / inputs;
+        if (!scaling.empty())
+            pixel = static_cast<float>(pixel * scaling.std[channel] + scaling.mean[channel]);
+        image.push_back(std::clamp(pixel, 0.0F, 1.0F));
+    }
     return image;
 }
 
@@ -128,7 +138,7 @@ void invertGradient(const InversionTarget& target, const std::stop_token& stop,
                     FunctionRef<void(const Reconstruction&)> onProgress) {
     Reconstruction result;
     if (const LinearPlan* linear = firstLinearLayer(target.plan)) {
-        result.pixels = invertLinearLayer(*linear, target.gradient);
+        result.pixels = invertLinearLayer(*linear, target.gradient, target.plan.normalisation());
         result.labels = inferLabels(target, 1);
         result.iterations = result.maxIterations = 1;
         return onProgress(result);

@@ -29,6 +29,7 @@ std::string textOf(const JoinStatus& status) {
         case Kind::Lost:
             if (status.againIn == 0) return status.why + "; waiting for the host";
             return status.why + "; reconnecting in " + std::to_string(status.againIn) + " s";
+        case Kind::OwnData:
         case Kind::Over:
             return status.why;
     }

@@ -17,14 +17,15 @@ namespace rondo {
 //     {"news":"training","rank":2,"workers":4,"run":"Welcome"}    a worker: its rank in that run,
 //                                             and "privacy":"…" if it has its own data in a private run
 //     {"news":"waiting","why":"…"}            a worker without a rank; why, if a run has left it out
+//     {"news":"own_data","why":"…"}           a sentence about the machine's own data in the current run
 //     {"news":"lost","why":"…","again_in":4}  no connection; tries again after so many seconds
 //     {"news":"lost","why":"…","again_in":0}  a worker waits for a silent host; "joined" follows if it wakes
 //     {"news":"over","why":"…","well":false,"may_retry":true}     the last line
 
 struct JoinStatus {
-    enum class Kind { Dialling, Joined, Training, Waiting, Lost, Over } kind = Kind::Dialling;
+    enum class Kind { Dialling, Joined, Training, Waiting, Lost, Over, OwnData } kind = Kind::Dialling;
     friend constexpr auto namesOf(Kind) {
-        return nameList("dialling", "joined", "training", "waiting", "lost", "over");
+        return nameList("dialling", "joined", "training", "waiting", "lost", "over", "own_data");
     }
     std::string name;  ///< Joined
     std::int32_t rank = -1, workers = 0;
@@ -48,6 +49,7 @@ struct JoinStatus {
                 io("run", s.run);
                 io.optional("privacy", s.privacy);
                 break;
+            case Kind::OwnData:
             case Kind::Waiting:
                 io.optional("why", s.why);
                 break;

@@ -244,7 +244,7 @@ void fields(Io& io, In<Io, SampleShape>& m) {
 template <class Io>
 void fields(Io& io, In<Io, BeginWorld>& m) {
     auto& [run, generation, rank, spec, ranksHere, runBegan, stoodStill, firstStep, plannedSteps, data, shape,
-           dataSha256, peers, glooStore, wantsSamples, keepsState, state] = m;
+           dataSha256, peers, glooStore, wantsSamples, keepsState, state, normalisation, schema] = m;
     all(io, run, generation, rank, spec, ranksHere, runBegan, stoodStill, firstStep, plannedSteps);
     fields(io, data);
     fields(io, shape);
@@ -253,6 +253,15 @@ void fields(Io& io, In<Io, BeginWorld>& m) {
     list(io, peers, 5 + kKeyBytes, kMostLinks, [&](auto& peer) { fields(io, peer); });
     all(io, glooStore, wantsSamples, keepsState);
     optional(io, state, [&](auto& given) { fields(io, given); });
+    // Only for a worker that has announced "image_transforms".
+    if constexpr (Io::reads) {
+        if (io.wrong || io.rest().empty()) return;
+    } else {
+        if (normalisation.empty() && schema.empty()) return;
+    }
+    for (auto* values : {&normalisation.mean, &normalisation.std})
+        list(io, *values, 8, kMostDims, [&](auto& value) { io.value(value); });
+    io.value(schema);
 }
 template <class Io>
 void fields(Io& io, In<Io, AllowSteps>& m) {

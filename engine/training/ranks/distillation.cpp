@@ -6,7 +6,9 @@
 
 #include "engine/base/shape_words.h"
 #include "engine/base/text.h"
+#include "engine/data/image_transforms.h"
 #include "engine/results/memory_need.h"
+#include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/same_data.h"
 #include "engine/training/checkpoint/weights_file.h"
 #include "engine/training/tensors/batch.h"
@@ -61,8 +63,15 @@ void checkTeacher(const std::string& file, const SavedModel& teacher, const Data
 
 std::shared_ptr<const Dataset> askTeacher(const std::string& file, const Dataset& data,
                                           const LoadWatch& watch) {
-    const SavedModel teacher = loadTeacher(file);
+    SavedModel teacher = loadTeacher(file);
     checkTeacher(file, teacher, data);
+    // Stored values reach the teacher unchanged too, although its own arrays had another range.
+    if (const auto own = imageSchemaIn(file);
+        own && own->keepsValues && data.schema.image && data.schema.image->keepsValues) {
+        DataSchema inputs = data.schema;
+        inputs.image->normalisation = own->normalisation;
+        followSchema(teacher.plan, inputs);
+    }
     requireMemory({memoryForAnswers(data.train.shape, data.train.size())});
     const Replica model(teacher.plan, teacher.weights);
     const torch::NoGradGuard noGrad;

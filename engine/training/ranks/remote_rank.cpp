@@ -6,9 +6,12 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/functions.h"
+#include "engine/base/json/read_json.h"
 #include "engine/base/platform/memory.h"
 #include "engine/base/platform/resident_memory.h"
+#include "engine/base/quantity.h"
 #include "engine/base/shape_words.h"
+#include "engine/base/text.h"
 #include "engine/comm/control/fault_plan.h"
 #include "engine/results/memory_need.h"
 #include "engine/settings/run_spec_json.h"
@@ -20,6 +23,7 @@
 #include "engine/training/ranks/remote_step_reporter.h"
 #include "engine/training/ranks/shared_run.h"
 #include "engine/training/serving_ranks/serving_rank.h"
+#include "engine/training/tensors/evaluator.h"
 #include "engine/training/tensors/machine.h"
 
 namespace rondo {
@@ -105,6 +109,8 @@ class RemoteRank::World {
 
   private:
     void prepare(const DataSource& data);
+    void readOwnData();
+    void evaluateOwnData() const;
     void connect();
     void train();
     void serve(Rank rank);
@@ -138,22 +144,50 @@ class RemoteRank::World {
     bool served_ = false;  ///< the server has answered all its workers
 };
 
+void RemoteRank::World::readOwnData() {
+    try {
+        const DataSchema schema = order_.schema.empty()
+                                      ? DataSchema()
+                                      : valueOrThrow(schemaFrom(readJson(order_.schema).value, "the host"));
+        data_ = environment_.ownData(schema, order_.shape);
+        requireShape(data_->train.shape, order_.shape);
+        clients_->split = splitOwnSamples(spec_, data_->train, clientsAt(order_.rank, spec_));
+    } catch (const std::exception& error) {
+        environment_.tellOwner(std::string(error.what()) + '.');
+        throw BadInput(Problem{"local data", "it does not fit the run, and the machine itself shows why"});
+    }
+    for (const std::string& warning : data_->schema.warnings)
+        environment_.tellOwner("Warning: " + warning + '.');
+}
+
+void RemoteRank::World::evaluateOwnData() const {
+    const auto& [round, weights] = clients_->latestModel;
+    if (weights.empty()) return;
+    const bool hasTest = data_->test.size() > 0;
+    const Samples& samples = hasTest ? data_->test : data_->train;
+    environment_.tellOwner("The global model that round " + std::to_string(round + 1) + " started from has " +
+                           formatPercent(evaluate(Replica(model_, std::span(weights)), samples).accuracy) +
+                           " accuracy on this machine's " +
+                           counted(samples.size(), hasTest ? "test sample" : "training sample") +
+                           ". The host does not get this figure.");
+}
+
 void RemoteRank::World::prepare(const DataSource& data) {
     const bool trains = order_.rank.value < spec_.workers;
     const bool own = traitsOf(spec_).hasClients() && trains && environment_.ownData;
-    data_ = own ? environment_.ownData : data(spec_, stop_.get_token());
-    if (own) requireShape(data_->train.shape, order_.shape);
+    if (traitsOf(spec_).hasClients()) clients_.emplace().own = own;
+    if (own)
+        readOwnData();
+    else
+        data_ = data(spec_, stop_.get_token());
     if (!spec_.distill.from.empty() && data_->train.answers.empty())
         throw BadInput(Problem{"distill.teacher",
                                "there are no teacher logits for this machine's own data; run without "
                                "distillation, or join without local data"});
     model_ = planModel(spec_, order_.shape);
+    model_.setNormalisation(order_.normalisation);
     if (trains) requireMemory(memoryFor(spec_, model_, data_->train.size(), 1));
-    if (traitsOf(spec_).hasClients()) {
-        clients_.emplace().own = own;
-        clients_->split = own ? splitOwnSamples(spec_, data_->train, clientsAt(order_.rank, spec_))
-                              : splitAmongClients(spec_, data_->train);
-    }
+    if (clients_ && !own) clients_->split = splitAmongClients(spec_, data_->train);
     orders_.emplace(data_->train.size(), static_cast<std::uint64_t>(spec_.seed),
                     splitAmongWorkers(spec_, data_->train));
     reporter_.emplace(spec_, gate_, order_.firstStep);
@@ -262,6 +296,9 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
     };
     try {
         spec_ = valueOrThrow(parseSpecOfHost(order_.spec, order_.shape));
+        if (environment_.ownData && !traitsOf(spec_).hasClients())
+            environment_.tellOwner(
+                "This run ignores this machine's own data (--data), which only federated learning uses.");
         if (serves(spec_)) {
             before.reset();
             return answerRequests();
@@ -274,6 +311,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
         prepare(data);
         connect();
         train();
+        if (clients_) evaluateOwnData();
         RankEnded ended{figures(), {}};
         if (worker_) ended.weights = reporter_->weightsFor(*worker_);
         if (server_) ended.weights = server_->copyOfWeights();
@@ -291,6 +329,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
 
 void RemoteRank::World::answerRequests() {
     model_ = planModel(spec_, order_.shape);
+    model_.setNormalisation(order_.normalisation);
     const auto weights = initialWeightsIn(order_.state);
     if (static_cast<std::int64_t>(weights.size()) != model_.parameters())
         throw BadInput(Problem{"weights", std::to_string(weights.size()) + " values, expected " +

@@ -21,6 +21,9 @@ namespace rondo {
 /// and ends neither the thread nor the process.
 class RemoteRank {
   public:
+    /// Reads this machine's own data for a run with this schema and shape. Throws BadInput.
+    using OwnData = std::function<std::shared_ptr<const Dataset>(const DataSchema&, const SampleShape&)>;
+
     struct Environment {
         /// Sends to the coordinator; `generation` is that of the rank's world. Never blocks; any thread.
         std::function<void(std::uint32_t generation, RankReport)> tell;
@@ -35,7 +38,9 @@ class RemoteRank {
             connect;
         DataSource data = loadData;
         /// This machine's own data for its clients; null: they use that of the run.
-        std::shared_ptr<const Dataset> ownData = nullptr;
+        OwnData ownData = nullptr;
+        /// Shows a sentence about that data on this machine. The coordinator never gets it.
+        std::function<void(const std::string&)> tellOwner = [](const std::string&) {};
         /// True if the rank has its process to itself, so that the resident memory is its own.
         bool ownsProcess = false;
     };

@@ -65,7 +65,7 @@ RankState StateValidator::ofStage(Rank rank, const RankState& state) const {
         return again;
     }
     const MeshPlace place = placeOf(plan_->mesh, rank);
-    StageWeights weights(partsOf(model_, *plan_, place), initial_, plan_->frozenLayers, updateRule(spec_));
+    StageWeights weights(partsOf(model_, *plan_, place), initial_, plan_->frozenLayers, updateRule(spec_), 1);
     WeightStash stash(weights, maxWeightDelay(plan_->schedule, place.stage));
     weights.restore(state);
     stash.restore(reader);
@@ -122,7 +122,7 @@ RankState StateValidator::ofNewWorker(Rank rank, std::span<const float> weights,
         const std::int64_t perStep = plan_->updatesEachMicroBatch() ? plan_->microBatches() : 1;
         state.counts.emplace_back("stage.updates", stepsDone * perStep);
         StageWeights(partsOf(model_, *plan_, placeOf(plan_->mesh, rank)), weights, plan_->frozenLayers,
-                     updateRule(spec_))
+                     updateRule(spec_), 1)
             .save(state);
         return state;
     }

@@ -74,6 +74,8 @@ std::span<const float> TorchClients::controlChange() {
 ClientWork TorchClients::train(std::int64_t client, std::int64_t round) {
     client_ = client;
     taskRound_ = round;
+    if (data_.own && data_.latestModel.round != round)
+        data_.latestModel = {round, {replica_.weights().begin(), replica_.weights().end()}};
     memory_ = scaffold_ || remembers_ ? &data_.memoryOf(client) : nullptr;
     if (memory_ && ranksAreProcesses(spec_)) beforeRound_.try_emplace(client, memory_->copy());
     const std::optional<TrainedClient> trained = trainedAhead();
@@ -132,16 +134,19 @@ std::vector<std::int64_t> TorchClients::samplesToTrain(bool lies) {
 void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& work) {
     const Accumulation split(std::ssize(samples),
                              std::clamp<std::int64_t>(std::ssize(samples), 1, spec_.accumulation));
+    const std::uint64_t step = taskSeed(static_cast<std::uint64_t>(spec_.seed), client_, taskRound_) +
+                               static_cast<std::uint64_t>(work.steps);
     for (int microBatch = 0; microBatch < split.count(); ++microBatch) {
         const auto part = samples.subspan(static_cast<std::size_t>(split.begin(microBatch)),
                                           static_cast<std::size_t>(split.size(microBatch)));
         Batch batch;
-        timed(Phase::Load, [&] { batch = batchOf(*trainedWith_, part); });
+        timed(Phase::Load, [&] { batch = randomised(batchOf(*trainedWith_, part), spec_, step, part); });
         torch::Tensor loss;
         timed(Phase::Forward, [&] {
-            loss = trainingLossSum(spec_.distill, replica_.plan().loss,
-                                   replica_.forward(batch.inputs, Differentiation::BackwardOnly),
-                                   batch.targets, batch.answers);
+            loss =
+                trainingLossSum(spec_.distill, replica_.plan().loss,
+                                replica_.forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys}),
+                                batch.targets, batch.answers);
             work.lossSum += loss.item<double>();
         });
         timed(

@@ -8,10 +8,12 @@
 
 #include "engine/algorithms/compression/compressor.h"
 #include "engine/algorithms/ports/clients.h"
+#include "engine/comm/control/run_control.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/data/client_split.h"
 #include "engine/data/dataset.h"
+#include "engine/events/event_sink.h"
 #include "engine/model/learning_rates.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/tensors/optimizer.h"
@@ -49,6 +51,11 @@ struct ClientData {
         std::vector<std::int64_t> upcoming;
         std::map<std::int64_t, TrainedClient> trained;
     } ahead = {};
+    /// With `own` data: the latest global model that a client here has received.
+    struct {
+        std::int64_t round = -1;
+        std::vector<float> weights;
+    } latestModel = {};
 
     /// Thread: any; the memory itself belongs to the worker that trains the client now.
     ClientMemory& memoryOf(std::int64_t client) {
@@ -141,6 +148,27 @@ class TorchClients final : public ClientTrainer {
     CompressionTally tally_;
     struct Helper;
     std::vector<std::shared_ptr<Helper>> helpers_;  ///< one for each core that trains ahead
+};
+
+/// Clients that train outside a run, on a model of their own. `train` and `data` must outlive them.
+class DetachedClients {
+    // A client needs a clock to record its time, which nothing reads here.
+    RunControl control_{1, false};
+    std::unique_ptr<Runtime> runtime_ = makeLocalRuntime(1, control_, SideLanePolicy::Inline);
+    EventSequence sequence_;
+    NullSink unread_;
+    LaneRecorder lane_{*runtime_, sequence_, Lane::Compute, unread_};
+    std::vector<BucketRange> buckets_;
+
+  public:
+    DetachedClients(const RunSpec& spec, const LearningRates& rates, const Samples& train, ClientData& data,
+                    const ModelPlan& model, std::span<const float> weights)
+        : buckets_(planBuckets(model, spec.algorithm)),
+          replica(model, weights),
+          clients(spec, rates, train, data, buckets_, replica, lane_) {}
+
+    Replica replica;
+    TorchClients clients;
 };
 
 }  // namespace rondo

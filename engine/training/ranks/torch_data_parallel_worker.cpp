@@ -46,7 +46,10 @@ Batch rowsOf(const Batch& batch, std::int64_t first, std::int64_t count) {
     const auto rows = [&](const torch::Tensor& all) {
         return all.defined() ? all.narrow(0, first, count) : all;
     };
-    return {rows(batch.inputs), rows(batch.targets), rows(batch.answers)};
+    return {rows(batch.inputs),
+            rows(batch.targets),
+            rows(batch.answers),
+            {batch.keys.begin() + first, batch.keys.begin() + first + count}};
 }
 
 class TorchDataParallelWorker final : public TorchWorker,
@@ -160,16 +163,19 @@ class TorchDataParallelWorker final : public TorchWorker,
 
     void loadBatch() override {
         slice_ = takeSlice(rank_.value);
-        if (computes()) compute_.span(Phase::Load, [&] { batch_ = batchOfSlice(); });
+        if (computes())
+            compute_.span(Phase::Load, [&] {
+                batch_ = randomised(batchOfSlice(), shared_.spec, step_.index(), slice_.samples);
+            });
     }
 
     /// Returns the outputs of a forward pass. Batch normalisation updates its running statistics in place,
     /// but the model takes the new ones only with the update, so an aborted or repeated step leaves no trace.
-    torch::Tensor outputs(const torch::Tensor& inputs) {
+    torch::Tensor outputs(const Batch& batch) {
         const std::span<float> weights = trainedWeights().floats();
         const std::vector<float> before = statistics_.gather(weights);
         if (ownsStatistics_) statistics_.scatter(nextStatistics_, weights);  // of the previous micro-batch
-        torch::Tensor result = replica_->forward(inputs, Differentiation::BackwardOnly);
+        torch::Tensor result = replica_->forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys});
         if (ownsStatistics_) nextStatistics_ = statistics_.gather(weights);
         statistics_.scatter(before, weights);
         return result;
@@ -243,8 +249,8 @@ class TorchDataParallelWorker final : public TorchWorker,
         const auto work = [&] {
             if (!computes() || slice_.samples.empty()) return;
             const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
-            const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss,
-                                                      outputs(part.inputs), part.targets, part.answers);
+            const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss, outputs(part),
+                                                      part.targets, part.answers);
             lossSum = sum.item<float>();
             // Divided by the global batch: the sum of all gradients is then the mean over the batch.
             loss_ = sum / static_cast<double>(slice_.globalBatch);

@@ -79,6 +79,8 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
             compute_.span(Phase::Load, [&] { batch = batchOf(shared_.data.train, slice.samples); });
         if (!stage_.takesSamples()) batch.inputs.reset();
         if (!stage_.takesTargets()) batch.targets.reset(), batch.answers.reset();
+        if (stage_.computes(step_))
+            batch = randomised(std::move(batch), shared_.spec, step_.index(), slice.samples);
         stage_.begin(step_, std::ssize(slice.samples), slice.globalBatch, std::move(batch));
     }
 

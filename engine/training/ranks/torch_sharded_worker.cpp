@@ -29,7 +29,7 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
         pass(Phase::Forward, layer, microBatch, times_->forward(layer, microBatch), [&] {
             if (!computes(microBatch)) return;
             const Batch& batch = microBatches_[static_cast<std::size_t>(microBatch)];
-            flowing_ = shard_->layer(layer).forward(layer == 0 ? batch.inputs : flowing_);
+            flowing_ = shard_->layer(layer).forward(layer == 0 ? batch.inputs : flowing_, batch.keys);
             if (layer + 1 == layout_.layers()) computeLoss(batch);
         });
         if (layer + 1 == layout_.layers() && microBatch == split_.last())
@@ -132,11 +132,13 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
         compute_.span(Phase::Load, [&] {
             shard_->beginStep();
             microBatches_.assign(static_cast<std::size_t>(split_.count()), {});
-            for (int i = 0; i < split_.count(); ++i)
-                if (computes(i))
-                    microBatches_[static_cast<std::size_t>(i)] = batchOf(
-                        shared_.data.train, slice_.samples.subspan(static_cast<std::size_t>(split_.begin(i)),
-                                                                   static_cast<std::size_t>(split_.size(i))));
+            for (int i = 0; i < split_.count(); ++i) {
+                if (!computes(i)) continue;
+                const auto samples = slice_.samples.subspan(static_cast<std::size_t>(split_.begin(i)),
+                                                            static_cast<std::size_t>(split_.size(i)));
+                microBatches_[static_cast<std::size_t>(i)] =
+                    randomised(batchOf(shared_.data.train, samples), shared_.spec, step_.index(), samples);
+            }
         });
     }
 

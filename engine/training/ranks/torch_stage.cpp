@@ -98,7 +98,7 @@ TorchStage::TorchStage(const RunSpec& spec, const ModelPlan& model, const Shared
     frozen_ = learning(shared.plan.frozenLayers);
     if (spec.weights.modelled) return;
     weights_ = std::make_unique<StageWeights>(std::move(parts), shared.initial, shared.plan.frozenLayers,
-                                              updateRule(spec));
+                                              updateRule(spec), shared.plan.mesh.data);
     stash_.emplace(*weights_, maxWeightDelay(shared.plan.schedule, place_.stage));
 }
 
@@ -263,11 +263,14 @@ void TorchStage::forward(const StageOp& op, Micro& micro, Phase phase, FunctionR
         OpenBatch& batch = batches_.at(op.step.value);
         const auto [begin, end] = chunkOf(batch.samples, shared_.plan.microBatches(), op.op.microBatch);
         if (part == 0) micro.input = batch.batch.inputs.narrow(0, begin, end - begin);
+        const auto keys =
+            std::span(batch.batch.keys)
+                .subspan(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin));
         // Cuts at every operation only serve a separate pass for weight gradients.
         micro.graph.emplace(!keep                         ? SplitBackward::Cut::Nothing
                             : shared_.plan.splitsBackward ? SplitBackward::Cut::EveryOperation
                                                           : SplitBackward::Cut::OnlySums,
-                            keep && wantsInputGradient(op));
+                            keep && wantsInputGradient(op), TrainingPass{keys, phase == Phase::Recompute});
         const ModelPart& own = weights_->part(chunk);
         micro.graph->beginForward(own.plan.layers, micro.weights->tensors[static_cast<std::size_t>(chunk)],
                                   micro.input);

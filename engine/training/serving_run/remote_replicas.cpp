@@ -247,8 +247,11 @@ void RemoteReplicas::startReplicas() {
         order.runBegan = clock_.began();
         order.stoodStill = clock_.stoodStill();
         order.shape = run_.model.input;
+        order.normalisation = run_.model.normalisation();
         order.wantsSamples = isModelParallel() && run_.sink.wantsSamples();
     }
+    for (const MemberId member : members)
+        if (!run_.model.normalisation().empty()) requireNormalisation(pool_, member);
     pool_.arrange(members, world);
     for (std::size_t i = 0; i < world.size(); ++i) {
         const std::size_t rank = world[i].rank.index();
@@ -277,7 +280,8 @@ void RemoteReplicas::submit(int replica, RequestBatch batch) {
         order.slowness = run_.faults.slowness(rankAt(rank), now);
         order.stoodStill = clock_.stoodStill();
         if (isInput(rank)) {
-            copyFeatures(samples.pixels, samples.shape.features(), indices, order.pixels);
+            if (samples.values.empty())
+                copyFeatures(samples.pixels, samples.shape.features(), indices, order.pixels);
             copyFeatures(samples.values, samples.shape.features(), indices, order.values);
         }
         slots_[rank].pending.push_back(pending);

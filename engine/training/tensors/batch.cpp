@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/random.h"
+#include "engine/data/image_transforms.h"
+
 namespace rondo {
 
 torch::Tensor inputsOf(const Samples& samples, std::span<const std::int64_t> chosen) {
@@ -24,6 +27,17 @@ Batch batchOf(const Samples& samples, std::span<const std::int64_t> chosen) {
     float* row = batch.answers.data_ptr<float>();
     for (const std::int64_t sample : chosen)
         row = std::copy_n(samples.answers.begin() + sample * classes, classes, row);
+    return batch;
+}
+
+Batch randomised(Batch batch, const RunSpec& spec, std::uint64_t step, std::span<const std::int64_t> chosen) {
+    const std::uint64_t seed = seedFor(static_cast<std::uint64_t>(spec.seed), "training step", step);
+    batch.keys.reserve(chosen.size());
+    for (const std::int64_t sample : chosen)
+        batch.keys.push_back(seedFor(seed, "sample", static_cast<std::uint64_t>(sample)));
+    if (spec.images.augments() && batch.inputs.defined())
+        augment(spec.images, {batch.inputs.sizes().slice(1).vec()}, batch.keys,
+                {batch.inputs.data_ptr<float>(), static_cast<std::size_t>(batch.inputs.numel())});
     return batch;
 }
 

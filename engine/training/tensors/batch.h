@@ -13,8 +13,12 @@ struct Batch {
     torch::Tensor inputs;   ///< floats [B, …] in the samples' shape
     torch::Tensor targets;  ///< [B], for sequences [B, T]
     torch::Tensor answers;  ///< of a trained model to learn from, [B, classes]; undefined without one
+    std::vector<std::uint64_t> keys = {};  ///< each sample's seed for dropout; empty outside training
 };
 Batch batchOf(const Samples& samples, std::span<const std::int64_t> chosen);
+/// Prepares the batch of the `chosen` samples for a training step: derives their keys from the run's seed,
+/// the step and the sample, and augments the inputs if the batch has any.
+Batch randomised(Batch batch, const RunSpec& spec, std::uint64_t step, std::span<const std::int64_t> chosen);
 torch::Tensor inputsOf(const Samples& samples, std::span<const std::int64_t> chosen);
 
 /// The sum over samples of the mean loss over a sample's counted positions (those whose label isn't

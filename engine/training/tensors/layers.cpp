@@ -11,6 +11,7 @@
 #include <mutex>
 
 #include "engine/base/functions.h"
+#include "engine/base/random.h"
 #include "engine/training/tensors/accumulating_linear.h"
 
 namespace rondo {
@@ -43,10 +44,46 @@ torch::Tensor geluInAnyLayout(const torch::Tensor& x) {
     return x.dim() == 4 && x.is_contiguous() ? torch::gelu(x.flatten(1)).view_as(x) : torch::gelu(x);
 }
 
-torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tensor& x) {
+/// A sample's mask depends only on its key and the layer, so every way of dividing the work draws the same.
+torch::Tensor withDropout(const FixedPlan::Dropout& dropout, const torch::Tensor& x,
+                          std::span<const std::uint64_t> keys) {
+    if (keys.empty()) return x;
+    std::vector<std::int64_t> shape = x.sizes().vec();
+    if (dropout.channels) std::fill(shape.begin() + 2, shape.end(), 1);
+    const torch::Tensor mask = torch::empty(shape);
+    const std::int64_t size = mask.numel() / std::ssize(keys);
+    const auto scale = static_cast<float>(1 / (1 - dropout.probability));
+    auto* next = mask.data_ptr<float>();
+    for (const std::uint64_t key : keys) {
+        Random random(seedFor(key, "dropout", dropout.index));
+        for (std::int64_t skipped = 0; skipped < dropout.slice * size; ++skipped) random.bits();
+        next = std::generate_n(
+            next, size, [&] { return scale * static_cast<float>(random.uniform() >= dropout.probability); });
+    }
+    return x * mask;
+}
+
+torch::Tensor byChannel(const std::vector<double>& values) {
+    return torch::tensor(values, torch::kFloat).view({-1, 1, 1});
+}
+
+torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tensor& x,
+                    const TrainingPass& pass) {
     switch (fixed.kind) {
         case Fixed::Pool:
-            return torch::max_pool2d(x, fixed.size, fixed.stride);
+            return fixed.average ? torch::avg_pool2d(x, fixed.size, fixed.stride, fixed.padding)
+                                 : torch::max_pool2d(x, fixed.size, fixed.stride, fixed.padding);
+        case Fixed::AdaptivePool:
+            return fixed.average ? torch::adaptive_avg_pool2d(x, {fixed.size, fixed.size})
+                                 : std::get<0>(torch::adaptive_max_pool2d(x, {fixed.size, fixed.size}));
+        case Fixed::Normalise:
+            return (x - byChannel(fixed.normalisation.mean)) / byChannel(fixed.normalisation.std);
+        case Fixed::Dropout:
+            return withDropout(fixed.dropout, x, pass.keys);
+        case Fixed::Tanh:
+            return torch::tanh(x);
+        case Fixed::Sigmoid:
+            return torch::sigmoid(x);
         case Fixed::Relu:
             return torch::relu(x);
         case Fixed::Gelu:
@@ -61,12 +98,17 @@ torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tenso
     std::abort();
 }
 
-/// Batch normalisation trains while gradients are enabled, unless it is frozen: it then uses the batch's
-/// statistics and updates the running ones. A single value has no variance, so the running statistics are
-/// used for it.
-torch::Tensor batchNorm(const OpPlan& op, const torch::Tensor& x, std::span<const torch::Tensor> p) {
+/// Batch normalisation trains in a training pass and while gradients are enabled, unless it is frozen: it
+/// then uses the batch's statistics and updates the running ones. A single value has no variance, so the
+/// running statistics are used for it.
+torch::Tensor batchNorm(const OpPlan& op, const torch::Tensor& x, std::span<const torch::Tensor> p,
+                        const TrainingPass& pass) {
     const bool frozen = !op.tensors.empty() && !op.tensors.front().learned;
-    const bool training = torch::GradMode::is_enabled() && !frozen && x.numel() > x.size(1);
+    // A pipeline stage freezes layers during the run, and computes without gradients before a recomputation.
+    const bool learns = pass.keys.empty() ? torch::GradMode::is_enabled() && !frozen : p[0].requires_grad();
+    const bool training = learns && x.numel() > x.size(1);
+    if (learns && (pass.recomputes || !training))  // copies keep this pass apart from other micro-batches
+        return torch::batch_norm(x, p[0], p[1], p[2].clone(), p[3].clone(), training, 0.1, 1e-5, false);
     return torch::batch_norm(x, p[0], p[1], p[2], p[3], training, 0.1, 1e-5, false);
 }
 
@@ -77,7 +119,7 @@ torch::Tensor channelsLast(const torch::Tensor& images) {
 }
 
 torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const torch::Tensor& x,
-                    Differentiation differentiation) {
+                    Differentiation differentiation, const TrainingPass& pass) {
     const auto bias = [&p](bool wanted) { return wanted ? p[1] : torch::Tensor(); };
     return std::visit(
         Overloaded{
@@ -95,7 +137,7 @@ torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const to
                 // Support for channels-last input differs between versions of LibTorch here.
                 return torch::group_norm(x.contiguous(), plan.groups, p[0], p[1]);
             },
-            [&](const BatchNormPlan&) { return batchNorm(op, x, p); },
+            [&](const BatchNormPlan&) { return batchNorm(op, x, p, pass); },
             [&](const EmbeddingPlan&) {
                 return torch::embedding(p[0], x.to(torch::kLong)) + p[1].narrow(0, 0, x.size(1));
             },
@@ -123,10 +165,11 @@ std::mutex& generatorLock() {
 }  // namespace
 
 Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
-           Differentiation differentiation) {
+           Differentiation differentiation, const TrainingPass& pass) {
     torch::Tensor x = in.back();
-    for (const FixedPlan& fixed : op.before) x = apply(fixed, op, x);
-    const torch::Tensor y = apply(op, parameters, x, differentiation);
+    for (const FixedPlan& fixed : op.before) x = apply(fixed, op, x, pass);
+    const torch::Tensor y = apply(op, parameters, x, differentiation, pass);
+    if (op.swapsBranch) return {y, in.front()};
     if (op.opensBranch) return {x, y};
     if (op.closesBranch) return {y + shortcut(in.front(), op.shortcutStride, y)};
     if (in.size() == 2) return {in.front(), y};

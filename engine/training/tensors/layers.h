@@ -16,11 +16,17 @@ using Flow = std::vector<torch::Tensor>;
 /// which is then faster (accumulating_linear.h).
 enum class Differentiation { Any, BackwardOnly };
 
+/// What the forward pass of a training step needs. Without keys, dropout is off.
+struct TrainingPass {
+    std::span<const std::uint64_t> keys = {};  ///< one for each sample (Batch::keys)
+    bool recomputes = false;                   ///< the running statistics already include these samples
+};
+
 /// Applies one operation to its input. `parameters` are its tensors in the plan's order. Doesn't sum over
 /// ranks: if the plan asks for a sum, the caller does it. Images in the result have the shape [B, C, H, W]
 /// but may be stored channels-last, so call contiguous() before reading their memory.
 Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
-           Differentiation differentiation = Differentiation::Any);
+           Differentiation differentiation = Differentiation::Any, const TrainingPass& pass = {});
 
 /// The initial tensors of an operation, as for LibTorch's own layers, drawn from its global generator;
 /// without gradients.

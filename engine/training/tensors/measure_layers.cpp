@@ -44,7 +44,7 @@ Batch firstBatch(const RunSpec& spec, std::int64_t samples, SampleShape& shape) 
     std::vector<std::int64_t> chosen(static_cast<std::size_t>(samples));
     for (std::size_t i = 0; i < chosen.size(); ++i)
         chosen[i] = static_cast<std::int64_t>(i) % data.train.size();
-    return batchOf(data.train, chosen);
+    return randomised(batchOf(data.train, chosen), spec, 0, chosen);
 }
 
 /// One layer with its tensors and measured times.
@@ -78,7 +78,7 @@ MeasuredLayers measureLayers(const RunSpec& spec) {
         std::size_t own = 0;
         for (const OpPlan& op : plan.layers[i].ops) own += op.tensors.size();
         probes.push_back({std::span(plan.layers).subspan(i, 1), rest.first(own),
-                          SplitBackward(SplitBackward::Cut::EveryOperation, i > 0)});
+                          SplitBackward(SplitBackward::Cut::EveryOperation, i > 0, {batch.keys})});
         rest = rest.subspan(own);
     }
     const auto noSum = [](torch::Tensor&) {};

@@ -32,12 +32,13 @@ Replica::Replica(const ModelPlan& plan, torch::Tensor weights)
     }
 }
 
-torch::Tensor Replica::forward(const torch::Tensor& x, Differentiation differentiation) const {
+torch::Tensor Replica::forward(const torch::Tensor& x, Differentiation differentiation,
+                               const TrainingPass& pass) const {
     Flow flow{x};
     std::span<const torch::Tensor> tensors(tensors_);
     for (const LayerPlan& layer : plan_.layers)
         for (const OpPlan& op : layer.ops) {
-            flow = apply(op, tensors.first(op.tensors.size()), flow, differentiation);
+            flow = apply(op, tensors.first(op.tensors.size()), flow, differentiation, pass);
             tensors = tensors.subspan(op.tensors.size());
         }
     return flow.front();

@@ -25,8 +25,8 @@ class Replica {
 
     /// x: [B, F] or [B, C, H, W], in the shape of the plan's input. Returns logits (or estimates of one-hot
     /// labels) [B, classes], for sequences [B, T, classes].
-    torch::Tensor forward(const torch::Tensor& x,
-                          Differentiation differentiation = Differentiation::Any) const;
+    torch::Tensor forward(const torch::Tensor& x, Differentiation differentiation = Differentiation::Any,
+                          const TrainingPass& pass = {}) const;
 
     /// The sum of the samples' losses for the outputs of forward(); targets: [B] or [B, T], see batch.h.
     torch::Tensor lossSum(const torch::Tensor& outputs, const torch::Tensor& targets) const;

@@ -88,14 +88,14 @@ void ShardedLayer::beginStep() {
 }
 
 // Batch normalisation changes its running statistics in place, but the layer adopts them only in update().
-torch::Tensor ShardedLayer::forward(const torch::Tensor& input) {
+torch::Tensor ShardedLayer::forward(const torch::Tensor& input, std::span<const std::uint64_t> keys) {
     const std::vector<float> before = statisticsInParameters();
     putStatistics(statistics_, wholeParameters_.floats());
     input_ = input.detach().requires_grad_(followsTrained_);
     Flow flow{input_};
     std::span<const torch::Tensor> tensors(tensors_);
     for (const OpPlan& op : plan_.ops) {
-        flow = apply(op, tensors.first(op.tensors.size()), flow, Differentiation::BackwardOnly);
+        flow = apply(op, tensors.first(op.tensors.size()), flow, Differentiation::BackwardOnly, {keys});
         tensors = tensors.subspan(op.tensors.size());
     }
     statistics_ = statisticsInParameters();

@@ -43,7 +43,7 @@ class ShardedLayer {
     /// Resets the gradients.
     void beginStep();
     /// Returns the output, which is cut off from the layer's graph.
-    torch::Tensor forward(const torch::Tensor& input);
+    torch::Tensor forward(const torch::Tensor& input, std::span<const std::uint64_t> keys = {});
     /// Adds to the whole gradients and drops the activations. Returns the gradient of the input, which is
     /// undefined if no earlier layer is trained.
     torch::Tensor backward(const torch::Tensor& outputGradient);

@@ -79,7 +79,7 @@ void SplitBackward::applyForward(const OpPlan& op) {
     const bool learning = cut_ != Cut::Nothing && std::ranges::any_of(own, learns);
     if (!pass_.wanted && !learning) {  // no gradient is needed up to here
         const torch::NoGradGuard noGrad;
-        flow = apply(op, own, flow);
+        flow = apply(op, own, flow, Differentiation::Any, training_);
         return;
     }
     if (!pass_.extendsPiece || op.sumsBackward) {
@@ -93,7 +93,7 @@ void SplitBackward::applyForward(const OpPlan& op) {
     }
     Piece& piece = pieces_.back();
     std::ranges::copy_if(own, std::back_inserter(piece.learning), learns);
-    piece.out = flow = apply(op, own, flow);
+    piece.out = flow = apply(op, own, flow, Differentiation::Any, training_);
     pass_.wanted = true;
     pass_.extendsPiece = cut_ == Cut::OnlySums && !op.sumsForward;
 }
@@ -112,6 +112,7 @@ Flow SplitBackward::gradientsOfInput(Piece& piece, const Flow& gradients, bool b
             rootGradients.push_back(gradients[i]);
         }
     }
+    if (roots.empty()) return found;  // it only forks or swaps its inputs
     if (both) {
         torch::autograd::backward(roots, rootGradients);
         for (std::size_t i = 0; piece.wantsInput && i < found.size(); ++i) {

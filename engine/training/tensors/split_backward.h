@@ -30,7 +30,8 @@ class SplitBackward {
         OnlySums,        ///< one graph from sum to sum, for backwardBoth only: slightly faster
         Nothing          ///< for forward passes only: nothing is kept
     };
-    SplitBackward(Cut cut, bool wantsInputGradient) : cut_(cut), wantsInputGradient_(wantsInputGradient) {}
+    SplitBackward(Cut cut, bool wantsInputGradient, const TrainingPass& training = {})
+        : cut_(cut), wantsInputGradient_(wantsInputGradient), training_(training) {}
 
     /// `tensors` are those of the layers in the plan's order; x isn't changed. Returns the output, without a
     /// graph.
@@ -73,6 +74,7 @@ class SplitBackward {
 
     Cut cut_;
     bool wantsInputGradient_;
+    TrainingPass training_;
     std::vector<Piece> pieces_;
     struct OpenPass {
         Flow flow;  ///< activations or their gradients

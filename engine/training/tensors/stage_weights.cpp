@@ -8,20 +8,24 @@
 namespace rondo {
 
 StageWeights::StageWeights(std::vector<ModelPart> parts, std::span<const float> initial, int frozenLayers,
-                           const OptimizerSpec& optimizer)
-    : parts_(std::move(parts)) {
+                           const OptimizerSpec& optimizer, int replicas)
+    : parts_(std::move(parts)), replicas_(replicas) {
     std::int64_t size = 0;
     for (const ModelPart& part : parts_) {
         offsets_.push_back(size);
         const int layers = static_cast<int>(part.plan.layers.size());
         freezing_.push_back(std::clamp(frozenLayers - part.firstLayer, 0, layers));
-        std::int64_t border = size;
-        for (int layer = 0; layer < freezing_.back(); ++layer)
-            border += part.plan.layers[static_cast<std::size_t>(layer)].parameters();
-        const std::int64_t end = size + part.parameters();
-        if (border > size) learners_.push_back({{size, border}, true, makeOptimizer(optimizer)});
-        if (end > border) learners_.push_back({{border, end}, false, makeOptimizer(optimizer)});
-        size = end;
+        const auto addLearner = [&](int first, int end, bool freezes) {
+            const ModelPlan own{.layers = {part.plan.layers.begin() + first, part.plan.layers.begin() + end}};
+            if (own.parameters() > 0)
+                learners_.push_back({{size, size + own.parameters()},
+                                     freezes,
+                                     makeOptimizer(optimizer),
+                                     RunningStatistics(own)});
+            size += own.parameters();
+        };
+        addLearner(0, freezing_.back(), true);
+        addLearner(freezing_.back(), layers, false);
     }
     gradients_ = torch::zeros({size});
     torch::Tensor flat = torch::empty({size});
@@ -29,6 +33,14 @@ StageWeights::StageWeights(std::vector<ModelPart> parts, std::span<const float> 
         parts_[i].take(initial, spanOf(flat).subspan(static_cast<std::size_t>(offsets_[i]),
                                                      static_cast<std::size_t>(parts_[i].parameters())));
     newest_ = makeVersion(std::move(flat), 0);
+    resetGradients();
+}
+
+void StageWeights::resetGradients() {
+    gradients_.zero_();
+    for (const Learner& learner : learners_)
+        learner.statistics.scatter(learner.statistics.gather(spanOf(learner.partOf(newest_->flat))),
+                                   spanOf(learner.partOf(gradients_)));
 }
 
 std::shared_ptr<StageWeights::Version> StageWeights::makeVersion(torch::Tensor flat,
@@ -40,6 +52,12 @@ std::shared_ptr<StageWeights::Version> StageWeights::makeVersion(torch::Tensor f
         const std::int64_t size = parts_[i].parameters();
         auto tensors = tensorsOver(parts_[i].plan, version->flat.narrow(0, offsets_[i], size),
                                    gradients_.narrow(0, offsets_[i], size));
+        std::int64_t offset = offsets_[i];
+        for (torch::Tensor& tensor : tensors) {
+            if (!tensor.requires_grad())
+                tensor = gradients_.narrow(0, offset, tensor.numel()).variable_data();
+            offset += tensor.numel();
+        }
         std::size_t next = 0;
         for (int layer = 0; layer < freezing_[i] && frozen_; ++layer)
             for (const OpPlan& op : parts_[i].plan.layers[static_cast<std::size_t>(layer)].ops)
@@ -62,11 +80,14 @@ void StageWeights::update(double rate) {
         ++newest_->updates;
     for (Learner& learner : learners_) {
         if (learner.freezes && frozen_) continue;
-        const auto [begin, end] = learner.range;
-        torch::Tensor weights = newest_->flat.narrow(0, begin, end - begin);
-        learner.optimizer->update(weights, gradients_.narrow(0, begin, end - begin), rate);
+        torch::Tensor weights = learner.partOf(newest_->flat);
+        const torch::Tensor gradients = learner.partOf(gradients_);
+        std::vector<float> statistics = learner.statistics.gather(spanOf(gradients));
+        for (float& sum : statistics) sum /= static_cast<float>(replicas_);
+        learner.optimizer->update(weights, gradients, rate);
+        learner.statistics.scatter(statistics, spanOf(weights));
     }
-    gradients_.zero_();
+    resetGradients();
 }
 
 void StageWeights::save(RankState& into) const {
@@ -88,6 +109,7 @@ void StageWeights::restore(const RankState& from) {
         learners_[i].optimizer->restore(from, end - begin, "optimizer." + std::to_string(i));
     }
     newest_ = std::const_pointer_cast<Version>(version(*weights, *updates));
+    resetGradients();
 }
 
 StageWeights::Held StageWeights::version(std::span<const float> values, std::int64_t updates) const {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/model/model_part.h"
+#include "engine/model/running_statistics.h"
 #include "engine/training/tensors/optimizer.h"
 #include "engine/training/tensors/torch.h"
 
@@ -11,6 +12,9 @@ namespace rondo {
 
 /// The weights of the model parts that one rank holds, in as many versions as micro-batches in progress began
 /// with. All parts are in one buffer; the gradients of all versions add up in another.
+///
+/// During a step, batch normalisation updates its running statistics in place of their gradients. The
+/// replicas therefore sum them, the update adopts their mean, and an aborted step leaves no trace.
 ///
 /// Thread: belongs to one rank.
 class StageWeights {
@@ -26,7 +30,7 @@ class StageWeights {
     /// `initial` are the weights of the whole model. Layers before `frozenLayers`, counted through the model,
     /// stop learning after freeze().
     StageWeights(std::vector<ModelPart> parts, std::span<const float> initial, int frozenLayers,
-                 const OptimizerSpec& optimizer);
+                 const OptimizerSpec& optimizer, int replicas);
 
     const ModelPart& part(int chunk) const { return parts_[static_cast<std::size_t>(chunk)]; }
     Held newest() const { return newest_; }
@@ -56,14 +60,21 @@ class StageWeights {
         return {t.data_ptr<float>(), static_cast<std::size_t>(t.numel())};
     }
     std::shared_ptr<Version> makeVersion(torch::Tensor flat, std::int64_t updates) const;
+    void resetGradients();
 
     /// The range that one optimiser updates: the layers of a part that will be frozen, or the others.
     struct Learner {
         FloatRange range;
         bool freezes = false;
         std::unique_ptr<Optimizer> optimizer;
+        RunningStatistics statistics;
+
+        torch::Tensor partOf(const torch::Tensor& flat) const {
+            return flat.narrow(0, range.begin, range.size());
+        }
     };
     std::vector<ModelPart> parts_;
+    int replicas_;
     std::vector<std::int64_t> offsets_;  ///< of each part in the buffer
     std::vector<int> freezing_;          ///< number of each part's layers that will be frozen
     torch::Tensor gradients_;

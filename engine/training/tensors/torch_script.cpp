@@ -23,8 +23,20 @@ std::string listOf(std::initializer_list<std::int64_t> numbers) {
 std::string fixedLine(const FixedPlan& fixed, const OpPlan& op) {
     switch (fixed.kind) {
         case Fixed::Pool:
-            return "x = torch.max_pool2d(x, " + listOf({fixed.size, fixed.size}) + ", " +
-                   listOf({fixed.stride, fixed.stride}) + ")";
+            return (fixed.average ? "x = torch.avg_pool2d(x, " : "x = torch.max_pool2d(x, ") +
+                   listOf({fixed.size, fixed.size}) + ", " + listOf({fixed.stride, fixed.stride}) + ", " +
+                   listOf({fixed.padding, fixed.padding}) + ")";
+        case Fixed::AdaptivePool:
+            return (fixed.average ? "x = torch.adaptive_avg_pool2d(x, "
+                                  : "x, _ = torch.adaptive_max_pool2d(x, ") +
+                   listOf({fixed.size, fixed.size}) + ")";
+        case Fixed::Normalise:  // part of the preprocessing
+        case Fixed::Dropout:
+            return {};
+        case Fixed::Tanh:
+            return "x = torch.tanh(x)";
+        case Fixed::Sigmoid:
+            return "x = torch.sigmoid(x)";
         case Fixed::Relu:
             return "x = torch.relu(x)";
         case Fixed::Gelu:
@@ -86,6 +98,7 @@ std::string forwardOf(const ModelPlan& plan, bool preprocesses) {
             for (const FixedPlan& fixed : op.before) line(fixedLine(fixed, op));
             if (op.opensBranch) line("stream = x");
             line(kindLine(op));
+            if (op.swapsBranch) line("x, stream = stream, x");
             if (op.closesBranch && op.shortcutStride == 1)
                 line("x = x + stream");
             else if (op.closesBranch)
@@ -115,7 +128,9 @@ def shortcut(self, stream: Tensor, branch: Tensor, stride: int) -> Tensor:
 
 constexpr const char* kPreprocessImage = R"(
 def preprocess(self, x: Tensor) -> Tensor:
-    return torch.clamp((x - self.black) / (self.white - self.black), 0.0, 1.0)
+    if self.rescales:
+        x = torch.clamp((x - self.black) / (self.white - self.black), 0.0, 1.0)
+    return (x - self.raw_mean) / self.raw_std
 )";
 
 constexpr const char* kPreprocessRow = R"(
@@ -132,6 +147,11 @@ bool definePreprocessing(torch::jit::Module& module, const RawInputs& raw) {
     if (raw.image) {
         module.register_attribute("black", c10::FloatType::get(), raw.image->black);
         module.register_attribute("white", c10::FloatType::get(), raw.image->white);
+        module.register_attribute("rescales", c10::BoolType::get(), !raw.image->keepsValues);
+        const Normalisation scaling =
+            raw.image->normalisation.empty() ? Normalisation{{0}, {1}} : raw.image->normalisation;
+        module.register_buffer("raw_mean", torch::tensor(scaling.mean, torch::kFloat).view({-1, 1, 1}));
+        module.register_buffer("raw_std", torch::tensor(scaling.std, torch::kFloat).view({-1, 1, 1}));
         module.define(kPreprocessImage);
         return true;
     }

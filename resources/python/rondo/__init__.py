@@ -5,6 +5,8 @@ They do nothing under torchrun. To use them there, put this folder's parent on P
 from __future__ import annotations
 
 import contextlib
+import importlib
+from types import ModuleType
 from typing import Callable, Iterator, SupportsFloat
 
 __all__ = ["log", "span"]
@@ -27,3 +29,10 @@ def span(name: str) -> Iterator[None]:
         yield
     finally:
         _span_names.pop()
+
+
+def __getattr__(name: str) -> ModuleType:
+    """Imports rondo.models on first use, because it imports PyTorch."""
+    if name != "models":
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    return importlib.import_module(".models", __name__)

@@ -363,7 +363,8 @@ class TestImageFolder : public QObject {
         for (const char* name : {"leaves/maple", "leaves/oak", "bark"}) putClass(name, 4, 10);
         const ImageFolder found = findImages(root());
         QCOMPARE(found.classes, (std::vector<std::string>{"bark", "leaves"}));
-        VERIFY_FACTS(found.warnings.at(0), "…leaves…2 subfolders…maple…data.path…" + root() + "/leaves");
+        VERIFY_FACTS(found.warnings.at(0),
+                     "…leaves…2 subfolders…maple…data.path…" + root() + "/leaves, …client_folders…");
     }
     void exifOrientation_isApplied() {
         const std::vector<Bytes> upright{{1, 2, 3, 4}, {2, 1, 4, 3}, {4, 3, 2, 1}, {3, 4, 1, 2},

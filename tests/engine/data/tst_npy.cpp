@@ -180,10 +180,12 @@ class TestNpy : public QObject {
             normal.values[i] = (array.values[i] / 255 - 0.25) / 0.5;
         const std::string numbers = labels().file("|u1");
         const Dataset clean = load(array.file("|u1"), numbers), read = load(normal.file("<f4"), numbers);
-        QCOMPARE(read.train.fingerprint(), clean.train.fingerprint());
-        QVERIFY(clean.schema.notes.empty());
-        QCOMPARE(read.schema.notes.size(), std::size_t{1});
-        VERIFY_FACTS(read.schema.notes[0], "…-0.5 to 1.5…256 levels…");
+        QCOMPARE(read.train.pixels, clean.train.pixels);
+        QVERIFY(clean.schema.notes.empty() && read.schema.image->keepsValues);
+        const Dataset rescaled = loadDataset(NpyData{.path = root() + "/set.npz", .keepValues = false}, 1);
+        QCOMPARE(rescaled.train.fingerprint(), clean.train.fingerprint());
+        QCOMPARE(rescaled.schema.notes.size(), std::size_t{1});
+        VERIFY_FACTS(rescaled.schema.notes[0], "…-0.5 to 1.5…256 levels…");
         for (const std::size_t bytes : {std::size_t{1}, std::size_t{1'000'000}})
             QCOMPARE(overviewOf(NpyData{root() + "/set.npz"}, bytes)->schema.summary, read.schema.summary);
         QCOMPARE(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)->schema.notes, read.schema.notes);

@@ -98,6 +98,16 @@ class TestLayerWords final : public QObject {
             {"layer norm", norm},
             {"GroupNorm(8)", NormWords{8}},
             {"Flatten()", FlattenWords{}},
+            {"ReLU(inplace=True)", ReluWords{}},
+            {"Dropout(p=0.25, inplace=False)", DropoutWords{0.25}},
+            {"dropout .1", DropoutWords{0.1}},
+            {"nn.Dropout2d()", DropoutWords{0.5, true}},
+            {"BatchNorm1d(8, eps=1e-05, momentum=0.1, affine=True, track_running_stats=True)",
+             LayerName::BatchNorm},
+            {"MaxPool2d(kernel_size=3, stride=2, padding=1, dilation=1, ceil_mode=False)",
+             PoolWords{3, 2, 1}},
+            {"AvgPool2d(2)", PoolWords{2, 2, 0, true}},
+            {"AdaptiveAvgPool2d((1, 1))", PoolWords{1, 1, 0, true, true}},
         };
         for (const auto& [text, words] : rows) {
             const auto read = listedLayers(Texts{text});
@@ -133,8 +143,8 @@ class TestLayerWords final : public QObject {
     void badLayers_areNamedWithWhatIsAllowed_data() {
         QTest::addColumn<QString>("layer");
         QTest::addColumn<QString>("expected");
-        const QString conv = "channels (1 to 65536)…kernel (1 to 255)…conv 16 5x5…same…stride 2";
-        const QString pool = "…1 to 255…pool 2…stride 2";
+        const QString conv = "channels (1 to 65536)…kernel (1 to 255)…conv 16 5x5…same…stride 2…";
+        const QString pool = "…1 to 255…pool 2…stride 2…";
         const QString linear = "…1 to 65536…linear 64";
         const QString any =
             "a layer such as conv 16 5x5, pool 2, linear 64, relu, gelu, norm layer or norm group 8";
@@ -160,11 +170,17 @@ class TestLayerWords final : public QObject {
         row("linear 99999999999999999999", linear);
         row("relu 6", "relu without arguments");
         row("norm group", "norm layer…1 to 65536 groups…norm group 8");
-        row("norm batch", "norm layer or norm group 8…batch normalisation…");
-        row("BatchNorm2d(16)", "norm layer or norm group 8…batch normalisation…");
-        row("dropout 0.5", "…dropout is not supported…optimizer.weight_decay");
+        row("BatchNorm2d(16, momentum=0.15)", "norm batch…default momentum…");
+        row("dropout 1", "a probability…");
+        row("nn.Conv2d(1, 8, kernel_size=3, padding=1)", "…output channels…: conv 8 3x3 same");
+        row("Conv2d(3, 8, 4, 2, 1, bias=False)", "…: conv 8 4x4 stride 2 padding 1 no bias");
+        row("Conv2d(in_channels=3, out_channels=8, (3, 3), (2, 2))", "…: conv 8 3x3 stride 2");
+        row("Conv2d(3, 8, 3, dilation=2)", conv);
+        row("Linear(in_features=784, out_features=64, bias=False)", "…: linear 64 no bias");
+        row("add", "branch and a layer…");
+        row("branch", "add at the end…");
         row("softmax", "no softmax…loss…");
-        row("tanh", "relu or gelu");
+        row("elu", "relu, gelu, tanh or sigmoid");
         row("lstm 64", any);
         row("", any);
     }
@@ -200,8 +216,8 @@ class TestLayerWords final : public QObject {
             "model.layers.1: \"norm group 3\", expected …divides the 8 channels…2 values per group");
         row("single values", "{}", "linear 8,norm group 8",
             "model.layers.1: \"norm group 8\", expected …divides the 8 features…2 values per group");
-        row("nothing to normalise", "{}", "relu,norm layer",
-            "model.layers.1: \"norm layer\", expected a conv or linear layer before it");
+        row("unequal sum", "{}", "branch,conv 8 3x3,add",
+            "model.layers.2: \"add\", expected equal shapes…8×26×26 to 1×28×28…");
         row("immense", "{}", "conv 65536 1x1,linear 65536",
             "model.layers.1: \"linear 65536\", expected at most 10000000000 parameters and "
             "outputs…3367254425600 and 65536");
@@ -216,9 +232,9 @@ class TestLayerWords final : public QObject {
     }
 
     void tooManyLayers_areRefused() {
-        QCOMPARE(problemsOf("{}", Texts(128, "relu")), QString());
-        QCOMPARE(problemsOf("{}", Texts(129, "relu")),
-                 "model.layers: a list of 129, expected a list of at most 128 strings");
+        QCOMPARE(problemsOf("{}", Texts(1024, "relu")), QString());
+        QCOMPARE(problemsOf("{}", Texts(1025, "relu")),
+                 "model.layers: a list of 1025, expected a list of at most 1024 strings");
     }
 
     void knownModelsInWords_haveTheSamePlans() {
@@ -267,14 +283,14 @@ class TestLayerWords final : public QObject {
     }
 
     void outline_knowsWhatProblemsLeave() {
-        const LayerOutline outline = outlineOf(LayersModel{{"conv 8 5x5", "dropout", "relu", "pool 25",
-                                                            "relu", "linear 9", "pool 2", "linear 4"}},
-                                               kDigits);
+        const LayerOutline outline = outlineOf(
+            LayersModel{{"conv 8 5x5", "elu", "relu", "pool 25", "relu", "linear 9", "pool 2", "linear 4"}},
+            kDigits);
         QStringList places;
         for (const Problem& problem : outline.problems) places << QString::fromStdString(problem.where);
         QCOMPARE(places, (QStringList{"model.layers.1", "model.layers.3", "model.layers.6"}));
         const auto& layers = outline.layers;
-        QCOMPARE(layers[2].shape, (std::vector<std::int64_t>{8, 24, 24}));  // dropout changes no shape
+        QCOMPARE(layers[2].shape, (std::vector<std::int64_t>{8, 24, 24}));  // ELU changes no shape
         QVERIFY(layers[3].shape.empty() && layers[4].shape.empty() && !layers[4].parameters);
         QCOMPARE(layers[5].shape, std::vector<std::int64_t>{9});
         QVERIFY(!layers[5].parameters);

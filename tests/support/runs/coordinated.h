@@ -245,7 +245,8 @@ class ThreadWorkerPool final : public WorkerPool {
                     const std::lock_guard lock(mutex_);
                     return offered_ ? offered_ : loadData(spec, stop);
                 },
-            .ownData = std::move(ownData)});
+            .ownData =
+                ownData ? RemoteRank::OwnData([ownData](const auto&...) { return ownData; }) : nullptr});
         *silent = member.get();
         member->thread = std::thread([&rank = member->rank] { rank.run(); });
         members_.emplace(id, std::move(member));

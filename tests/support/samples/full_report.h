@@ -121,7 +121,7 @@ inline Report fullReport() {
     clockSpreadMax = 2;
     stages = {{2, 1.5}, {2, 1}, {1, 0}, 0.25};
     clients = {{.rounds = 8, .counted = 7, .bytesDown = 800, .bytesUp = 400, .seconds = 0.4, .joules = 1.5}};
-    clientScores = {{"north", 30, 0.7}}, worstClientAccuracy = 0.7, clientScoresAreEstimates = true;
+    clientScores = {{"north", 30, 0.7, 0.6, 0.8}}, worstClientAccuracy = 0.7, clientScoresAreEstimates = true;
     compression = {4000, 400, 0.6};
     serving = fullServingFigures();
     faults = {

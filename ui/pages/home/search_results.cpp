@@ -1,5 +1,6 @@
 #include "ui/pages/home/search_results.h"
 
+#include <QRegularExpression>
 #include <QVBoxLayout>
 
 #include "ui/kit/controls.h"
@@ -19,6 +20,20 @@ Glossary glossaryForSearch(const QString& resources) {
     return glossary ? std::move(glossary).value() : Glossary();
 }
 
+/// No example has the user's own files, so a search for their format gets the way to open them. Otherwise
+/// empty.
+QString howToOpen(const QString& query) {
+    static const QRegularExpression kData(QStringLiteral(
+        R"(\b([ct]sv|arff|np[yz]|numpy|excel|xlsx|spreadsheets?|png|jpe?g|(own|my) (data|images?|files?)\w*)\b)")),
+        kModel(QStringLiteral(R"(\b(nn\.module|(own|my|pytorch) model|torchvision)\b)"));
+    if (query.toLower().contains(kModel))
+        return SearchResults::tr("Start a new experiment, open Model, and click “From a PyTorch file…”.");
+    if (!query.toLower().contains(kData)) return {};
+    return SearchResults::tr(
+        "Drop a CSV file, NumPy arrays or a folder of images on this window, or open them from the File "
+        "menu. A folder with a table for each client starts federated learning.");
+}
+
 }  // namespace
 
 SearchResults::SearchResults(const QString& resources, const std::vector<Preset>& presets,
@@ -29,8 +44,7 @@ SearchResults::SearchResults(const QString& resources, const std::vector<Preset>
         tr("FedAvg"),     tr("Non-IID"),   tr("Compression"), tr("Differential privacy")};
     heading_ = styledLabel({}, TextStyle::Heading, this);
     heading_->setWordWrap(true);
-    advice_ = styledLabel(tr("Check the spelling, use fewer words, or try one of these topics."),
-                          TextStyle::Body, this);
+    advice_ = styledLabel({}, TextStyle::Body, this);
     advice_->setProperty("muted", true);
     advice_->setWordWrap(true);
     suggestions_ = new ChipRow(tr("Suggested searches"), queries, ChipRow::Kind::Actions, this);
@@ -76,8 +90,12 @@ void SearchResults::setQuery(const QString& query) {
                                     : tr("Examples and lessons for “%1”").arg(quoted));
     hits_->showOnly(found);
     hits_->setVisible(!found.empty());
-    advice_->setVisible(found.empty());
-    suggestions_->setVisible(found.empty());
+    const QString howTo = howToOpen(query);
+    if (found.empty() && !howTo.isEmpty()) heading_->setText(tr("Use your own files"));
+    advice_->setText(howTo.isEmpty() ? tr("Check the spelling, use fewer words, or try one of these topics.")
+                                     : howTo);
+    advice_->setVisible(found.empty() || !howTo.isEmpty());
+    suggestions_->setVisible(found.empty() && howTo.isEmpty());
     showTerms(query, found.empty());
 }
 
@@ -87,7 +105,7 @@ void SearchResults::showTerms(const QString& query, bool inFull) {
         if (shown.size() == kMaxTermHits) break;
         QString text = QString::fromStdString(inFull ? entry->text : entry->firstSentence());
         terms_->card(shown.size())
-            .setContent({QString::fromStdString(entry->name), text.remove('*').simplified()});
+            .setContent({QString::fromStdString(entry->name), text.remove('*').remove('`').simplified()});
         shown.push_back(shown.size());
     }
     terms_->showOnly(shown);

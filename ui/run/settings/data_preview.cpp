@@ -13,6 +13,7 @@
 #include <algorithm>
 
 #include "engine/base/user_path.h"
+#include "engine/data/image_transforms.h"
 #include "engine/data/schema_text.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/sample_picture.h"
@@ -97,10 +98,12 @@ void DataPreviewBox::themeChanged() {
     drawPictures();
 }
 
-void DataPreviewBox::present(const DataSpec& data) {
+void DataPreviewBox::present(const DataSpec& data, const ImageTransforms& transforms) {
     const std::string path = pathOf(data);
-    setVisible(!path.empty());
-    if (data == data_) return;
+    const bool showsDigits = transforms.augments() && std::holds_alternative<DigitsData>(data);
+    setVisible(!path.empty() || showsDigits);
+    if (std::exchange(transforms_, transforms) != transforms) drawPictures();
+    if (data == data_ && (overview_ || !showsDigits)) return;
     const bool elsewhere = path != pathOf(data_) || data.index() != data_.index();
     data_ = data;
     loader_.cancel();
@@ -111,9 +114,14 @@ void DataPreviewBox::present(const DataSpec& data) {
         table_->hide();
         pictures_->hide();
         columns_->setModel(new QStringListModel(columns_));
-        say(tr("Reading the data"), false);
+        say(path.empty() ? QString() : tr("Reading the data"), false);
     }
     if (!path.empty()) wait_.start();
+    if (!showsDigits) return;
+    constexpr std::int64_t kDigits = 12;
+    Dataset digits = loadDataset(DigitsData{kDigits, 1}, 1);
+    show(std::make_shared<const DataOverview>(
+        DataOverview{.schema = std::move(digits.schema), .pictures = std::move(digits.train)}));
 }
 
 void DataPreviewBox::look() {
@@ -183,7 +191,9 @@ void DataPreviewBox::drawPictures() {
     const QFontMetrics metrics(captionFont(theme()));
     const int across = std::max(1, (width() + kGap) / (kTile + kGap)),
               count = std::min(across, static_cast<int>(samples.size()));
-    const QSize size(std::max(1, width()), kTile + metrics.height());
+    const int row = kTile + metrics.height();
+    const Samples changed = augmented(transforms_, samples);
+    const QSize size(std::max(1, width()), transforms_.augments() ? 2 * row : row);
     QPixmap picture(size * devicePixelRatioF());
     picture.setDevicePixelRatio(devicePixelRatioF());
     picture.fill(Qt::transparent);
@@ -197,6 +207,11 @@ void DataPreviewBox::drawPictures() {
         QSize inside(layout.width, layout.height);
         inside.scale(box.size(), Qt::KeepAspectRatio);
         painter.drawImage(QRect(box.topLeft(), inside), samplePicture(pixels, layout, theme()));
+        painter.drawImage(
+            QRect(QPoint(box.left(), row), inside),
+            samplePicture(std::span(changed.pixels)
+                              .subspan(static_cast<std::size_t>(i) * layout.bytes(), layout.bytes()),
+                          layout, theme()));
         painter.setPen(theme().text);
         const std::size_t label = samples.labels[static_cast<std::size_t>(i)];
         const QString name = QString::fromStdString(overview_->schema.classes[label]);
@@ -204,6 +219,7 @@ void DataPreviewBox::drawPictures() {
                          Qt::AlignLeft | Qt::AlignVCenter,
                          metrics.elidedText(name, Qt::ElideRight, kTile + kGap - 2));
     }
+    painter.drawText(0, row + kTile + metrics.ascent(), tr("The same images, augmented"));
     painter.end();
     pictures_->setPixmap(picture);
 }

@@ -18,13 +18,14 @@ class QLabel;
 namespace rondo::ui {
 
 /// How the data in files was read: a table's columns with their roles, or some images with their classes, and
-/// below them a summary or the error. Hidden for generated data. Thread: GUI only.
+/// below them a summary or the error. Augmented images follow in a second row, and generated data shows only
+/// those. Thread: GUI only.
 class DataPreviewBox final : public Themed<QWidget> {
     Q_OBJECT
   public:
     explicit DataPreviewBox(QWidget* parent = nullptr);
     /// Looks at the data soon, unless it was looked at with the same settings.
-    void present(const DataSpec& data);
+    void present(const DataSpec& data, const ImageTransforms& transforms = {});
     /// Lists the columns below the field of the label.
     void serve(QLineEdit& label);
 
@@ -55,6 +56,7 @@ class DataPreviewBox final : public Themed<QWidget> {
     void showWords();
 
     DataSpec data_;
+    ImageTransforms transforms_;
     std::shared_ptr<const DataOverview> overview_;
     OverviewLoader loader_;
     QTimer wait_;                 ///< until typing pauses

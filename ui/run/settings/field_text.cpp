@@ -77,10 +77,11 @@ json::value valueOfText(const FormRow& row, const QString& text) {
         case Editor::Integer:
         case Editor::Real:
             return numberOf(text.toStdString(), row.editor == Editor::Integer);
-        case Editor::Integers: {
+        case Editor::Integers:
+        case Editor::Reals: {
             json::array items;
             for (const std::string& entry : typedList(text.toStdString()))
-                items.push_back(numberOf(entry, true));
+                items.push_back(numberOf(entry, row.editor == Editor::Integers));
             return items;
         }
         case Editor::Texts: {

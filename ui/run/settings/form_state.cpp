@@ -106,6 +106,12 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
     return std::ranges::any_of(kOnlyTrained, [&](std::string_view group) { return isWithin(path, group); });
 }
 
+bool isForImages(std::string_view path) {
+    static constexpr std::string_view kPaths[]{"data.normalise",   "data.mean",        "data.std",
+                                               "data.random_crop", "data.random_flip", "data.keep_values"};
+    return std::ranges::count(kPaths, path) > 0;
+}
+
 std::optional<double> fallbackOf(const std::string& path, const RunSpec& spec) {
     if (!traitsOf(spec).represented || !isWithin(path, "cluster")) return {};
     const Gpu gpu = gpuOf(GpuSpec{.kind = spec.cluster.gpu.kind});
@@ -145,6 +151,7 @@ std::vector<ShownRow> shownRowsOf(const SettingsDocument& document, const std::s
             row.applies ? reasonToRefuse(row.path, spec, traits) : reasonNotToApply(row.path, spec);
         const bool wrong = std::ranges::count(document.problems(), row.path, &Problem::where) > 0;
         if (((!row.applies && !reason) || isForOtherModelSize(row.path, spec)) && !wrong) continue;
+        if (isForImages(row.path) && !document.readable().data().shape.isImage() && !wrong) continue;
         ShownRow& shown = rows.emplace_back(ShownRow{std::move(row)});
         shown.fallback = fallbackOf(shown.row.path, spec);
         if (reason)

@@ -42,7 +42,7 @@ QString reasonOf(const Problem& problem) {
 
 }  // namespace
 
-/// The rows, painted: up to 128 layers of widgets would make the form slow.
+/// The rows, painted: hundreds of layers of widgets would make the form slow.
 class LayerList::Table final : public QWidget {
   public:
     explicit Table(LayerList& list) : QWidget(&list), list_(list) {

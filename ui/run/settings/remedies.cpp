@@ -225,6 +225,10 @@ void headsFromWidth(RunSpec& spec, Facts) {
 }
 void groupNorm(RunSpec& spec, Facts) {
     if (auto* lenet = std::get_if<LenetModel>(&spec.model)) lenet->norm = Norm::Group;
+    if (!std::holds_alternative<LayersModel>(spec.model)) return;
+    LayersModel model = std::get<LayersModel>(spec.model);
+    std::ranges::replace(model.layers, textOf(LayerName::BatchNorm), textOf(NormWords{}));
+    replaceModel(spec, model);
 }
 void onePartPerOwner(RunSpec& spec, Facts data) {
     if (auto* labels = std::get_if<LabelsSplit>(&spec.split)) labels->perWorker = data.shape.classes;
@@ -362,6 +366,12 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
          {choose<&FederatedAlgorithm::correction, ClientCorrection::None>, sgd, noDefence, noPrivacy}},
         {"algorithm.buffer", {noBuffer, simulate, noPrivacy}},
         {"batch_split", {reset<&RunSpec::batchSplit>, iid, noAttack, noDefence, groupNorm, dataParallel}},
+        {"algorithm.baselines", {choose<&FederatedAlgorithm::baselines, false>, noPrivacy}},
+        {"data.normalise", {clear<&RunSpec::images, &ImageTransforms::normalise>}},
+        {"data.mean", {clear<&RunSpec::images, &ImageTransforms::given>}},
+        {"data.std", {clear<&RunSpec::images, &ImageTransforms::given>}},
+        {"data.random_crop", {clear<&RunSpec::images, &ImageTransforms::cropPadding>}},
+        {"data.random_flip", {clear<&RunSpec::images, &ImageTransforms::flip>}},
         {"split.kind", {iid, digits, dataParallel}},
         {"split.missing", {reset<&RunSpec::missingParts>}},
         {"split.quantity_skew", {reset<&RunSpec::quantitySkew>}},
@@ -371,7 +381,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"model.width", {divisibleWidths}},
         {"model.heads", {divisibleWidths, headsFromWidth, tensorFromHeads}},
         {"model.kv_heads", {tensorFromHeads}},
-        {"model.layers", {divisibleWidths, dropConvolutions, modelFromData}},
+        {"model.layers", {divisibleWidths, groupNorm, dropConvolutions, modelFromData}},
         {"model.norm", {groupNorm}},
         {"model.frozen", {clear<weights, &WeightsSpec::frozen>}},
         {"model.weights",

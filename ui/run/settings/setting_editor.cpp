@@ -98,6 +98,7 @@ void SettingEditor::makeField() {
         case Editor::Folder:
         case Editor::File:
         case Editor::Integers:
+        case Editor::Reals:
         case Editor::Pairs:
             return makeText();
         case Editor::Texts:

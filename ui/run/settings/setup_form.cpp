@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ui/kit/widgets.h"
 #include "ui/run/settings/demo_edits.h"
 #include "ui/run/settings/front_page.h"
 #include "ui/run/settings/layer_list.h"
@@ -115,7 +116,7 @@ void SetupForm::refresh() {
     upToDate_.clear();
     keepingRowInPlace([this] {
         page(section_);
-        preview_->present(document_.readable().spec().data);
+        preview_->present(document_.readable().spec().data, document_.readable().spec().images);
         preview_->setSaidElsewhere(inFormLabels(QString::fromStdString(failure_.what), failure_.where));
     });
     updateTabOrder();
@@ -127,7 +128,13 @@ SettingsPage* SetupForm::makePage(Section section) {
     applyTheme(*made);
     if (section == Section::Strategy)
         made->attach({{"algorithm.partition", "algorithm.split_points"}, stages_, stages_->tabOrder()});
-    if (section == Section::Data) made->attach({{"data.path"}, preview_, {&preview_->table()}});
+    if (section == Section::Data)
+        made->attach({{"data.random_flip", "data.path"}, preview_, {&preview_->table()}});
+    if (section == Section::Model) {
+        QPushButton* fromFile = styledButton(tr("From a PyTorch file…"), ButtonStyle::Secondary);
+        connect(fromFile, &QPushButton::clicked, this, &SetupForm::modelFileWanted);
+        made->attach({{"model.kind"}, fromFile, {fromFile}});
+    }
     connect(made, &SettingsPage::itemAdded, this, &SetupForm::reveal);
     widget()->layout()->addWidget(made);
     return made;
@@ -145,6 +152,8 @@ FormPage& SetupForm::page(std::optional<Section> section) {
     wanted->present(state_);
     if (section == Section::Strategy && !stages_->isHidden())
         stages_->present(document_.resolved(), document_.problems().empty());
+    if (section == Section::Data)
+        preview_->present(document_.readable().spec().data, document_.readable().spec().images);
     if (const SettingEditor* label = section == Section::Data ? wanted->editor("data.label") : nullptr)
         preview_->serve(static_cast<QLineEdit&>(*label->field()));
     return *wanted;

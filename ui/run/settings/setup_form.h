@@ -73,6 +73,7 @@ class SetupForm final : public Themed<QScrollArea> {
 
   Q_SIGNALS:
     void sweepWanted(const rondo::ui::SweepAxis& axis);
+    void modelFileWanted();
     void pageChanged();
     void rebuilt();        ///< tabOrder() has changed
     void settingWanted();  ///< a setting is about to get the keyboard, so the form has to be visible

@@ -27,6 +27,7 @@ JoinProcess::JoinProcess(Role role, QString program, QObject* parent)
 }
 
 void JoinProcess::join(const JoinPlace& place) {
+    ownDataNotes_.clear();
     letGo();
     place_ = place;
     everJoined_ = false;
@@ -107,7 +108,12 @@ void JoinProcess::onStatus(const JoinStatus& status) {
             everJoined_ = true;
             tries_ = 0;
             return become(State::Joined);
+        case JoinStatus::Kind::OwnData:
+            ownDataNotes_ << textOf(status.why);
+            Q_EMIT changed();
+            return;
         case JoinStatus::Kind::Training:
+            ownDataNotes_.clear();
             part_ = Part{status.rank, status.workers, textOf(status.run), textOf(status.privacy)};
             why_.clear();
             return become(State::Joined);

@@ -66,6 +66,7 @@ class JoinProcess final : public QObject {
     QString whyWithoutPart() const {
         return why_;
     }  ///< joined, but left out of the current run; empty: it has a part
+    QString ownDataNote() const { return ownDataNotes_.join(u' '); }  ///< about the latest run; may be empty
     int againIn() const { return againIn_; }
     QString whyAway() const { return why_; }  ///< empty after leave(), and before join()
     bool endedWell() const { return well_; }  ///< the class is over
@@ -93,6 +94,7 @@ class JoinProcess final : public QObject {
     ChildProcess process_;
     int departures_ = 0;  ///< counts letGo(), so that start() notices when a slot has left the class
     State state_ = State::Away;
+    QStringList ownDataNotes_;
     QString name_, why_;
     std::optional<Part> part_;
     int againIn_ = 0, tries_ = 0;

@@ -36,9 +36,15 @@ void ClientBars::present(const std::optional<Report>& report) {
 }
 
 QString ClientBars::textOf(const ClientScore& score) const {
+    QString baselines;
+    if (score.aloneAccuracy)
+        baselines = tr("; alone %1").arg(QString::fromStdString(formatPercent(*score.aloneAccuracy)));
+    if (score.pooledAccuracy)
+        baselines += tr("; pooled %1").arg(QString::fromStdString(formatPercent(*score.pooledAccuracy)));
     return (estimates_ ? tr("Client %1, about %2, from %3 with its labels") : tr("%1, %2 on %3"))
-        .arg(QString::fromStdString(score.name), accuracyTextOf(score),
-             countedText(score.testSamples, tr("1 test sample"), tr("%1 test samples")));
+               .arg(QString::fromStdString(score.name), accuracyTextOf(score),
+                    countedText(score.testSamples, tr("1 test sample"), tr("%1 test samples"))) +
+           baselines;
 }
 
 bool ClientBars::event(QEvent* event) {
@@ -48,6 +54,21 @@ bool ClientBars::event(QEvent* event) {
         static_cast<std::size_t>(std::max(0, help->x()) * std::ssize(scores_) / std::max(1, width()));
     QToolTip::showText(help->globalPos(), plainTip(textOf(scores_[std::min(bar, scores_.size() - 1)])), this);
     return true;
+}
+
+double ClientBars::paintKey(QPainter& painter) const {
+    const QFontMetricsF metrics(painter.font());
+    const double line = metrics.height();
+    double left = width();
+    painter.setPen(theme().text);
+    for (const auto& [name, colour] : {std::pair(tr("Pooled"), theme().line),
+                                       {tr("Federated"), theme().accent},
+                                       {tr("Alone"), theme().update}}) {
+        left -= metrics.horizontalAdvance(name) + 1.4 * line;
+        painter.fillRect(QRectF(left + 0.5 * line, 0.2 * line, 0.6 * line, 0.6 * line), colour);
+        painter.drawText(QPointF(left + 1.3 * line, metrics.ascent()), name);
+    }
+    return left;
 }
 
 void ClientBars::paintEvent(QPaintEvent* /*event*/) {
@@ -62,21 +83,40 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
         painter.drawText(box, static_cast<int>(alignment),
                          metrics.elidedText(text, Qt::ElideMiddle, box.width()));
     };
-    write(QRectF(0, 0, width(), line), Qt::AlignLeft,
-          estimates_ ? tr("Accuracy by client (estimated)") : tr("Accuracy by client (n: test samples)"),
-          theme().mutedText);
+    const double room = showsBaselines() ? paintKey(painter) : width();
+    QString title =
+        estimates_ ? tr("Accuracy by client (estimated)") : tr("Accuracy by client (n: test samples)");
+    if (metrics.horizontalAdvance(title) > room) title = estimates_ ? tr("Est. accuracy") : tr("Accuracy");
+    if (metrics.horizontalAdvance(title) <= room)
+        write(QRectF(0, 0, room, line), Qt::AlignLeft, title, theme().mutedText);
     const bool labelsEach = step >= metrics.horizontalAdvance(QStringLiteral("n = 888 "));
     const double bottom = height() - (labelsEach && !estimates_ ? 2 : 1) * line;
     const double rise = std::max(0.0, bottom - (labelsEach ? 2 : 1) * line);
     for (std::size_t i = 0; i < scores_.size(); ++i) {
         const ClientScore& score = scores_[i];
         const double left = step * static_cast<double>(i),
-                     top = bottom - rise * score.testAccuracy.value_or(0);
-        const double gap = step >= 4 ? step / 5 : 0;
-        painter.fillRect(QRectF(left + gap, top, std::max(1.0, step - 2 * gap), bottom - top + 1),
-                         theme().accent);
+                     gap = step < 4 ? 0 : step / (showsBaselines() ? 12 : 5);
+        const double wide = (step - 2 * gap) / (showsBaselines() ? 3 : 1);
+        const bool labelsAll = showsBaselines() && wide >= metrics.horizontalAdvance(QStringLiteral("100%"));
+        const auto bar = [&](int place, std::optional<double> accuracy, const QColor& colour) {
+            if (!accuracy) return;
+            const QRectF box(left + gap + place * wide, bottom - rise * *accuracy, std::max(1.0, wide),
+                             rise * *accuracy + 1);
+            painter.fillRect(box, colour);
+            if (labelsAll)
+                write({box.left(), box.top() - line, wide, line}, Qt::AlignCenter,
+                      tr("%1%").arg(qRound(100 * *accuracy)), theme().text);
+        };
+        bar(2, score.pooledAccuracy, theme().line);
+        bar(showsBaselines() ? 1 : 0, score.testAccuracy, theme().accent);
+        bar(0, score.aloneAccuracy, theme().update);
         if (!labelsEach) continue;
-        write({left, top - line, step, line}, Qt::AlignCenter, accuracyTextOf(score), theme().text);
+        const double top =
+            bottom -
+            rise * std::max({score.aloneAccuracy, score.testAccuracy, score.pooledAccuracy}).value_or(0);
+        if (!labelsAll)
+            write({left, top - line, step, line}, Qt::AlignCenter, accuracyTextOf(score),
+                  showsBaselines() ? theme().accent : theme().text);
         write({left, bottom, step, line}, Qt::AlignCenter, QString::fromStdString(score.name), theme().text);
         if (!estimates_)
             write({left, bottom + line, step, line}, Qt::AlignCenter,

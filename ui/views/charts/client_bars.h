@@ -16,10 +16,13 @@ class ClientBars final : public Themed<QWidget> {
     void present(const std::optional<Report>& report);
     bool isEmpty() const { return scores_.empty(); }
     bool showsEstimates() const { return estimates_; }
+    bool showsBaselines() const { return !isEmpty() && scores_.front().pooledAccuracy.has_value(); }
 
   private:
     void paintEvent(QPaintEvent* event) override;
     bool event(QEvent* event) override;
+    /// Returns the width that is left for the title.
+    double paintKey(QPainter& painter) const;
     QString textOf(const ClientScore& score) const;
 
     std::vector<ClientScore> scores_;  ///< sorted, and only those with an accuracy

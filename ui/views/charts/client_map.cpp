@@ -10,8 +10,11 @@
 #include <cmath>
 #include <utility>
 
+#include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/plot_frame.h"
+#include "ui/kit/widgets.h"
+#include "ui/run/store/data_names.h"
 #include "ui/tr.h"
 #include "ui/views/charts/trust_marks.h"
 #include "ui/views/topology/federated_round.h"
@@ -51,19 +54,11 @@ QString outcomeWords(const ClientHistory::Client& client) {
     return {};
 }
 
-QString clientName(const RunStore& store, int number) {
-    const auto& report = store.result();
-    const auto index = static_cast<std::size_t>(number);
-    return report && index < report->clientScores.size()
-               ? QString::fromStdString(report->clientScores[index].name)
-               : QString::number(number);
-}
-
 QString clientTip(const RunStore& store, int number, bool secret) {
     const ClientHistory& clients = store.clients();
     const ClientHistory::Client& client = clients.client(number);
     QStringList lines;
-    QString head = tr("Client %1").arg(number);
+    QString head = clientTitle(store, number);
     if (const auto device = clients.device(number)) head += QStringLiteral(", ") + deviceName(device);
     const auto seat = clients.seat(number);
     if (seat == ClientHistory::Seat::Empty) return tr("Seat %1 is empty").arg(number);
@@ -72,7 +67,9 @@ QString clientTip(const RunStore& store, int number, bool secret) {
     QStringList labels;
     const auto samples = clients.samplesOf(number);
     for (std::size_t label = 0; label < samples.size(); ++label)
-        if (samples[label] > 0) labels << tr("%1 with label %2").arg(countText(samples[label])).arg(label);
+        if (const QString name = labelName(store, static_cast<int>(label)); samples[label] > 0)
+            labels << tr("%1 with label %2")
+                          .arg(countText(samples[label]), name.isEmpty() ? QString::number(label) : name);
     if (clients.hasOwnData(number)) lines << tr("Its labels are private");
     if (!labels.isEmpty()) lines << tr("Samples: %1").arg(labels.join(QStringLiteral(", ")));
     if (!secret && store.trust().lies(number)) lines << tr("Byzantine client");
@@ -256,9 +253,10 @@ void ClientMap::paintAxes(QPainter& painter, const Bands& bands) const {
         static_cast<int>(tickStep(count, std::max(1, static_cast<int>(bands.axis.width() / widest + 1e-6)))));
     for (int client = 0; client < count; client += step) {
         const QRectF box = boxAround(columnIn(bands.axis, client).center(), widest, bands.axis.height());
+        QStringList wordings{clientName(store_, client), QString::number(client)};
+        wordings.removeAll(QString());
         if (box.right() <= width() + theme().space(1))
-            paintFittingText(painter, box, {clientName(store_, client), QString::number(client)},
-                             Qt::AlignCenter);
+            paintFittingText(painter, box, wordings, Qt::AlignCenter);
     }
 }
 
@@ -313,7 +311,8 @@ bool ClientMap::event(QEvent* event) {
     const auto* help = static_cast<QHelpEvent*>(event);
     const int client = clientAt(help->pos());
     QToolTip::showText(help->globalPos(),
-                       client >= 0 ? clientTip(store_, client, focus_.liarsHidden()) : QString(), this);
+                       client >= 0 ? plainTip(clientTip(store_, client, focus_.liarsHidden())) : QString(),
+                       this);
     return true;
 }
 

@@ -14,8 +14,6 @@ namespace rondo::ui {
 QString deviceName(std::optional<DeviceKind> device);
 /// What became of the latest update: "aggregated", "late"; a dash if the client was never selected.
 QString outcomeWords(const ClientHistory::Client& client);
-/// Its name in the data, which the report has; otherwise its number.
-QString clientName(const RunStore& store, int number);
 /// A few lines about a client. With `secret`, they don't reveal whether it is Byzantine.
 QString clientTip(const RunStore& store, int number, bool secret);
 

@@ -7,6 +7,7 @@
 #include <QFormLayout>
 #include <QLabel>
 #include <QLineEdit>
+#include <QMenu>
 #include <QProgressBar>
 #include <QPushButton>
 #include <QSysInfo>
@@ -91,13 +92,18 @@ QFormLayout* JoinDialog::makeForm(const JoinPlace& known, const Theme& theme) {
     name_.edit->setPlaceholderText(QSysInfo::machineHostName());
     data_ = addField(*form_, tr("&Own data"), known.data, "joinData");
     data_.edit->setPlaceholderText(tr("none"));
-    auto* browse =
-        new QAction(QIcon(icon(QStringLiteral("open"), theme.mutedText)), tr("Choose a folder"), this);
+    auto* browse = new QAction(QIcon(icon(QStringLiteral("open"), theme.mutedText)),
+                               tr("Choose a file or folder"), this);
     data_.edit->addAction(browse, QLineEdit::TrailingPosition);
-    connect(browse, &QAction::triggered, this, [this] {
-        const QString folder = QFileDialog::getExistingDirectory(this, tr("Own data"), data_.edit->text());
-        if (!folder.isEmpty()) data_.edit->setText(folder);
-    });
+    auto* menu = new QMenu(this);
+    for (const bool file : {true, false})
+        menu->addAction(file ? tr("File…") : tr("Folder…"), this, [this, file] {
+            const QString path =
+                file ? QFileDialog::getOpenFileName(this, tr("Own data"), data_.edit->text())
+                     : QFileDialog::getExistingDirectory(this, tr("Own data"), data_.edit->text());
+            if (!path.isEmpty()) data_.edit->setText(path);
+        });
+    connect(browse, &QAction::triggered, menu, [menu] { menu->popup(QCursor::pos()); });
     if (role_ == JoinProcess::Role::Viewer)
         for (const int row : {3, 4}) form_->setRowVisible(row, false);
     return form_;

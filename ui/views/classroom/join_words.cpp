@@ -98,9 +98,8 @@ Judged judgeName(const QString& typed) {
 }
 
 Judged judgeFolder(const QString& typed) {
-    if (typed.trimmed().isEmpty())
-        return {Entry::Right, tr("Optional: a folder of private data for federated learning")};
-    if (!QFileInfo(typed.trimmed()).isDir()) return {Entry::Wrong, tr("There is no such folder")};
+    if (typed.trimmed().isEmpty()) return {Entry::Right, tr("Optional: private data for federated learning")};
+    if (!QFileInfo::exists(typed.trimmed())) return {Entry::Wrong, tr("There is no such file or folder")};
     return {Entry::Right, tr("The data never leaves this computer")};
 }
 
@@ -124,7 +123,9 @@ QString joinErrorText(const JoinProcess& process) {
     return tr("Could not join the class. %1").arg(closed(sentence(process.whyAway())));
 }
 
-CardWords cardWords(const JoinProcess& process, quint64 lost) {
+namespace {
+
+CardWords connectionWords(const JoinProcess& process, quint64 lost) {
     using State = JoinProcess::State;
     const bool worker = process.role() == JoinProcess::Role::Worker;
     const QString host = process.place().address.trimmed();
@@ -173,6 +174,15 @@ CardWords cardWords(const JoinProcess& process, quint64 lost) {
     return {worker ? tr("This computer is not in the class at %1").arg(host)
                    : tr("The class at %1 can't be watched").arg(host),
             why, true};
+}
+
+}  // namespace
+
+CardWords cardWords(const JoinProcess& process, quint64 lost) {
+    CardWords words = connectionWords(process, lost);
+    if (!words.detail.isEmpty() && !process.ownDataNote().isEmpty())
+        words.detail += u' ' + process.ownDataNote();
+    return words;
 }
 
 }  // namespace rondo::ui

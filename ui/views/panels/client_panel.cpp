@@ -3,12 +3,15 @@
 #include <QBoxLayout>
 #include <QHeaderView>
 #include <QLabel>
+#include <QMetaMethod>
 #include <QScrollBar>
 #include <QTableView>
 #include <cmath>
 
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/widgets.h"
+#include "ui/run/store/data_names.h"
 #include "ui/views/charts/client_bars.h"
 #include "ui/views/charts/client_map.h"
 #include "ui/views/charts/trust_marks.h"
@@ -49,7 +52,8 @@ QString ClientModel::textOf(int number, int column) const {
     const ClientHistory::Client& client = clients.client(number);
     switch (column) {
         case Number:
-            return clientName(store_, number);
+            return clientName(store_, number).isEmpty() ? QString::number(number)
+                                                        : clientName(store_, number);
         case Device:
             return deviceName(clients.device(number));
         case Samples:
@@ -93,7 +97,7 @@ QVariant ClientModel::data(const QModelIndex& index, int role) const {
         case Qt::DisplayRole:
             return textOf(index.row(), index.column());
         case Qt::ToolTipRole:
-            return clientTip(store_, index.row(), focus_.liarsHidden());
+            return plainTip(clientTip(store_, index.row(), focus_.liarsHidden()));
         case Qt::DecorationRole:
             return index.column() == Number ? markOf(index.row()) : QVariant();
         case Qt::TextAlignmentRole:
@@ -156,7 +160,13 @@ ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
       round_(addLine("title")),
       trust_(addLine()),
       labels_(addLine("muted")),
-      traffic_(addLine("muted")) {
+      traffic_(addLine("muted")),
+      baselines_(styledButton(tr("Add baselines"), ButtonStyle::Secondary)) {
+    baselines_->setToolTip(
+        tr("Runs again, and then trains each client alone and one model on all data pooled"));
+    connect(baselines_, &QPushButton::clicked, this, &ClientPanel::baselinesWanted);
+    addToColumn(baselines_);
+    baselines_->hide();
     setPicture(makePicture());
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset) table_->setCurrentIndex({});  // the selected client belonged to the run before
@@ -198,7 +208,7 @@ void ClientPanel::arrangeParts() {
     const bool stacked = height() >= 24 * em, beside = !stacked && width() >= 64 * em && !theme().sparse;
     parts_->setDirection(stacked ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
     // Measured accuracies are the result, whereas estimates only take room that is left.
-    const bool isResult = !bars_->isEmpty() && !bars_->showsEstimates();
+    const bool isResult = !bars_->isEmpty() && (!bars_->showsEstimates() || bars_->showsBaselines());
     bars_->setVisible(isResult || (!bars_->isEmpty() && (stacked || beside)));
     map_->setVisible(!isResult || stacked || beside);
     table_->setVisible(stacked || (beside && !isResult));
@@ -257,6 +267,11 @@ void ClientPanel::refresh() {
     const bool any = store_.clients().count() > 0;
     const bool wasShown = map_->isVisible(), hadBars = !bars_->isEmpty();
     bars_->present(store_.result());
+    const auto* federated = std::get_if<FederatedAlgorithm>(&store_.spec().algorithm);
+    // A copy of the panel in a lesson or an exported picture cannot start a run.
+    baselines_->setVisible(federated && !federated->baselines && !bars_->isEmpty() &&
+                           !std::holds_alternative<DifferentialPrivacySpec>(store_.spec().privacy) &&
+                           isSignalConnected(QMetaMethod::fromSignal(&ClientPanel::baselinesWanted)));
     showWords(any);
     showPicture(
         any,

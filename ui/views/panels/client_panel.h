@@ -9,6 +9,7 @@
 
 class QBoxLayout;
 class QLabel;
+class QPushButton;
 class QTableView;
 
 namespace rondo::ui {
@@ -53,6 +54,9 @@ class ClientPanel final : public RunPanel {
     ClientMap& map() { return *map_; }
     QTableView& table() { return *table_; }
 
+  Q_SIGNALS:
+    void baselinesWanted();
+
   protected:
     void themeChanged() override;
 
@@ -75,6 +79,7 @@ class ClientPanel final : public RunPanel {
     QTableView* table_;
     QBoxLayout* parts_ = nullptr;  ///< the bars, the map and the table
     QLabel *round_, *trust_, *labels_, *traffic_;
+    QPushButton* baselines_;
 };
 
 }  // namespace rondo::ui

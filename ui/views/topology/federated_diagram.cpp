@@ -8,8 +8,10 @@
 #include "engine/algorithms/robustness/attacks.h"
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
+#include "ui/run/store/data_names.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/tr.h"
 #include "ui/views/topology/federated_devices.h"
@@ -30,7 +32,7 @@ class FederatedDiagram final : public Diagram {
           offline_(scene.run().spec()) {}
 
     bool follow(const RunStore::Changes& changes) override {
-        return changes.has<ClientsDescribed, LiarsDescribed, FaultHappened>();
+        return changes.state || changes.has<ClientsDescribed, LiarsDescribed, FaultHappened>();
     }
     bool isOutdated() const override {
         return (grid_.shown < clients_ || offline_.possible()) && arrangedFor_ != keyOf(round());
@@ -48,6 +50,7 @@ class FederatedDiagram final : public Diagram {
                              .seat = history().seat(client)});
         }
         labels.reserve(grid_.bounds());
+        if (showsNames()) paintNames(painter);
     }
 
     void paintLive(QPainter& painter, LabelPlacer& labels) const override {
@@ -137,6 +140,19 @@ class FederatedDiagram final : public Diagram {
                      wires = std::clamp(0.21 * area.height(), 1.9 * unit, 6 * unit);
         grid_ = DeviceGrid::within(area.adjusted(0, serverHeight + wires, 0, 0), clients_,
                                    scene_.theme.sparse ? 0.85 * unit : unit);
+        if (showsNames()) {  // one row, spread out for the names below it
+            const double height =
+                std::clamp(area.height() - serverHeight - wires - 1.2 * unit, unit, 7.5 * unit);
+            const double width = std::min(area.width() / clients_, 8 * unit),
+                         device = std::min(height, 1.4 * width);
+            grid_ = {clients_,
+                     clients_,
+                     {area.center().x() - clients_ * width / 2,
+                      area.center().y() + (serverHeight + wires - 1.2 * unit - height) / 2},
+                     {width, height},
+                     {0.52 * device, 0.82 * device},
+                     {}};
+        }
         const double top = std::max(area.top(), grid_.origin.y() - 1.6 * wires - serverHeight);
         server_ = QRectF(area.center().x() - 0.625 * serverHeight, top, 1.25 * serverHeight, serverHeight);
         chooseShownClients();
@@ -156,6 +172,38 @@ class FederatedDiagram final : public Diagram {
   private:
     using RoundKey = std::pair<int, std::size_t>;
     static RoundKey keyOf(const FederatedRound& round) { return {round.number, round.results.size()}; }
+
+    bool showsNames() const {
+        constexpr int kMaxNamed = 10;
+        return clients_ <= kMaxNamed && !clientName(scene_.run(), clients_ - 1).isEmpty();
+    }
+    void paintNames(QPainter& painter) const {
+        painter.setFont(captionFont(scene_.theme));
+        painter.setPen(scene_.theme.text);
+        const QFontMetricsF metrics(painter.font());
+        for (const int client : shown_) {
+            const QRectF box = boxOf(client);
+            painter.drawText(boxAround({box.center().x(), box.bottom() + 0.7 * metrics.height()},
+                                       grid_.cell.width(), metrics.height()),
+                             Qt::AlignCenter,
+                             metrics.elidedText(clientTitle(scene_.run(), client), Qt::ElideMiddle,
+                                                grid_.cell.width() - 4));
+        }
+    }
+    /// A few classes with names get an entry each.
+    std::vector<KeyEntry> labelKeys() const {
+        constexpr int kMaxNamed = 5, kMaxLength = 14;
+        std::vector<KeyEntry> entries;
+        for (int label = 0; label < history().labels(); ++label) {
+            const QString name = labelName(scene_.run(), label);
+            if (name.isEmpty() || label == kMaxNamed) return {labelKey(scene_, history().labels())};
+            entries.push_back({name.size() > kMaxLength ? name.left(kMaxLength - 1) + u'…' : name,
+                               [label](QPainter& painter, const QRectF& box) {
+                                   paintRoundedBox(painter, box, 2, classColour(label));
+                               }});
+        }
+        return entries;
+    }
 
     void chooseShownClients() {
         const FederatedRound round = this->round();
@@ -331,7 +379,10 @@ class FederatedDiagram final : public Diagram {
         if (std::holds_alternative<DifferentialPrivacySpec>(scene_.spec().privacy))
             notes.emplace_back(privacyWordings(), LabelTone::Pill);
         if (const std::optional<int> client = slowestClient())
-            notes.push_back({{tr("Slowest: client %1").arg(*client)}, LabelTone::Alert});
+            notes.push_back({{clientName(scene_.run(), *client).isEmpty()
+                                  ? tr("Slowest: client %1").arg(*client)
+                                  : tr("Slowest: %1").arg(clientName(scene_.run(), *client))},
+                             LabelTone::Alert});
         if (const auto rank = scene_.bottleneck.rank;
             rank && *rank < scene_.workers() && scene_.machineOf(*rank))
             notes.push_back({{tr("Slowest: %1").arg(scene_.nameOf(*rank))}, LabelTone::Alert});
@@ -398,7 +449,7 @@ class FederatedDiagram final : public Diagram {
         for (const auto seat : {ClientHistory::Seat::Phone, ClientHistory::Seat::Simulated})
             if (history().seatsOf(seat) > 0) entries.push_back(seatKey(scene_.theme, seat));
         if (history().count() > 0 && !hidesAllLabels())
-            entries.push_back(labelKey(scene_, history().labels()));
+            std::ranges::move(labelKeys(), std::back_inserter(entries));
         if (!offlineShown_.empty()) fatesSeen_.insert(UpdateFate::DroppedOut);
         if (attackers() > 0) entries.push_back(byzantineKey(scene_.theme));
         for (const UpdateFate fate :

@@ -1,0 +1,89 @@
+#include "engine/training/coordinator/client_baselines.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "engine/base/plain_number.h"
+#include "engine/base/random.h"
+#include "engine/base/text.h"
+#include "engine/results/client_scores.h"
+#include "engine/training/ranks/torch_clients.h"
+#include "engine/training/tensors/evaluator.h"
+
+namespace rondo {
+
+namespace {
+
+constexpr std::int64_t kMaxClientsAlone = 50;
+
+/// A client without a server, who therefore has nothing to correct, compress or attack.
+RunSpec settingsOfLoneClient(const RunSpec& run) {
+    return {.seed = run.seed,
+            .batch = run.batch,
+            .accumulation = run.accumulation,
+            .images = run.images,
+            .distill = run.distill,
+            .optimizer = run.optimizer,
+            .clipNorm = run.clipNorm,
+            .algorithm = FederatedAlgorithm{.localEpochs = traitsOf(run).localEpochs}};
+}
+
+/// In how many rounds the average sample was trained on.
+double roundsPerSample(const Report& report, const ClientSplit& split) {
+    double uses = 0, samples = 0;
+    for (std::size_t client = 0; client < std::min(report.clients.size(), split.amounts().size()); ++client) {
+        const auto own = static_cast<double>(split.amounts()[client]);
+        uses += own * static_cast<double>(report.clients[client].rounds);
+        samples += own;
+    }
+    return uses / std::max(1.0, samples);
+}
+
+}  // namespace
+
+std::string addBaselines(Report& report, const Dataset& data, const ClientSplit& split,
+                         const ModelPlan& model, std::span<const float> initial,
+                         const std::stop_token& stop) {
+    const RunSpec spec = settingsOfLoneClient(report.spec);
+    const double federatedRounds = roundsPerSample(report, split);
+    const auto rounds = static_cast<std::int64_t>(std::ceil(federatedRounds));
+    const double lastFraction = federatedRounds - static_cast<double>(rounds - 1);
+    const auto scoresAfterTraining = [&](std::span<const std::int64_t> samples) {
+        // A second client holds the samples of the last round, which may be a partial pass.
+        std::vector parts(2, std::vector(samples.begin(), samples.end()));
+        Random(seedFor(static_cast<std::uint64_t>(spec.seed), "baseline")).shuffle(std::span(parts[1]));
+        parts[1].resize(
+            static_cast<std::size_t>(std::llround(lastFraction * static_cast<double>(samples.size()))));
+        ClientData own{ClientSplit(parts)};
+        DetachedClients lone(spec, LearningRates(report.spec, report.steps), data.train, own, model, initial);
+        for (std::int64_t round = 0; round < rounds && !stop.stop_requested(); ++round)
+            lone.clients.train(round + 1 < rounds ? 0 : 1, round * report.steps / rounds);
+        Report scored{.spec = report.spec};
+        scoreClients(scored, data, split, predictedClasses(lone.replica, data.test, data.test.size()));
+        return scored.clientScores;
+    };
+    std::vector<std::int64_t> all;
+    for (std::int64_t client = 0; client < split.clients(); ++client)
+        std::ranges::copy(split.samplesOf(client), std::back_inserter(all));
+    std::vector<ClientScore> scores = report.clientScores;
+    const std::vector<ClientScore> pooled = scoresAfterTraining(all);
+    for (std::size_t client = 0; client < scores.size(); ++client)
+        scores[client].pooledAccuracy = pooled[client].testAccuracy;
+    const std::int64_t alone = std::min<std::int64_t>(split.clients(), kMaxClientsAlone);
+    for (std::int64_t i = 0; i < alone && !stop.stop_requested(); ++i) {
+        const std::int64_t client = i * split.clients() / alone;
+        const auto place = static_cast<std::size_t>(client);
+        scores[place].aloneAccuracy = scoresAfterTraining(split.samplesOf(client))[place].testAccuracy;
+    }
+    if (stop.stop_requested()) return "The run was stopped, so it has no baselines.";
+    report.clientScores = std::move(scores);
+    const std::string passes =
+        roundedNumber(federatedRounds * static_cast<double>(traitsOf(spec).localEpochs));
+    const std::string text = "The baselines made " + passes + (passes == "1" ? " pass" : " passes") +
+                             " over their data, like the average federated client.";
+    return alone == split.clients() ? text
+                                    : text + " Only " + std::to_string(alone) + " of the " +
+                                          counted(split.clients(), "client") + " also trained alone.";
+}
+
+}  // namespace rondo

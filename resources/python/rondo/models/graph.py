@@ -1,0 +1,211 @@
+"""Traces a module with torch.fx, and turns the graph into a chain of layers with residual blocks."""
+from __future__ import annotations
+
+import contextlib
+import copy
+import itertools
+import operator
+import os
+import traceback
+from types import FrameType
+from typing import Any, Iterable
+
+import torch
+from torch import fx, nn
+
+from .layers import LOG_SOFTMAX, MODULE_OF, Layer, NoLayerError, UnsupportedModelError, text_of
+
+LIBRARIES = tuple(os.path.dirname(file) + os.sep for file in (torch.__file__, __file__))
+RESHAPES = ("view", "reshape", "flatten", "squeeze")
+
+
+class InputError(UnsupportedModelError):
+    """The module itself does not accept the example."""
+
+
+def refusal(what: str, why: object) -> UnsupportedModelError:
+    return UnsupportedModelError(f"Rondo cannot convert {what}: {why}. To run the code as it is, use rondo-cli launch.")
+
+
+def user_line(frames: Iterable[tuple[FrameType, int]]) -> str:
+    """The place of the first frame outside PyTorch; empty if there is none, as in a plain nn.Sequential."""
+    for frame, line in frames:
+        if not frame.f_code.co_filename.startswith((*LIBRARIES, "<frozen")):
+            return f" at {os.path.basename(frame.f_code.co_filename)}:{line}"
+    return ""
+
+
+def line_of(error: BaseException) -> str:
+    return user_line(reversed(list(traceback.walk_tb(error.__traceback__))))
+
+
+class LineTracer(fx.Tracer):
+    def create_node(self, *args: Any, **kwargs: Any) -> fx.Node:
+        node = super().create_node(*args, **kwargs)
+        frames = itertools.takewhile(lambda entry: entry[0].f_code is not Graph.__init__.__code__, traceback.walk_stack(None))
+        node.meta["line"] = user_line(frames)
+        return node
+
+
+class Graph:
+    """A model's operations in training or evaluation mode, with their results for an example."""
+
+    def __init__(self, model: nn.Module, example: torch.Tensor, training: bool) -> None:
+        self.model, self.training = model, training
+        try:
+            graph = LineTracer().trace(model.train(training))
+            interpreter = fx.Interpreter(fx.GraphModule(model.eval(), graph), garbage_collect_values=False)
+            self.output = interpreter.run(example.clone())
+        except Exception as error:
+            raise refusal("the code" + line_of(error), f"torch.fx cannot trace it ({str(error).splitlines()[0]})") from error
+        self.nodes, self.values = list(graph.nodes), interpreter.env
+        self.own_layers = {node: self.layers_at(node) for node in self.nodes[1:-1] if self.is_operation(node)}
+
+    def is_tensor(self, node: object) -> bool:
+        return isinstance(node, fx.Node) and isinstance(self.values[node], torch.Tensor)
+
+    def is_operation(self, node: fx.Node) -> bool:
+        """False for arithmetic on sizes, and for a bare parameter, whose user is refused instead."""
+        asks_size = node.target in ("size", "dim", "numel", getattr)
+        return node.op != "get_attr" and (self.is_tensor(node) or (bool(self.inputs(node)) and not asks_size))
+
+    def inputs(self, node: fx.Node) -> list[fx.Node]:
+        return [one for one in node.all_input_nodes if self.is_tensor(one)]
+
+    def place(self, node: fx.Node) -> str:
+        name = str(getattr(node.target, "__name__", node.target))
+        if node.op == "call_module":
+            name = f"{type(self.model.get_submodule(name)).__name__} ({name.partition('.')[2] or 'the model'})"
+        return name + str(node.meta["line"])
+
+    def layers_at(self, node: fx.Node) -> list[Layer]:
+        try:
+            texts = self.texts_at(node)
+        except (NoLayerError, TypeError) as why:
+            raise refusal(self.place(node), why) from None
+        has_weights = node.op == "call_module" and self.model.get_submodule(str(node.target)).state_dict()
+        return [Layer(text, self.place(node), str(node.target) if has_weights else None) for text in texts if text]
+
+    def texts_at(self, node: fx.Node) -> list[str]:
+        inputs = self.inputs(node)
+        if any(one.op == "get_attr" for one in inputs):
+            raise NoLayerError("it uses a parameter or constant outside a standard layer")
+        if node.op != "call_module" and node.target in (operator.add, torch.add, "add") and len(inputs) == 2 and not node.kwargs:
+            if self.values[inputs[0]].shape != self.values[inputs[1]].shape:
+                raise NoLayerError("a residual connection must add equal shapes")
+            return ["add"]
+        if len(inputs) != 1 or node.args[:1] != (inputs[0],) or not self.is_tensor(node):
+            raise NoLayerError("Rondo has no such layer")
+        before, after = self.values[inputs[0]], self.values[node]
+        arguments: Any = fx.node.map_arg((node.args[1:], dict(node.kwargs)), self.values.__getitem__)
+        name = str(getattr(node.target, "__name__", node.target))
+        module = self.model.get_submodule(name) if node.op == "call_module" else None
+        if type(module) is nn.Flatten or (module is None and name in RESHAPES):
+            if after.shape not in (before.shape, before.flatten(1).shape):
+                raise NoLayerError("a change of shape can only flatten each sample")
+            return ["flatten"] if after.shape != before.shape else []
+        if module is None and name == "mean" and before.dim() == 4:
+            axes = arguments[0][0] if arguments[0] else arguments[1].get("dim")
+            if isinstance(axes, (tuple, list)) and {axis % 4 for axis in axes} == {2, 3}:
+                return ["adaptive avgpool 1", "flatten" if after.dim() == 2 else ""]
+        if module is None and name.rstrip("_") not in MODULE_OF:
+            raise NoLayerError("Rondo has no such layer")
+        layer = MODULE_OF[name.rstrip("_")](*arguments[0], **arguments[1]) if module is None else module
+        text = text_of(layer, before.dim())
+        if module is None and text.startswith("dropout") and not self.training:
+            raise NoLayerError("it also drops values in evaluation; pass training=self.training")
+        in_place = getattr(layer, "inplace", False) or (module is None and name.endswith("_"))
+        if in_place and sum(map(self.is_tensor, inputs[0].users)) > 1:
+            raise NoLayerError("it changes a tensor in place that is used again")
+        return [text]
+
+    def ancestors(self, node: fx.Node) -> list[fx.Node]:
+        chain = [node]
+        while chain[-1].op != "placeholder":
+            chain.append(self.inputs(chain[-1])[0])
+        return chain
+
+    def take(self, start: fx.Node, node: fx.Node, in_block: bool = False) -> list[Layer]:
+        """Removes and returns the layers after `start`, up to `node`."""
+        layers: list[Layer] = []
+        while node is not start:
+            inputs = self.inputs(node)
+            if in_block and len(inputs) == 2:
+                raise refusal(self.place(node), "residual connections cannot be nested or overlap")
+            layers[:0] = self.own_layers.pop(node)
+            node = inputs[0]
+            if len(inputs) == 2:
+                node = next(filter(set(self.ancestors(inputs[1])).__contains__, self.ancestors(node)))
+                branch, shortcut = sorted((self.take(node, end, in_block=True) for end in inputs), key=len, reverse=True)
+                if not any(layer.source for layer in branch + shortcut):
+                    raise refusal(layers[0].place, "a residual block needs a layer with weights")
+                layers[:0] = [Layer("branch"), *branch, *([Layer("shortcut"), *shortcut] if shortcut else [])]
+        return layers
+
+    def layers(self) -> list[Layer]:
+        if not self.is_tensor(self.nodes[-1].args[0]):
+            raise refusal("the model's output", "it must be one tensor of logits")
+        layers = self.take(self.nodes[0], self.nodes[-1].args[0])
+        for unused in self.own_layers:
+            raise refusal(self.place(unused), "the output does not use its result")
+        return layers
+
+
+def check_classifier(layers: list[Layer]) -> None:
+    if not layers or not layers[-1].text.startswith("linear"):
+        raise refusal(layers[-1].place if layers else "this model", "the model must end with a linear layer that gives the logits")
+    used = set()
+    for layer in layers:
+        if layer.text == LOG_SOFTMAX:
+            raise refusal(layer.place, "it can only be the last operation")
+        if layer.source and layer.source in used:
+            raise refusal(layer.place, "its weights are used twice")
+        used.add(layer.source)
+
+
+def check_modules(module: nn.Module) -> None:
+    """Tracing sees neither hooks nor tied weights."""
+    seen: set[int] = set()
+    for name, part in module.named_modules():
+        place = f"{type(part).__name__} ({name or 'the model'})"
+        if part._forward_hooks or part._forward_pre_hooks or part._backward_hooks:
+            raise refusal(place, "it has a hook, as with weight_norm, pruning, or a lazy layer before its first call")
+        if isinstance(part, (nn.DataParallel, nn.parallel.DistributedDataParallel, torch.jit.ScriptModule)):
+            raise refusal(place, "pass the plain nn.Module that it was made from")
+        own = set(map(id, part.parameters(recurse=False)))
+        if own & seen:
+            raise refusal(place, "its weights are tied to another layer's")
+        seen |= own
+
+
+def layers_of(module: nn.Module, example: torch.Tensor) -> list[Layer]:
+    """The layers up to the logits. Their sources are paths in nn.Sequential(module)."""
+    if not isinstance(module, nn.Module) or not isinstance(example, torch.Tensor):
+        raise TypeError(f"expected an nn.Module and a tensor, not {type(module).__name__} and {type(example).__name__}")
+    check_modules(module)
+    # Inside a container, forward() keeps the defaults of further arguments, and a bare layer stays a layer.
+    model = nn.Sequential(copy.deepcopy(module)).cpu().float().eval()
+    example = example.cpu().float() if example.is_floating_point() else example.cpu()
+    with torch.no_grad(), torch.random.fork_rng(devices=[]):
+        try:
+            expected = model(example.clone())
+        except Exception as error:
+            raise InputError(f"The model fails{line_of(error)} on a batch of shape {tuple(example.shape)}: {error}") from error
+        # With one sample, squeezing away the batch would look like flattening.
+        if len(example) == 1:
+            with contextlib.suppress(RuntimeError):
+                expected, example = model(torch.cat([example] * 2)), torch.cat([example] * 2)
+        evaluated = Graph(model, example, training=False)
+        in_evaluation, layers = evaluated.layers(), Graph(model, example, training=True).layers()
+    if example.dim() not in (2, 4) and layers and layers[0].text != "flatten":
+        raise refusal(f"an input of shape {tuple(example.shape)}", "it must be (batch, features) or (batch, channels, height, width)")
+    lasting = ([layer for layer in some if not layer.text.startswith("dropout")] for some in (layers, in_evaluation))
+    for one, other in itertools.zip_longest(*lasting, fillvalue=Layer("")):
+        if (one.text, one.source) != (other.text, other.source):
+            raise refusal(one.place or other.place, "only dropout and batch normalisation may differ between training and evaluation")
+    if not torch.allclose(evaluated.output, expected, rtol=1e-4, atol=1e-6):
+        raise refusal("this model", "its traced graph gives another output, perhaps because += changes a tensor that is used again")
+    if layers and layers[-1].text == LOG_SOFTMAX:
+        layers.pop()  # The cross-entropy loss includes it.
+    check_classifier(layers)
+    return layers

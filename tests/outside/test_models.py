@@ -1,0 +1,223 @@
+"""Converted models train as they do in PyTorch, and whatever Rondo would compute differently is refused."""
+import copy
+import json
+import os
+import re
+import subprocess
+import sys
+import unittest
+
+import numpy
+import torch
+from command_line import CLI, ROOT, CommandLineTest, manual_example
+from torch import nn
+from torch.nn import functional
+
+sys.path[:0] = [str(ROOT / "resources/python"), str(ROOT / "resources/bench")]
+from ddp_gloo import model_of  # noqa: E402
+from rondo.models import UnsupportedModelError, convert, load_weights, tensor_file  # noqa: E402
+
+SAMPLES, STEPS, RATE = 24, 5, 0.05
+PIPELINE = {"kind": "pipeline", "micro_batches": 2}
+STRATEGIES = {
+    "all-reduce": {"algorithm": {"kind": "all_reduce"}, "batch": SAMPLES // 2},
+    "processes": {"algorithm": {"kind": "all_reduce"}, "batch": SAMPLES // 2, "run_on": "processes"},
+    "zero": {"algorithm": {"kind": "zero", "stage": 3}, "batch": SAMPLES // 2},
+    "pipeline": {"algorithm": PIPELINE},
+    "zero bubble": {"algorithm": {**PIPELINE, "schedule": "zb_h1"}},
+    "recomputation": {"algorithm": {**PIPELINE, "recompute": True}},
+    "fedavg": {"algorithm": {"kind": "federated", "clients": 2, "fraction": 1}, "stop": {"rounds": STEPS}},
+}
+
+
+class Custom(nn.Module):
+    def __init__(self, function, **parts):
+        super().__init__()
+        self.function = function
+        for name, part in parts.items():
+            setattr(self, name, part)
+
+    def forward(self, x):
+        return self.function(self, x)
+
+
+def residual(*branch, shortcut=()):
+    return Custom(lambda m, x: m.skip(x) + m.branch(x), branch=nn.Sequential(*branch), skip=nn.Sequential(*shortcut))
+
+
+def cnn():
+    return nn.Sequential(
+        nn.Conv2d(3, 6, 4, padding=3, bias=False), nn.Tanh(), nn.MaxPool2d(3, 2, 1), nn.Conv2d(6, 8, 3, padding="same"), nn.ReLU(),
+        nn.AvgPool2d(3, 1, 1), nn.AdaptiveMaxPool2d(4), residual(nn.Sigmoid(), nn.Conv2d(8, 8, 1)), nn.AdaptiveAvgPool2d(2),
+        Custom(lambda m, x: m.out(x.view(x.size(0), -1)).log_softmax(1), out=nn.Linear(32, 4, bias=False)))
+
+
+def resnet():
+    def conv(inputs, outputs, kernel, stride=1):
+        return nn.Conv2d(inputs, outputs, kernel, stride, kernel // 2, bias=False), nn.BatchNorm2d(outputs)
+
+    return nn.Sequential(*conv(3, 8, 3), nn.ReLU(), residual(*conv(8, 8, 3), nn.ReLU(True), *conv(8, 8, 3)), nn.ReLU(),
+                         residual(*conv(8, 12, 3, 2), nn.ReLU(), *conv(12, 12, 3), shortcut=conv(8, 12, 1, 2)), nn.ReLU(),
+                         Custom(lambda _, x: x.mean((2, 3))), nn.Linear(12, 4))
+
+
+def mlp():
+    return nn.Sequential(nn.Flatten(), nn.Dropout(0.1), nn.Linear(432, 16), nn.Tanh(), nn.Dropout(0.4), nn.Linear(16, 16, bias=False),
+                         residual(nn.Linear(16, 8), nn.Dropout(), nn.Linear(8, 16), shortcut=[nn.Linear(16, 16)]), nn.Linear(16, 4))
+
+
+def floats(model):
+    return torch.cat([tensor.flatten() for tensor in model.state_dict().values() if tensor.is_floating_point()])
+
+
+class Models(CommandLineTest):
+    def setUp(self):
+        super().setUp()
+        torch.manual_seed(1)
+        self.x, self.y = torch.randn(SAMPLES, 3, 12, 12), torch.arange(SAMPLES) % 4
+        self.save("data.npz", self.x)
+
+    def save(self, name, x):
+        numpy.savez(self.folder / name, x_train=x.numpy(), y_train=self.y.numpy(), x_test=x.numpy() / 2, y_test=self.y.numpy())
+
+    def trained(self, model, *options, **settings):
+        self.write("run.json", json.dumps({
+            "run_on": "simulated", "workers": 2, "batch": SAMPLES, "data": {"kind": "npy", "path": "data.npz"}, "stop": {"steps": STEPS},
+            "optimizer": {"kind": "sgd", "learning_rate": RATE}, **settings}))
+        self.report = self.json("run", convert(model, self.x[:1], self.folder), "--weights", "end.safetensors", *options)
+        result = copy.deepcopy(model).eval()
+        load_weights(result, self.folder / "end.safetensors")
+        return result
+
+    def halves(self, settings):
+        """Which samples shared their batch statistics in each step. One-hot samples write that into a running mean."""
+        self.save("marks.npz", torch.eye(SAMPLES))
+        halves, before = [], 0
+        for step in range(1, STEPS + 1):
+            self.write("marks.json", json.dumps({
+                "run_on": "simulated", "workers": 2, "batch": SAMPLES // 2, "data": {"kind": "npy", "path": "marks.npz"},
+                "model": {"kind": "layers", "layers": ["norm batch"]}, "stop": {"steps": step}, **settings}))
+            self.cli("run", "marks.json", "--weights", "marks.safetensors")
+            mean = tensor_file.read(self.folder / "marks.safetensors")[0]["input.norm.running_mean"]
+            halves.append(mean - 0.9 * before > 1e-3)
+            before = mean
+        return halves
+
+    def reference(self, model, halves, statistics):
+        """The running statistics are the `first` worker's, the clients' `mean`, or those of the micro-batches `in turn`."""
+        model = copy.deepcopy(model)
+        for half in halves:
+            parts = []
+            for samples in half, ~half:
+                parts.append(copy.deepcopy(parts[0] if parts and statistics == "in turn" else model))
+                parts[-1].zero_grad()
+                functional.cross_entropy(parts[-1](self.x[samples]), self.y[samples]).backward()
+            for own, one, other in zip(model.parameters(), parts[0].parameters(), parts[1].parameters(), strict=True):
+                own.data -= RATE * (one.grad + other.grad) / 2
+            for own, one, other in zip(model.buffers(), parts[0].buffers(), parts[1].buffers(), strict=True):
+                own.copy_({"first": one, "mean": (one + other) / 2, "in turn": other}[statistics])
+        return model.eval()
+
+    def test_five_steps_equal_pytorchs(self):
+        batches = self.halves({})
+        clients = self.halves({"algorithm": {"kind": "federated", "clients": 2, "fraction": 0.5}})[:1] * STEPS
+        for make in cnn, resnet:
+            model = make()
+            for name, settings in STRATEGIES.items():
+                with self.subTest(model=make.__name__, strategy=name):
+                    statistics = {"federated": "mean", "pipeline": "in turn"}.get(settings["algorithm"]["kind"], "first")
+                    expected = self.reference(model, clients if name == "fedavg" else batches, statistics)
+                    error = (floats(self.trained(model, **settings)) - floats(expected)).abs().max()
+                    moved = max((a - b).abs().max() for a, b in zip(model.parameters(), expected.parameters(), strict=True))
+                    print(f"{make.__name__}, {name}: the weights moved by {moved:.0e} and differ by {error:.0e}")
+                    self.assertLess(error, moved / 100)
+                    self.assertAlmostEqual(self.report["test_loss"], functional.cross_entropy(expected(self.x / 2), self.y).item(), 3)
+
+    def test_dropout_and_augmentation_do_not_depend_on_the_strategy(self):
+        model, augmented = mlp(), ("--set=data.random_crop=2", "--set=data.random_flip=true")
+        expected = floats(self.trained(model, *augmented, workers=1))
+        self.assertGreater((expected - floats(self.trained(model, *augmented, workers=1, seed=2))).abs().max(), 1e-3)
+        others = {"tensor": {"algorithm": {"kind": "tensor"}}, "accumulation": {"workers": 1, "accumulation": 3},
+                  "server": {"algorithm": {"kind": "parameter_server"}, "batch": SAMPLES // 2}, **STRATEGIES}
+        del others["fedavg"]
+        for name, settings in others.items():
+            with self.subTest(name):
+                torch.testing.assert_close(floats(self.trained(model, *augmented, **settings)), expected)
+
+    def test_dropout_zeroes_its_fraction_and_scales_the_rest(self):
+        """With zero weights, a step on one image of ones leaves the mask in the weights."""
+        self.save("data.npz", torch.ones_like(self.x))
+        for layer, unit in (nn.Dropout(0.25), 1), (nn.Dropout2d(0.25), 144):
+            model = nn.Sequential(layer, nn.Flatten(), nn.Linear(432, 4, bias=False))
+            nn.init.zeros_(model[2].weight)
+            mask = self.trained(model, workers=1, batch=1, stop={"steps": 1})[2].weight.max(0).values / (RATE * 0.75)
+            torch.testing.assert_close(mask, (mask[::unit] > 0).repeat_interleave(unit) / 0.75)
+            if unit == 1:
+                self.assertAlmostEqual((mask == 0).float().mean().item(), 0.25, delta=0.1)
+
+    def test_frozen_batch_norm_keeps_its_statistics_in_a_pipeline(self):
+        model = resnet()
+        trained = self.trained(model, "--set=model.frozen=2", **STRATEGIES["recomputation"])
+        self.assertTrue(torch.equal(floats(trained[:4]), floats(model[:4])))
+        torch.testing.assert_close(floats(trained), floats(self.trained(model, "--set=model.frozen=2", workers=1, accumulation=2)))
+
+    def test_resuming_is_exact(self):
+        model = nn.Sequential(nn.Dropout2d(0.2), resnet())
+        hybrid = {"workers": 4, "batch": 6, "algorithm": {"kind": "hybrid", "data": 2, "pipeline": 2, "tensor": 1, "micro_batches": 2},
+                  "optimizer": {"kind": "adam", "weight_decay": 0.1}}
+        for settings in STRATEGIES["all-reduce"], STRATEGIES["recomputation"], STRATEGIES["fedavg"], hybrid:
+            with self.subTest(settings):
+                options = "--set=data.random_crop=1", "--set=data.normalise=true"
+                whole = self.trained(model, *options, **settings)
+                self.trained(model, *options, "--checkpoint=half.ckpt", **{**settings, "stop": {"steps": 2}})
+                self.assertTrue(torch.equal(floats(self.trained(model, *options, "--resume=half.ckpt", **settings)), floats(whole)))
+
+    def test_torchscript_gives_the_modules_outputs(self):
+        for make in cnn, resnet, mlp:
+            trained = self.trained(make())
+            self.cli("export", "end.safetensors", "--to", "torch", "--out", "model.pt")
+            torch.testing.assert_close(torch.jit.load(self.folder / "model.pt")(self.x), trained(self.x) if make is not cnn
+                                       else trained[-1].out(trained[:-1](self.x).flatten(1)))
+
+    def test_other_operations_are_refused_by_name_and_line(self):
+        def in_place(m, x):
+            x.mul_(2)
+            return m.a(x)
+
+        for words, function in {
+                "cat at": lambda m, x: torch.cat([m.a(x), x], 1),
+                "mul at": lambda m, x: m.a(x * 1.0001), "mul_ at": in_place, "used twice": lambda m, x: m.a(m.a(x)),
+                "cannot trace": lambda m, x: m.a(x) if x.sum() > 0 else x, "return the logits": lambda m, x: m.a(x).softmax(1),
+                "end with a linear": lambda m, x: m.a(x).relu(), "self.training": lambda m, x: m.a(functional.dropout(x)),
+                "in place": lambda m, x: m.b(m.a(x.relu_()) + x), "outside a standard layer": lambda m, x: m.a(x + m.b.bias),
+                "may differ": lambda m, x: m.a(x.tanh() if m.training else x), "detach at": lambda m, x: m.b(m.a(x).detach()),
+                "nested": lambda m, x: m.b(m.a(x) + x + x.relu())}.items():
+            with self.subTest(words), self.assertRaisesRegex(UnsupportedModelError, rf"(?=.*{words}).* at test_models.py:\d+: .*launch"):
+                convert(Custom(function, a=nn.Linear(4, 4), b=nn.Linear(4, 4)), torch.randn(3, 4), self.folder / "refused")
+        for words, layer in {"groups=1": nn.Conv2d(3, 3, 1, groups=3), "momentum": nn.BatchNorm2d(3, momentum=0.01),
+                             "ceil_mode": nn.MaxPool2d(1, ceil_mode=True), "LeakyReLU (0)": nn.LeakyReLU(),
+                             "frozen": nn.Conv2d(3, 3, 1).requires_grad_(False),
+                             "hook": nn.utils.spectral_norm(nn.Conv2d(3, 3, 1))}.items():
+            with self.subTest(words), self.assertRaisesRegex(UnsupportedModelError, re.escape(words)):
+                convert(nn.Sequential(layer, nn.Flatten(), nn.Linear(432, 4)), self.x, self.folder / "refused")
+        self.assertFalse((self.folder / "refused").exists())
+
+    def test_weights_of_another_model_change_nothing(self):
+        self.trained(mlp())
+        other = nn.Sequential(*mlp()[:-1], nn.Linear(16, 5))
+        before = floats(other)
+        with self.assertRaisesRegex(ValueError, r"shape \(4, 16\) for fc6.weight"):
+            load_weights(other, self.folder / "end.safetensors")
+        self.assertTrue(torch.equal(floats(other), before))
+
+    def test_the_benchmark_trains_its_peers_resnet(self):
+        files = convert(model_of("resnet"), torch.rand(1, 1, 28, 28), self.folder), ROOT / "resources/bench/resnet.json"
+        self.assertEqual(*(json.loads(file.read_text())["model"]["layers"] for file in files))
+
+    def test_the_manuals_example(self):
+        subprocess.run([sys.executable, "-B", "-c", manual_example("pytorch-models.md", "load_weights")], cwd=self.folder, check=True,
+                       env={**os.environ, "PYTHONPATH": sys.path[0], "PATH": f"{os.path.dirname(CLI)}:{os.environ['PATH']}"})
+
+
+if __name__ == "__main__":
+    unittest.main()

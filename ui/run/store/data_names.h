@@ -1,0 +1,17 @@
+#pragma once
+
+#include <QString>
+
+namespace rondo::ui {
+
+class RunStore;
+
+// Names come from the run's report, or until then from the data's files. They are empty where there is only a
+// number.
+
+QString clientName(const RunStore& store, int client);
+QString labelName(const RunStore& store, int label);
+/// The name, or "Client 3".
+QString clientTitle(const RunStore& store, int client);
+
+}  // namespace rondo::ui
