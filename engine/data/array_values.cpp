@@ -51,7 +51,7 @@ std::uint8_t PixelLevels::byteOf(double value) const {
 
 std::string PixelLevels::note() const {
     if (schema.keepsValues)
-        return "The pixels keep their stored values. Set data.keep_values to false to rescale them to 256 "
+        return "The pixels are read as stored. Set data.keep_values to false to rescale them to 256 "
                "levels from 0 to 1";
     if (exact) return {};
     return "Pixel values from " + plainNumber(schema.black) + " to " + plainNumber(schema.white) +

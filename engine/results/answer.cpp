@@ -321,13 +321,16 @@ std::string measureText(Metric metric, MetricRange range) {
     return low + "–" + high;
 }
 
+bool isAccuracy(Metric metric) {
+    return std::string_view(infoOf(metric).key).ends_with("_accuracy");
+}
+
 bool differsNotably(Metric metric, double a, double b) {
     // Another seed moves an accuracy by a point or two, whereas counts and bytes are exact.
     constexpr double kAccuracyPoints = 0.02, kOtherPoints = 0.005, kExactRatio = 1.01, kRatio = 1.05;
     const MetricUnit unit = infoOf(metric).unit;
     if (measureText(metric, a) == measureText(metric, b)) return false;
-    if (metric == Metric::TestAccuracy || metric == Metric::BackdoorAccuracy)
-        return std::abs(a - b) >= kAccuracyPoints;
+    if (isAccuracy(metric)) return std::abs(a - b) >= kAccuracyPoints;
     if (unit == MetricUnit::Fraction) return std::abs(a - b) >= kOtherPoints;
     const bool isExact = unit == MetricUnit::Count || unit == MetricUnit::Bytes;
     return std::max(a, b) > (isExact ? kExactRatio : kRatio) * std::min(a, b);

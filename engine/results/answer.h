@@ -52,6 +52,7 @@ std::string measureTitle(Metric metric, const RunSpec& spec);
 std::string measureText(Metric metric, double value);
 /// "85–88%", or a single value if both ends read the same.
 std::string measureText(Metric metric, MetricRange range);
+bool isAccuracy(Metric metric);
 /// False if the two values are about the same.
 bool differsNotably(Metric metric, double a, double b);
 

@@ -22,7 +22,7 @@ from torch import nn  # noqa: E402
 SAMPLES = 4096
 
 
-class Block(nn.Module):
+class Block(nn.Module):  # type: ignore[misc]
     def __init__(self, inputs: int, outputs: int, stride: int) -> None:
         super().__init__()
         self.branch = nn.Sequential(normalised_conv(inputs, outputs, 3, stride), nn.ReLU(True), normalised_conv(outputs, outputs, 3, 1))

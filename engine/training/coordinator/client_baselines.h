@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/data/client_split.h"
+#include "engine/model/model_plan.h"
 #include "engine/results/report.h"
 
 namespace rondo {

@@ -66,6 +66,7 @@ ModelFileDialog::ModelFileDialog(const QString& file, SettingsDocument& document
     const QString code = bytes ? QString::fromStdString(textFrom(*bytes)) : QString();
     auto* source = new SourceView;
     expression_->setEditable(true);
+    expression_->setCompleter(nullptr);  // it would turn `net` into `Net()`, and swallow Enter
     expression_->setAccessibleName(tr("Model class"));
     expression_->addItems(modelsIn(code));
     expression_->lineEdit()->setPlaceholderText(tr("such as Net() or resnet18(num_classes=10)"));

@@ -159,7 +159,7 @@ std::optional<MetricRange> AnswerChart::range(std::size_t entry, Metric metric) 
 
 double AnswerChart::length(Metric metric, double value) const {
     // An accuracy has a natural end, so its bar keeps its length when others arrive.
-    double largest = metric == Metric::TestAccuracy || metric == Metric::BackdoorAccuracy ? 1 : 0;
+    double largest = isAccuracy(metric) ? 1 : 0;
     for (std::size_t entry = 0; entry < entries.size(); ++entry)
         for (const double other :
              {this->value(entry, metric).value_or(0), previousValue(entry, metric).value_or(0),

@@ -18,6 +18,13 @@ QString accuracyTextOf(const ClientScore& score) {
     return QString::fromStdString(formatPercent(score.testAccuracy.value_or(0)));
 }
 
+/// Paler than the other bars in every theme.
+QColor pooledColour(const Theme& theme) {
+    QColor colour = theme.accent;
+    colour.setAlphaF(0.35F);
+    return colour;
+}
+
 }  // namespace
 
 ClientBars::ClientBars() {
@@ -61,7 +68,7 @@ double ClientBars::paintKey(QPainter& painter) const {
     const double line = metrics.height();
     double left = width();
     painter.setPen(theme().text);
-    for (const auto& [name, colour] : {std::pair(tr("Pooled"), theme().line),
+    for (const auto& [name, colour] : {std::pair(tr("Pooled"), pooledColour(theme())),
                                        {tr("Federated"), theme().accent},
                                        {tr("Alone"), theme().update}}) {
         left -= metrics.horizontalAdvance(name) + 1.4 * line;
@@ -107,7 +114,7 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
                 write({box.left(), box.top() - line, wide, line}, Qt::AlignCenter,
                       tr("%1%").arg(qRound(100 * *accuracy)), theme().text);
         };
-        bar(2, score.pooledAccuracy, theme().line);
+        bar(2, score.pooledAccuracy, pooledColour(theme()));
         bar(showsBaselines() ? 1 : 0, score.testAccuracy, theme().accent);
         bar(0, score.aloneAccuracy, theme().update);
         if (!labelsEach) continue;

@@ -151,7 +151,7 @@ QString roundWords(const ClientHistory::Round& round) {
 }  // namespace
 
 ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
-    : RunPanel(store, tr("Clients"), {.words = 17, .whole = 36}, parent),
+    : RunPanel(store, tr("Clients"), {.words = 17, .whole = 36, .stacks = true}, parent),
       focus_(focus),
       map_(new ClientMap(store, focus)),
       bars_(new ClientBars),
@@ -211,7 +211,7 @@ void ClientPanel::arrangeParts() {
     const bool isResult = !bars_->isEmpty() && (!bars_->showsEstimates() || bars_->showsBaselines());
     bars_->setVisible(isResult || (!bars_->isEmpty() && (stacked || beside)));
     map_->setVisible(!isResult || stacked || beside);
-    table_->setVisible(stacked || (beside && !isResult));
+    table_->setVisible(stacked ? !bars_->showsBaselines() : beside && !isResult);
     layout()->activate();
     parts_->activate();
     // The most important columns come first, with their widths in multiples of the font size.

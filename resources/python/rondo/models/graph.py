@@ -39,7 +39,7 @@ def line_of(error: BaseException) -> str:
     return user_line(reversed(list(traceback.walk_tb(error.__traceback__))))
 
 
-class LineTracer(fx.Tracer):
+class LineTracer(fx.Tracer):  # type: ignore[misc]
     def create_node(self, *args: Any, **kwargs: Any) -> fx.Node:
         node = super().create_node(*args, **kwargs)
         frames = itertools.takewhile(lambda entry: entry[0].f_code is not Graph.__init__.__code__, traceback.walk_stack(None))
