@@ -1,3 +1,4 @@
+#include <QTemporaryDir>
 #include <QTemporaryFile>
 #include <QTest>
 #include <cmath>
@@ -5,6 +6,7 @@
 #include "engine/base/result.h"
 #include "engine/data/cell_number.h"
 #include "engine/data/dataset.h"
+#include "engine/data/private_data.h"
 #include "engine/data/table.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"
@@ -259,6 +261,33 @@ class TestTable : public QObject {
         for (const auto& [size, rows] :
              {std::pair(9, 1), std::pair(13, 1), std::pair(15, 1), std::pair(18, 2)})
             QCOMPARE(Table(text.substr(0, static_cast<std::size_t>(size)), true).rows(), rows);
+    }
+
+    void truncatedPrivateTable_isReadOrRefused() {
+        const QTemporaryDir clients, machine;
+        const auto write = [](const QString& path, const QByteArray& text) {
+            QFile file(path);
+            QVERIFY(file.open(QIODevice::WriteOnly) && file.write(text) == text.size());
+        };
+        for (const char* name : {"east.csv", "west.csv"})
+            write(clients.filePath(name),
+                  "age,sex,label\n" + QByteArray("30,f,ill\n45,m,well\n52,f,well\n").repeated(9));
+        const Dataset host = loadDataset(CsvData{.path = clients.path().toStdString()}, 1);
+        const QByteArray own = "label;sex;age\r\nwell;\"m\";41,5\r\n;f;33\r\nill;x;\r\n";
+        std::vector<std::uint8_t> labels;
+        for (qsizetype size = 0; size <= own.size(); ++size) {
+            write(machine.filePath("own.csv"), own.first(size));
+            try {
+                const Samples read = readPrivateData(machine.path().toStdString(),
+                                                     schemaForPrivateData(host.schema), host.train.shape)
+                                         .train;
+                QCOMPARE(std::ssize(read.values), read.size() * host.train.shape.features());
+                labels = read.labels;
+            } catch (const BadInput&) {
+                labels.clear();
+            }
+        }
+        QCOMPARE(labels, (std::vector<std::uint8_t>{1, 0}));
     }
 
     void cancelledReading_ends() {
