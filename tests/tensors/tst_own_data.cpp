@@ -178,7 +178,9 @@ class TestOwnData : public QObject {
         const TrainingResult result = run.train();
         QCOMPARE(result.report.status, RunState::Finished);
         QCOMPARE(run.sink.worlds.back().workers, 2);
-        const std::string& why = run.sink.worlds.back().why;
+        QVERIFY(run.sink.worlds.back().why.ends_with(
+            "local data: it does not fit the run, and the machine itself shows why"));
+        const std::string& why = run.pool.toldOwners;
         QVERIFY2(why.find("samples of 1×8×8 with 10 classes, but the run needs 1×28×28") != std::string::npos,
                  why.c_str());
     }
@@ -218,7 +220,8 @@ class TestOwnData : public QObject {
         Coordinated run(spec, {digits(100, 7), digits(3, 8)});
         const TrainingResult result = run.train();
         QCOMPARE(result.report.status, RunState::Finished);
-        const std::string& why = run.sink.worlds.back().why;
+        QCOMPARE(run.sink.worlds.back().why.find("3 samples"), std::string::npos);
+        const std::string& why = run.pool.toldOwners;
         QVERIFY2(why.find("3 samples for 5 clients") != std::string::npos, why.c_str());
     }
 };

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/base/plain_number.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
 #include "engine/results/client_scores.h"
@@ -77,13 +76,9 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
     }
     if (stop.stop_requested()) return "The run was stopped, so it has no baselines.";
     report.clientScores = std::move(scores);
-    const std::string passes =
-        roundedNumber(federatedRounds * static_cast<double>(traitsOf(spec).localEpochs));
-    const std::string text = "The baselines made " + passes + (passes == "1" ? " pass" : " passes") +
-                             " over their data, like the average federated client.";
-    return alone == split.clients() ? text
-                                    : text + " Only " + std::to_string(alone) + " of the " +
-                                          counted(split.clients(), "client") + " also trained alone.";
+    if (alone == split.clients()) return {};
+    return "Only " + std::to_string(alone) + " of the " + counted(split.clients(), "client") +
+           " also trained alone.";
 }
 
 }  // namespace rondo

@@ -12,7 +12,7 @@ namespace rondo {
 
 /// Trains the two baselines of a finished FedAvg run from its initial weights, and adds them to the report's
 /// scores: one model on the pooled data, and one for each client alone. They make as many passes over their
-/// data as the clients did. Returns a sentence about them. After a stop, the report is unchanged.
+/// data as the clients did. Returns a sentence if some are missing. After a stop, the report is unchanged.
 std::string addBaselines(Report& report, const Dataset& data, const ClientSplit& split,
                          const ModelPlan& model, std::span<const float> initial, const std::stop_token& stop);
 

@@ -121,9 +121,10 @@ void TrainingFrame::evaluateClients() {
     Replica model(result_.model, static_cast<std::uint64_t>(spec_.seed));
     std::ranges::copy(result_.weights, model.weights().begin());
     scoreClients(result_.report, *data_, split_, predictedClasses(model, data_->test, data_->test.size()));
-    if (wantsBaselines)
-        notice(Notice::Kind::Information, addBaselines(result_.report, *data_, split_, result_.model,
-                                                       initialWeights_, control_.stopToken()));
+    if (!wantsBaselines) return;
+    const std::string missing =
+        addBaselines(result_.report, *data_, split_, result_.model, initialWeights_, control_.stopToken());
+    if (!missing.empty()) notice(Notice::Kind::Information, missing);
 }
 
 void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr& failure) {

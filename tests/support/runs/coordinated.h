@@ -153,6 +153,7 @@ class ThreadWorkerPool final : public WorkerPool {
 
     /// Sees what ranks send each other, on their threads.
     ObservedCommunicator::Observer onSent = [](Parcel&) {};
+    std::string toldOwners;  ///< what the machines showed about their own data
 
     /// Sees a member's report before the coordinator does and may change it; false drops it. On the member's
     /// threads.
@@ -245,8 +246,12 @@ class ThreadWorkerPool final : public WorkerPool {
                     const std::lock_guard lock(mutex_);
                     return offered_ ? offered_ : loadData(spec, stop);
                 },
-            .ownData =
-                ownData ? RemoteRank::OwnData([ownData](const auto&...) { return ownData; }) : nullptr});
+            .ownData = ownData ? RemoteRank::OwnData([ownData](const auto&...) { return ownData; }) : nullptr,
+            .tellOwner =
+                [this](const std::string& text) {
+                    const std::lock_guard lock(mutex_);
+                    toldOwners += text;
+                }});
         *silent = member.get();
         member->thread = std::thread([&rank = member->rank] { rank.run(); });
         members_.emplace(id, std::move(member));

@@ -134,6 +134,32 @@ QVariant ClientModel::headerData(int section, Qt::Orientation orientation, int r
 
 namespace {
 
+/// Shows the columns that fit.
+class ClientTable final : public Themed<QTableView> {
+  protected:
+    void themeChanged() override { fitColumns(); }
+    void resizeEvent(QResizeEvent* event) override {
+        QTableView::resizeEvent(event);
+        fitColumns();
+    }
+
+  private:
+    void fitColumns() {
+        // The most important columns come first, with their widths in multiples of the font size.
+        constexpr std::pair<int, double> kWidths[]{
+            {ClientModel::Number, 5.2}, {ClientModel::Latest, 7.6}, {ClientModel::Samples, 5.8},
+            {ClientModel::Rounds, 5.4}, {ClientModel::Update, 5.6}, {ClientModel::Cosine, 5},
+            {ClientModel::Device, 7.6}, {ClientModel::Sent, 6.4},   {ClientModel::Energy, 6.4}};
+        int left = width() - verticalScrollBar()->sizeHint().width();
+        for (const auto& [column, ems] : kWidths) {
+            const int wide = static_cast<int>(ems * theme().fontPixels);
+            left -= wide;
+            setColumnHidden(column, left < 0);
+            setColumnWidth(column, wide);
+        }
+    }
+};
+
 /// "9 of 10 updates aggregated, 1 dropped out".
 QString roundWords(const ClientHistory::Round& round) {
     QString words = ClientPanel::tr("Round %1: %2 of %3 updates aggregated")
@@ -156,14 +182,15 @@ ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
       map_(new ClientMap(store, focus)),
       bars_(new ClientBars),
       model_(new ClientModel(store, focus, this)),
-      table_(new QTableView),
+      table_(new ClientTable),
       round_(addLine("title")),
       trust_(addLine()),
       labels_(addLine("muted")),
       traffic_(addLine("muted")),
       baselines_(styledButton(tr("Add baselines"), ButtonStyle::Secondary)) {
     baselines_->setToolTip(
-        tr("Runs again, and then trains each client alone and one model on all data pooled"));
+        tr("Runs again, and then trains each client alone and one model on all data pooled, with the same "
+           "number of passes"));
     connect(baselines_, &QPushButton::clicked, this, &ClientPanel::baselinesWanted);
     addToColumn(baselines_);
     baselines_->hide();
@@ -201,6 +228,7 @@ QWidget* ClientPanel::makePicture() {
 void ClientPanel::resizeEvent(QResizeEvent* event) {
     RunPanel::resizeEvent(event);
     arrangeParts();
+    if (!baselines_->isHidden()) refreshInSight();
 }
 
 void ClientPanel::arrangeParts() {
@@ -212,20 +240,9 @@ void ClientPanel::arrangeParts() {
     bars_->setVisible(isResult || (!bars_->isEmpty() && (stacked || beside)));
     map_->setVisible(!isResult || stacked || beside);
     table_->setVisible(stacked ? !bars_->showsBaselines() : beside && !isResult);
+    parts_->setContentsMargins(stacked ? QMargins(12, 6, 12, 4) : QMargins());
     layout()->activate();
     parts_->activate();
-    // The most important columns come first, with their widths in multiples of the font size.
-    constexpr std::pair<int, double> kWidths[]{
-        {ClientModel::Number, 5.2}, {ClientModel::Latest, 7.6}, {ClientModel::Samples, 5.8},
-        {ClientModel::Rounds, 5.4}, {ClientModel::Update, 5.6}, {ClientModel::Cosine, 5},
-        {ClientModel::Device, 7.6}, {ClientModel::Sent, 6.4},   {ClientModel::Energy, 6.4}};
-    int left = table_->width() - table_->verticalScrollBar()->sizeHint().width();
-    for (const auto& [column, ems] : kWidths) {
-        const int wide = static_cast<int>(ems * em);
-        left -= wide;
-        table_->setColumnHidden(column, left < 0);
-        table_->setColumnWidth(column, wide);
-    }
 }
 
 void ClientPanel::themeChanged() {
@@ -309,6 +326,11 @@ void ClientPanel::sayAll() {
         rounds.empty() ? 0 : static_cast<double>(rounds.back().payloadBytes) / (rounds.back().step + 1);
     say(traffic_,
         traffic > 0 && !theme().sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());
+    // The button takes the place of the least important lines.
+    for (QLabel* line : {traffic_, labels_})
+        if (!baselines_->isHidden() &&
+            line->parentWidget()->heightForWidth(line->parentWidget()->width()) > height())
+            line->hide();
     map_->setAccessibleDescription(words());
 }
 

@@ -165,11 +165,11 @@ class TestLayerList final : public QObject {
 
     void wrongLayer_saysWhyAndKeepsItsText() {
         click(1);
-        type("dropout 0.5");
+        type("elu");
         const LayerList::Row& wrong = list().rows()[2];
         QVERIFY(wrong.wrong);
-        QVERIFY2(wrong.note.contains("dropout is not supported"), qPrintable(wrong.note));
-        QCOMPARE(wrong.text, QString("dropout 0.5"));
+        QVERIFY2(wrong.note.contains("Expected relu, gelu, tanh or sigmoid"), qPrintable(wrong.note));
+        QCOMPARE(wrong.text, QString("elu"));
         QCOMPARE(list().rows()[3].shape, QString("16×12×12"));
         QVERIFY(form_->editor("model.layers")->problem().isEmpty());  // not said twice
         // Also while something else can't be read.
@@ -224,8 +224,8 @@ class TestLayerList final : public QObject {
     // <build>/tests/screenshots/layer_list_*.png, to be looked at.
     void pictures_showEveryTheme() {
         document_->change("model.layers",
-                          boost::json::array{"conv 16 5x5", "relu", "pool 2", "dropout 0.5", "linear 64",
-                                             "relu", "conv 8 3x3 same stride 2", "norm layer", "linear 10"},
+                          boost::json::array{"conv 16 5x5", "relu", "pool 2", "elu", "linear 64", "relu",
+                                             "conv 8 3x3 same stride 2", "norm layer", "linear 10"},
                           false);
         form_->reveal("model.layers.5");
         QCOMPARE(list().chosen(), 5);
