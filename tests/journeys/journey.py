@@ -24,6 +24,7 @@ class Journey(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.home, self.probe = self.folder / "home", self.folder / "probe.json"
         self.home.mkdir()
+        self.expected_problems = []
         display = self.spawn(["Xvfb", "-displayfd", "1", "-screen", "0", "1366x768x24", "-nolisten", "tcp", "-noreset"],
                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("XDG_", "QT_", "WAYLAND_"))}
@@ -51,7 +52,7 @@ class Journey(unittest.TestCase):
     def state(self):
         self.assertIsNone(self.rondo.poll(), "the window has ended")
         state = json.loads(self.probe.read_text()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": []}
-        self.assertEqual(state["problems"], [])
+        self.assertEqual([problem for problem in state["problems"] if problem not in self.expected_problems], [])
         return state
 
     def until(self, condition, what):

@@ -36,7 +36,9 @@ class OwnModel(Journey):
         self.until(lambda: not self.widgets(path="ModelFileDialog"), "the conversion")
         self.click(".*", "PageHeader.*QToolButton")
         self.click("Pipeline.*", "StrategyTile")
+        self.expected_problems = ["Batch normalisation uses the statistics of each micro-batch, so their number changes the result."]
         self.click("Run", "TopBar")
+        self.until(lambda: self.state()["problems"] == self.expected_problems, "the warning about batch norm")
         self.find("Finished.*", "TopBar")
         report = self.replay(self.recordings()[-1])
         self.assertEqual((report["spec"]["algorithm"]["kind"], report["spec"]["model"]["layers"][1]), ("pipeline", "norm batch"))
