@@ -1,6 +1,6 @@
 // Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit or a lesson's
 // control to its repainted preview, each against its limit. Run it by hand, alone on the machine:
-// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|runs]
+// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|replay|runs [ROW]]
 #include <QApplication>
 #include <QElapsedTimer>
 #include <QThread>
@@ -9,6 +9,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <cstdio>
+#include <ctime>
 #include <functional>
 #include <vector>
 
@@ -18,13 +19,21 @@
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/planner/planner_place.h"
+#include "ui/run/sources/preview_job.h"
+#include "ui/views/topology/topology_view.h"
 
 namespace {
 
 using namespace rondo;
 using namespace rondo::ui;
 
-constexpr double kFrameLimitMs = 16, kEditLimitMs = 100, kRerunLimitMs = 300;
+constexpr double kFrameLimitMs = 16, kEditLimitMs = 100, kRerunLimitMs = 300, kBlockedLimitMs = 100;
+
+double threadMilliseconds() {
+    timespec used{};
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    return 1e3 * static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e6;
+}
 
 /// Times every repaint of a window.
 class TimedApplication final : public QApplication {
@@ -35,12 +44,44 @@ class TimedApplication final : public QApplication {
             return QApplication::notify(receiver, event);
         QElapsedTimer timer;
         timer.start();
+        const double before = threadMilliseconds();
         const bool handled = QApplication::notify(receiver, event);
         frames.push_back(static_cast<double>(timer.nsecsElapsed()) / 1e6);
+        framesOnCpu.push_back(threadMilliseconds() - before);
         return handled;
     }
-    std::vector<double> frames;
+    std::vector<double> frames, framesOnCpu;  ///< the latter without the waiting for a core
 };
+
+/// The gaps between the ticks of a fast timer are the times for which the event loop was blocked.
+class LoopWatch final : public QObject {
+  public:
+    LoopWatch() {
+        sinceTick_.start();
+        startTimer(4, Qt::PreciseTimer);
+    }
+    void print() const {
+        std::printf("  blocked for at most %.0f ms   max / limit %.2f\n", longest_,
+                    longest_ / kBlockedLimitMs);
+    }
+
+  private:
+    void timerEvent(QTimerEvent* /*event*/) override {
+        longest_ = std::max(longest_, static_cast<double>(sinceTick_.restart()));
+    }
+    QElapsedTimer sinceTick_;
+    double longest_ = 0;
+};
+
+void waitFor(const std::function<bool()>& condition) {
+    while (!condition()) QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
+}
+
+void idle(int milliseconds) {
+    QEventLoop loop;
+    QTimer::singleShot(milliseconds, &loop, &QEventLoop::quit);
+    loop.exec();
+}
 
 void printTimes(const char* what, std::vector<double> milliseconds, double limit) {
     std::ranges::sort(milliseconds);
@@ -124,9 +165,6 @@ void measureExamples() {
     const test::WindowFolder folder(test::kEngine);
     const auto window = folder.open(false);
     window->show();
-    const auto waitFor = [](const std::function<bool()>& condition) {
-        while (!condition()) QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
-    };
     const auto finishRun = [&] {
         window->controller().setSpeed(0);  // an example may play in slow motion
         waitFor([&] { return !window->controller().busy(); });
@@ -156,13 +194,48 @@ void measureExamples() {
     printTimes("rerun", times, kRerunLimitMs);
 }
 
-std::vector<double> editTimes(MainWindow& window) {
-    std::vector<double> times;
+/// The window's CPU time while it repeats a step of a finished example.
+void measureReplays() {
+    const test::WindowFolder folder(test::kEngine);
+    const auto window = folder.open(false);
+    window->resize(1920, 1080);
+    const auto percentOfCore = [](int milliseconds) {
+        idle(500);
+        const std::clock_t start = std::clock();
+        idle(milliseconds);
+        return 1e5 * static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC / milliseconds;
+    };
+    for (const std::string example : {"first-run", "server-async", "pipeline-gpipe", "federated"}) {
+        window->showNormal();
+        window->openFirst(test::sourcePath(("resources/runs/" + example + ".json").c_str()));
+        window->startRun();
+        window->controller().setSpeed(0);
+        waitFor([&] { return !window->controller().busy(); });
+        const double shown = percentOfCore(4'000);
+        window->showMinimized();
+        std::printf("replay of %-15s %5.1f%% of a core, minimised %.1f%%\n", example.c_str(), shown,
+                    percentOfCore(1'000));
+    }
+}
+
+void measureEdits(MainWindow& window) {
+    const auto isComplete = [topology = window.findChild<TopologyView*>(),
+                             jobs = window.findChildren<PreviewJob*>()] {
+        return !topology->isPredicting() && std::ranges::none_of(jobs, &PreviewJob::pending);
+    };
+    waitFor(isComplete);
+    const LoopWatch watch;
+    std::vector<double> responses, previews;
     for (int i = 1; i <= 20; ++i)
-        times.push_back(millisecondsUntilPainted(
-            [&] { window.document().change("cluster.link.gbit_per_s", 0.5 * i, true); }));
+        previews.push_back(millisecondsUntilPainted([&] {
+            responses.push_back(millisecondsUntilPainted(
+                [&] { window.document().change("cluster.link.gbit_per_s", 0.5 * i, true); }));
+            waitFor(isComplete);
+        }));
+    printTimes("edits", responses, kEditLimitMs);
+    printTimes("preview", previews, kEditLimitMs);
+    watch.print();
     window.document().undoStack().undo();
-    return times;
 }
 
 void runForAWhile(MainWindow& window) {
@@ -182,6 +255,7 @@ int main(int argc, char** argv) {
     if (isWanted("planner")) measurePlanner();
     if (isWanted("examples")) measureExamples();
     if (isWanted("lessons")) measureLessons();
+    if (isWanted("replay")) measureReplays();
     if (!isWanted("runs")) return 0;
     const std::pair<const char*, const char*> runs[]{
         {"ring of 8", R"({"workers": 8})"},
@@ -192,6 +266,7 @@ int main(int argc, char** argv) {
         {"hybrid", R"({"algorithm": {"kind": "hybrid", "data": 128, "pipeline": 4, "tensor": 2}})"},
     };
     for (const auto& [name, changes] : runs) {
+        if (argc > 2 && std::string_view(argv[2]) != name) continue;
         boost::json::value settings =
             boost::json::parse(R"({"run_on": "simulated", "workers": 1024, "batch": 8,
             "data": {"kind": "digits", "train": 16384}, "stop": {"steps": 5000}, "evaluate_every": 0,
@@ -207,11 +282,16 @@ int main(int argc, char** argv) {
         window->document().load(*spec);
         window->showPlace(Place::Lab);
         window->show();
-        QCoreApplication::processEvents();
+        idle(1'500);  // the training process loads LibTorch
         std::printf("%s, %d workers\n", name, static_cast<int>(spec->workers));
-        printTimes("edits", editTimes(*window), kEditLimitMs);
+        measureEdits(*window);
+        idle(500);
+        const LoopWatch watch;
         application.frames.clear();
+        application.framesOnCpu.clear();
         runForAWhile(*window);
         printTimes("frames", application.frames, kFrameLimitMs);
+        printTimes("on CPU", application.framesOnCpu, kFrameLimitMs);
+        watch.print();
     }
 }

@@ -214,6 +214,7 @@ class TestExamplePage final : public QObject {
         window_->document().change("stop.steps", 10, false);
         const auto& picture = window_->panels().get<TopologyView>();
         QTRY_VERIFY(picture.formula());
+        finishPreviews(*window_);
         keepPicture(*window_, "new-pipeline");
         const QString time =
             QString::fromStdString(picture.formula()->equation).section("= ", -1).simplified();

@@ -52,6 +52,7 @@ class TestExamplesLegible final : public QObject {
     void auditAgreement(const QString& when) {
         const auto& topology = window_->panels().get<TopologyView>();
         QVERIFY(QTest::qWaitFor([&] { return !topology.bannerText().startsWith("Predicting"); }, 60'000));
+        test::finishPreviews(*window_);
         auto& timeline = window_->panels().get<TimelineView>();
         QStringList texts{topology.bannerText(), window_->findChild<MetricsCard*>()->words()};
         if (!timeline.isVisible()) timeline.resize(timeline.sizeHint());

@@ -13,10 +13,6 @@ QFont headerValueFont(const Theme& theme) {
     return fontOf(theme, TextStyle::Heading);
 }
 
-QRectF wrappedBounds(const QString& text, const QFont& font, double width) {
-    return QFontMetricsF(font).boundingRect(QRectF(0, 0, width, 1e4), Qt::TextWordWrap, text);
-}
-
 }  // namespace
 
 QString firstFitting(const QStringList& wordings, const QFont& font, double width) {
@@ -39,7 +35,7 @@ void ChartHeader::paint(QPainter& painter, const QRectF& row, const Theme& theme
         if (text.isEmpty()) return;
         const double width = cachedTextWidth(text, painter.font());
         painter.setPen(colour);
-        painter.drawText(QPointF(atLeft ? left : right - width, baseline), text);
+        drawCachedText(painter, QPointF(atLeft ? left : right - width, baseline), text);
         atLeft ? left += width + gap : right -= width + gap;
     };
     write({value}, TextStyle::Heading, warning ? theme.faultText : theme.text, false);
@@ -51,9 +47,9 @@ void paintPlaceholder(QPainter& painter, const QRectF& box, const QStringList& w
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
     for (const QString& wording : wordings) {
-        const QRectF needed = wrappedBounds(wording, painter.font(), box.width());
+        const QSizeF needed = cachedTextSize(wording, painter.font(), box.width());
         if (needed.width() > box.width() || needed.height() > box.height()) continue;
-        return painter.drawText(box, Qt::AlignCenter | Qt::TextWordWrap, wording);
+        return drawCachedText(painter, box, Qt::AlignCenter | Qt::TextWordWrap, wording);
     }
 }
 
@@ -68,7 +64,7 @@ void paintEmptyPlot(QPainter& painter, const QRectF& box, const QString& reason,
 }
 
 double wrappedHeight(const QString& text, const QFont& font, double width) {
-    return std::ceil(wrappedBounds(text, font, width).height());
+    return std::ceil(cachedTextSize(text, font, width).height());
 }
 
 }  // namespace rondo::ui

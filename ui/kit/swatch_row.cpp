@@ -53,7 +53,7 @@ void paintSwatchRow(QPainter& painter, const QRectF& row, std::span<const Swatch
     for (const Swatch& swatch : swatches) {
         paintSwatchSquare(painter, {x, std::round(row.center().y() - side / 2), side, side}, swatch, theme);
         painter.setPen(theme.mutedText);
-        painter.drawText(QPointF(x + side + theme.space(1) + 1, baseline), swatch.name);
+        drawCachedText(painter, QPointF(x + side + theme.space(1) + 1, baseline), swatch.name);
         x += swatchWidth(swatch, painter.font(), theme) + theme.space(3);
     }
     painter.restore();
@@ -73,7 +73,7 @@ void paintChartHead(QPainter& painter, const QRectF& row, const QStringList& hea
     else if (legendWidth <= row.width())
         paintSwatchRow(painter, row.adjusted(row.width() - legendWidth, 0, 0, 0), legend, theme);
     painter.setPen(theme.text);
-    painter.drawText(row, Qt::AlignVCenter, headline);
+    drawCachedText(painter, row, Qt::AlignVCenter, headline);
 }
 
 }  // namespace rondo::ui

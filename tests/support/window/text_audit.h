@@ -6,6 +6,7 @@
 #include <QScrollBar>
 #include <vector>
 
+#include "ui/run/sources/preview_job.h"
 #include "ui/views/curves/custom_plot.h"
 
 namespace rondo::test {
@@ -17,11 +18,16 @@ struct PaintedText {
     const QWidget* widget = nullptr;
 };
 
+inline void finishPreviews(const QWidget& root) {
+    for (auto* job : root.findChildren<ui::PreviewJob*>()) job->finish();
+}
+
 /// A paint device that records text and ignores everything else.
 class TextRecorder final : public QPaintDevice, private QPaintEngine {
   public:
     /// Records what `widget` paints itself, without its children.
     static std::vector<PaintedText> record(QWidget& widget) {
+        finishPreviews(widget);
         TextRecorder recorder(widget);
         if (auto* plot = qobject_cast<QCustomPlot*>(&widget)) {  // it shows a cached pixmap otherwise
             QCPPainter painter(&recorder);
@@ -120,6 +126,7 @@ inline QRectF place(PaintedText& painted, const QWidget& root) {
 
 /// Every text in `root` that is elided, clipped or overlaps another, with its widget and position.
 inline QStringList textProblems(QWidget& root) {
+    finishPreviews(root);
     QList<QWidget*> widgets = root.findChildren<QWidget*>();
     widgets.prepend(&root);
     QStringList problems;

@@ -36,7 +36,7 @@ void Player::giveUpTo(std::size_t end) {
 }
 
 void Player::refill() {
-    const std::size_t room = EventPump::kMostPerFrame - std::min(EventPump::kMostPerFrame, pump_.waiting());
+    const std::size_t room = EventPump::kMaxBatch - std::min(EventPump::kMaxBatch, pump_.waiting());
     const std::size_t count = std::min(room, due_ - given_);
     if (count == 0) return;
     pump_.take(std::span(events_).subspan(given_, count));

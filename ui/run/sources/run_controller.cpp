@@ -369,6 +369,7 @@ void RunController::onWatcher() {
 }
 
 void RunController::onEngineEnded(const QString& why) {
+    pump_.finishDecoding();
     if (live()) pump_.flush();
     const bool duringRun = live();
     const QString kept = store_.hasRun()

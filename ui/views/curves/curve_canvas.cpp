@@ -50,7 +50,7 @@ CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
     new CurveOverlay(this, [this](QPainter& painter) { paintOverlay(painter); });
     redraw_.setSingleShot(true);
     connect(&redraw_, &QTimer::timeout, this, [this] {
-        if (isVisible()) redraw();
+        if (isVisible() && !window()->isMinimized()) redraw();
     });
     setMouseTracking(true);
     curves_->follow(store_);

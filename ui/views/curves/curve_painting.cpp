@@ -65,7 +65,8 @@ void CurveCanvas::redraw() {
 
 void CurveCanvas::redrawOverlay() {
     placeBranchButton();
-    if (isVisible() && !pixelsAreStale_) return layer(QStringLiteral("overlay"))->replot();
+    if (isVisible() && !window()->isMinimized() && !pixelsAreStale_)
+        return layer(QStringLiteral("overlay"))->replot();
     pixelsAreStale_ = true;
 }
 

@@ -45,9 +45,11 @@ MemoryView::MemoryView(const RunStore& store, Focus& focus, QWidget* parent)
     setAccessibleName(tr("Memory of each rank, and over one step"));
     setFocusPolicy(Qt::StrongFocus);
     verdict_->hide();
-    connect(verdict_, &MemoryVerdict::remedyChosen, this, &MemoryView::remedyChosen);
+    connect(verdict_, &MemoryVerdict::remedyChosen, this, [this](const RunSpec& spec) {
+        if (!predictor_.pending()) Q_EMIT remedyChosen(spec);  // otherwise it would undo the latest edit
+    });
     connect(verdict_, &MemoryVerdict::remediesChanged, this, [this] { invalidate(Stale::Layout); });
-    connect(&shown_, &ShownRun::changed, this, [this] { invalidate(Stale::Ledger); });
+    connect(&shown_, &ShownRun::changed, this, &MemoryView::onShownChanged);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state)
             invalidate(Stale::Ledger);
@@ -85,6 +87,7 @@ QSize MemoryView::pictureSize() const {
 }
 
 Sheet MemoryView::sheet() {
+    predictor_.finish();
     if (stale_ == Stale::Ledger) readLedger();
     Sheet sheet{{"rank", "parameters", "gradients", "optimizer", "activations", "buffers", "peak", "capacity",
                  "resident"},
@@ -97,9 +100,17 @@ Sheet MemoryView::sheet() {
     return sheet;
 }
 
+void MemoryView::onShownChanged() {
+    if (shown_.showsPreview() && !exported_)
+        predictor_.start(*shown_.preview(), [this](const auto&) { invalidate(Stale::Curve); });
+    else
+        predictor_.cancel();
+    invalidate(Stale::Ledger);
+}
+
 void MemoryView::invalidate(Stale stale) {
     stale_ = std::max(stale_, stale);
-    if (!isVisible()) return;
+    if (!isVisible() || predictor_.pending()) return;
     const Stale was = std::exchange(stale_, Stale::Nothing);
     if (was >= Stale::Ledger) readLedger();
     if (was >= Stale::Curve) readCurve();

@@ -6,6 +6,7 @@
 #include "ui/kit/run_legend.h"
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
+#include "ui/run/sources/preview_job.h"
 #include "ui/run/store/focus.h"
 #include "ui/run/store/shown_run.h"
 #include "ui/views/memory/memory_bars.h"
@@ -64,6 +65,7 @@ class MemoryView final : public Themed<QWidget> {
     };
 
     void invalidate(Stale stale);
+    void onShownChanged();
     void readLedger();
     void readCurve();
     void layOut();
@@ -84,6 +86,7 @@ class MemoryView final : public Themed<QWidget> {
     Focus& focus_;
     const KeptRuns* kept_ = nullptr;
     ShownRun shown_;
+    PreviewJob predictor_{*this};
     MemoryVerdict* verdict_;
     Stale stale_ = Stale::Ledger;
     std::optional<MemoryLedger> ledger_;

@@ -142,7 +142,8 @@ void MemoryView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme().panel);
     if (!ledger_) {
-        paintPlaceholder(painter, rect(), {tr("The memory of this run is not known.")}, theme());
+        if (!predictor_.pending())
+            paintPlaceholder(painter, rect(), {tr("The memory of this run is not known.")}, theme());
         return;
     }
     if (!barsTitle_.isEmpty()) {
@@ -157,6 +158,7 @@ void MemoryView::paintEvent(QPaintEvent*) {
     bars_.paint(painter, bars_.rows().size() > 1 && chart_ ? selectedRow() : std::nullopt);
     MemoryLegend{kinds_}.paint(painter, legend_, theme());
     if (chart_) paintChart(painter);
+    predictor_.paintFade(painter);
     if (hasFocus() && window()->testAttribute(Qt::WA_KeyboardFocusChange))
         paintFocusFrame(painter, rect(), theme());
 }

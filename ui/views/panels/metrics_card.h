@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "ui/run/sources/preview_job.h"
 #include "ui/run/store/shown_run.h"
 #include "ui/run/store/verdict_feed.h"
 #include "ui/views/panels/metrics_row.h"
@@ -22,12 +23,15 @@ class MetricsCard final : public MetricsRow {
     const HeadlineMetrics& metrics() const override;
 
   private:
+    void paintEvent(QPaintEvent* event) override;
+    void onShownChanged();
     void invalidate();
     HeadlineMetrics currentMetrics() const;
 
     const RunStore& store_;
     const std::shared_ptr<const VerdictFeed> verdicts_;
     ShownRun shown_;
+    PreviewJob predictor_{*this};
     bool showsPredictions_ = true;
     mutable std::optional<HeadlineMetrics> metrics_;  ///< computed when it is needed
 };

@@ -5,6 +5,7 @@
 #include "ui/kit/chart_text.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/shown_ranks.h"
@@ -132,7 +133,7 @@ void TimelineHead::paintPredictedChip(QPainter& painter, QRectF& free) const {
     painter.drawRoundedRect(chip, chip.height() / 2, chip.height() / 2);
     painter.setFont(font);
     painter.setPen(theme.accent);
-    painter.drawText(chip, Qt::AlignCenter, text);
+    drawCachedText(painter, chip, Qt::AlignCenter, text);
     painter.restore();
     free.setLeft(chip.right() + theme.space(3));
 }
@@ -149,7 +150,7 @@ void TimelineHead::paintLegend(QPainter& painter, QRectF& free) {
         for (const Swatch& swatch : std::span(all).subspan(shown.size())) names << swatch.name;
         painter.setFont(captionFont(theme));
         painter.setPen(theme.mutedText);
-        painter.drawText(more, Qt::AlignRight | Qt::AlignVCenter, tr("+%1").arg(names.size()));
+        drawCachedText(painter, more, Qt::AlignRight | Qt::AlignVCenter, tr("+%1").arg(names.size()));
         tips_.emplace_back(more, names.join(u'\n'));
     }
     const QRectF row = free.adjusted(free.width() - swatchRowWidth(shown, theme), 0, 0, 0);
@@ -174,9 +175,10 @@ void TimelineHead::paintNote(QPainter& painter, QRectF& free, const Note& note) 
     const QFontMetricsF metrics(painter.font());
     const QString text = firstFitting(note.wordings, painter.font(), free.width());
     if (text.isEmpty()) return;
-    const QRectF place(free.topLeft(), QSizeF(metrics.horizontalAdvance(text), free.height()));
+    const QRectF place(free.topLeft(), QSizeF(cachedTextWidth(text, painter.font()), free.height()));
     painter.setPen(note.colour);
-    painter.drawText(QPointF(place.left(), std::round(place.center().y() + metrics.capHeight() / 2)), text);
+    drawCachedText(painter, QPointF(place.left(), std::round(place.center().y() + metrics.capHeight() / 2)),
+                   text);
     tips_.emplace_back(place, note.tip);
     free.setLeft(place.right() + scene_.theme.space(4));
 }
@@ -185,11 +187,10 @@ void TimelineHead::paintNote(QPainter& painter, QRectF& free, const Note& note) 
 void TimelineHead::placeNavigation(QRectF& free) {
     const Theme& theme = scene_.theme;
     if (scene_.predicted || scene_.exported || theme.sparse) return;
-    const QFontMetricsF metrics(captionFont(theme));
+    const QFont font = captionFont(theme);
     double spare = free.width() - swatchRowWidth(legend(), theme) - theme.space(4);
-    for (const Note& note : notes())
-        spare -= metrics.horizontalAdvance(note.wordings.front()) + theme.space(4);
-    const double linkWidth = std::ceil(metrics.horizontalAdvance(tr("Show latest"))) + theme.space(2);
+    for (const Note& note : notes()) spare -= cachedTextWidth(note.wordings.front(), font) + theme.space(4);
+    const double linkWidth = std::ceil(cachedTextWidth(tr("Show latest"), font)) + theme.space(2);
     if (spare < linkWidth + theme.space(2)) return;
     link_ = free.adjusted(free.width() - linkWidth, 0, 0, 0);
     tips_.emplace_back(link_,
@@ -209,9 +210,10 @@ void TimelineHead::paintNavigation(QPainter& painter) const {
     const QFontMetricsF metrics(painter.font());
     const QString text = headLinkText(scene_);
     painter.setPen(theme.accent);
-    painter.drawText(QPointF(link_.right() - metrics.horizontalAdvance(text),
-                             std::round(link_.center().y() + metrics.capHeight() / 2)),
-                     text);
+    drawCachedText(painter,
+                   QPointF(link_.right() - cachedTextWidth(text, painter.font()),
+                           std::round(link_.center().y() + metrics.capHeight() / 2)),
+                   text);
     if (overview_.isEmpty()) return;
 
     constexpr double kTrackHeight = 6;

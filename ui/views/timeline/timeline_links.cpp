@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "ui/kit/number_text.h"
+#include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/timeline_parts.h"
 
@@ -57,7 +58,8 @@ bool limitsRun(const TimelineScene& scene, NetworkLink link) {
            found.kind == BottleneckKind::Link;
 }
 
-void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink link, const QRect& box) {
+void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink link, const QRect& box,
+                    const QRect& dirty) {
     const Theme& theme = scene.theme;
     const LinkCapacities& capacities = scene.store->capacities();
     const std::vector<double> out = visibleRates(scene, {link, true}),
@@ -73,6 +75,7 @@ void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink l
     painter.setPen(QPen(theme.mutedText, 1, Qt::DashLine));
     if (outward) painter.drawLine(box.left(), box.top(), box.right(), box.top());
     if (inward && isDuplex(link)) painter.drawLine(box.left(), axis + reach, box.right(), axis + reach);
+    if (dirty.left() >= box.left()) return;
 
     const int left = theme.space(2), line = QFontMetrics(captionFont(theme)).height();
     const QRect upper(left, box.center().y() - line + 1, box.left() - left - theme.space(1), line),
@@ -81,14 +84,14 @@ void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink l
     if (capacity.isEmpty() && peak > 0) capacity = tr("peak %1").arg(bandwidthText(peak));
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
-    painter.drawText(lower, Qt::AlignLeft | Qt::AlignVCenter, capacity);
+    drawCachedText(painter, lower, Qt::AlignLeft | Qt::AlignVCenter, capacity);
     if (isDuplex(link)) {
-        painter.drawText(upper, Qt::AlignRight | Qt::AlignVCenter, tr("out"));
-        painter.drawText(lower, Qt::AlignRight | Qt::AlignVCenter, tr("in"));
+        drawCachedText(painter, upper, Qt::AlignRight | Qt::AlignVCenter, tr("out"));
+        drawCachedText(painter, lower, Qt::AlignRight | Qt::AlignVCenter, tr("in"));
     }
     painter.setFont(linkNameFont(theme));
     painter.setPen(limitsRun(scene, link) ? theme.faultText : theme.text);
-    painter.drawText(upper, Qt::AlignLeft | Qt::AlignVCenter, linkName(link, *scene.store));
+    drawCachedText(painter, upper, Qt::AlignLeft | Qt::AlignVCenter, linkName(link, *scene.store));
 }
 
 }  // namespace
@@ -106,11 +109,11 @@ int linkNamesWidth(const TimelineScene& scene) {
     return widest + scene.theme.space(5);
 }
 
-void paintLinkTracks(QPainter& painter, const TimelineScene& scene) {
+void paintLinkTracks(QPainter& painter, const TimelineScene& scene, const QRect& dirty) {
     QRect row = scene.links();
     row.setHeight(scene.trackHeight);
     for (const NetworkLink link : scene.tracks) {
-        paintLinkTrack(painter, scene, link, row.adjusted(0, scene.theme.space(1), 0, 0));
+        paintLinkTrack(painter, scene, link, row.adjusted(0, scene.theme.space(1), 0, 0), dirty);
         row.translate(0, scene.trackHeight);
     }
 }

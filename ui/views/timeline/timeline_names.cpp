@@ -4,6 +4,7 @@
 #include <set>
 
 #include "ui/kit/strokes.h"
+#include "ui/kit/text_size.h"
 #include "ui/views/timeline/timeline_parts.h"
 #include "ui/views/timeline/trace_lanes.h"
 
@@ -79,7 +80,7 @@ void paintRankNames(QPainter& painter, const TimelineScene& scene, const Timelin
         painter.setFont(isMarked || selected ? strong : plain);
         painter.setPen(selected ? theme.accent : isMarked ? theme.faultText : theme.text);
         const QString name = rankName(band->rank, names);
-        painter.drawText(QPointF(left, baseline), name);
+        drawCachedText(painter, QPointF(left, baseline), name);
         if (isMarked) {
             const double x = left + QFontMetricsF(strong).horizontalAdvance(name) + theme.space(1);
             paintFaultMark(painter, QRectF(x, baseline - cap - 1, cap + 3, cap + 2), theme);
@@ -87,7 +88,7 @@ void paintRankNames(QPainter& painter, const TimelineScene& scene, const Timelin
         if (details.isEmpty()) continue;
         painter.setFont(plain);
         painter.setPen(theme.mutedText);
-        painter.drawText(QPointF(left, baseline + std::round(line) - 1), details);
+        drawCachedText(painter, QPointF(left, baseline + std::round(line) - 1), details);
     }
 }
 

@@ -84,7 +84,7 @@ int rankNamesWidth(const TimelineScene& scene, const TimelineStages& stages);
 
 // Each of the scene's tracks (timeline_links.cpp) shows a link's outgoing traffic above its axis, and the
 // incoming traffic below. The height stands for the capacity or, if that is unknown, for the visible peak.
-void paintLinkTracks(QPainter& painter, const TimelineScene& scene);
+void paintLinkTracks(QPainter& painter, const TimelineScene& scene, const QRect& dirty);
 int linkNamesWidth(const TimelineScene& scene);
 QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x);
 

@@ -5,6 +5,7 @@
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/plot_frame.h"
+#include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/timeline_parts.h"
 
@@ -22,11 +23,11 @@ class RulerLabels {
         const double x = std::round(scene_.xOf(seconds));
         if (x < area_.left() || x > area_.right()) return;
         const QString text = timeText(seconds, scene_.window.length() / 1000);
-        const double width = metrics_.horizontalAdvance(text) + 10;
+        const double width = cachedTextWidth(text, painter_.font()) + 10;
         reserved_ = QRectF(std::min(x, area_.right() - width), area_.top(), width, area_.height());
         painter_.fillRect(reserved_, scene_.theme.accentSoft);
         painter_.setPen(scene_.theme.accent);
-        painter_.drawText(reserved_, Qt::AlignCenter, text);
+        drawCachedText(painter_, reserved_, Qt::AlignCenter, text);
     }
 
     /// A tick at `from`, and after it the first wording that ends before `to`.
@@ -34,12 +35,13 @@ class RulerLabels {
         const double tick = std::round(scene_.xOf(from));
         const double left = std::max(tick, area_.left()) + 5, right = std::min(scene_.xOf(to), area_.right());
         const QString text = firstFitting(wordings, painter_.font(), right - left - 2);
-        const QRectF place(left - 5, area_.top(), metrics_.horizontalAdvance(text) + 8, area_.height());
+        const QRectF place(left - 5, area_.top(), cachedTextWidth(text, painter_.font()) + 8, area_.height());
         if (place.intersects(reserved_)) return;
         if (tick >= area_.left() && tick < area_.right())
             painter_.fillRect(QRectF(tick, area_.top() + 1, 1, area_.height() - 3), scene_.theme.line);
         painter_.setPen(colour);
-        painter_.drawText(QPointF(left, std::round(area_.center().y() + metrics_.capHeight() / 2)), text);
+        drawCachedText(painter_, QPointF(left, std::round(area_.center().y() + metrics_.capHeight() / 2)),
+                       text);
     }
 
   private:

@@ -7,7 +7,6 @@
 #include <cmath>
 #include <utility>
 
-#include "engine/results/step_preview.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/outcome_words.h"
@@ -50,6 +49,7 @@ TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
     connect(&run_, &RunStore::changed, this, &TimelineView::onChanged);
     connect(verdicts_.get(), &VerdictFeed::changed, this, &TimelineView::onVerdict);
     connect(&shown_, &ShownRun::changed, this, &TimelineView::onShownChanged);
+    connect(&focus_, &Focus::cursorChanged, this, [this] { update(scene_.ruler()); });
     connect(&focus_, &Focus::instantChanged, this, &TimelineView::onCursor);
     connect(&focus_, &Focus::selectionChanged, this, &TimelineView::addSelectedLink);
     connect(&focus_, &Focus::selectionChanged, this, &TimelineView::layoutLanes);
@@ -78,11 +78,11 @@ void TimelineView::mirror(const TimelineView& shown) {
     invites_ = false;
     setShowsPredictions(shown.showsPredictions_);
     shown_.mirror(shown.shown_);
-    if (predictionStale_) predictStep();
+    predictor_.finish();
     addedLinks_ = shown.addedLinks_;
-    if (!shown.predictionStale_) busiestLink_ = shown.busiestLink_;
+    if (!shown.predictor_.pending()) busiestLink_ = shown.busiestLink_;
     layoutLanes();
-    if (shown.predictionStale_) return;
+    if (shown.predictor_.pending()) return;
     setWindow(shown.scene_.window);
     area_.select(shown.area_.window());
     chosen_.choose(shown.chosen_.span());
@@ -97,24 +97,20 @@ QSize TimelineView::pictureSize() const {
 }
 
 void TimelineView::onShownChanged() {
-    const bool wasStale = std::exchange(predictionStale_, wantsPrediction());
-    if (!predictionStale_ && (wasStale || scene_.predicted)) showStore(run_);
-    update();
-}
-
-void TimelineView::predictStep() {
-    predictionStale_ = false;
-    prediction_.clear();
-    prediction_.apply(previewStep(*shown_.preview()));
-    showStore(prediction_);
+    if (wantsPrediction())
+        return predictor_.start(*shown_.preview(), [this](std::shared_ptr<const PredictedStep> step) {
+            prediction_.swap(step);  // the previous one lives until nothing refers to it
+            showStore(prediction_->events);
+        });
+    if (predictor_.pending() || scene_.predicted) showStore(run_);
+    predictor_.cancel();
 }
 
 void TimelineView::showStore(const RunStore& store) {
     scene_.store = &store;
     scene_.sums = std::make_unique<AreaSums>(store);
-    scene_.predicted = &store == &prediction_;
-    scene_.verdict =
-        scene_.predicted ? previewVerdict(*shown_.preview()) : SpeedVerdict(verdicts_->verdict());
+    scene_.predicted = &store != &run_;
+    scene_.verdict = scene_.predicted ? prediction_->verdict : SpeedVerdict(verdicts_->verdict());
     scene_.textbookBubble = textbookBubble(store.resolved());
     scene_.bubbleMeaning = bubbleMeaning(store.resolved());
     settledUntil_ = 0;
@@ -220,7 +216,7 @@ void TimelineView::resizeEvent(QResizeEvent*) {
 }
 
 void TimelineView::onChanged(const RunStore::Changes& changes) {
-    if (wantsPrediction()) return;
+    if (scene_.predicted) return;
     if (changes.reset) return showStore(run_);
     if (changes.has<MemberChanged>() && rankNamesWidth(scene_, stages_) != scene_.gutter) layoutLanes();
     if (changes.has<MemberChanged>()) update();
@@ -264,12 +260,12 @@ void TimelineView::onCursor() {
     showPlayhead();
     const auto updateLine = [&](double seconds) {
         const double x = std::clamp<double>(scene_.xOf(seconds), 0, width());
-        update(static_cast<int>(x) - 2, 0, 5, height());
+        const int top = scene_.lanes().top();
+        update(static_cast<int>(x) - 2, top, 5, scene_.ruler().top() - top);
     };
     if (shownCursor_) updateLine(*shownCursor_);
     shownCursor_ = focus_.instant();
     if (shownCursor_) updateLine(*shownCursor_);
-    update(scene_.ruler());
 }
 
 void TimelineView::followNow() {
@@ -328,16 +324,15 @@ void TimelineView::zoomToAll() {
 }
 
 void TimelineView::paintEvent(QPaintEvent* event) {
-    if (predictionStale_) predictStep();
     QPainter painter(this);
     painter.fillRect(event->rect(), scene_.theme.panel);
     if (scene_.layout.rows.empty()) {
         paintPlaceholder(painter, rect(), {emptyNote()}, scene_.theme);
     } else {
         lanes_.paint(painter);
-        head_.paint(painter, chosen_.wordings());
-        paintLinkTracks(painter, scene_);
-        paintRuler(painter, scene_);
+        if (event->rect().top() < scene_.lanes().top()) head_.paint(painter, chosen_.wordings());
+        paintLinkTracks(painter, scene_, event->rect());
+        if (event->rect().bottom() >= scene_.ruler().top()) paintRuler(painter, scene_);
         paintSelection(painter);
         paintCursor(painter);
         chosen_.paint(painter);
@@ -347,10 +342,12 @@ void TimelineView::paintEvent(QPaintEvent* event) {
         else
             area_.paint(painter);
     }
+    predictor_.paintFade(painter);
     if (hasFocus()) paintFocusFrame(painter, rect(), scene_.theme);
 }
 
 QString TimelineView::emptyNote() const {
+    if (predictor_.pending()) return tr("Predicting a step.");
     if (scene_.predicted || !run_.hasRun()) {
         QString what = tr("The timeline shows when each worker computes, transfers data and waits.");
         if (!invites_) return what;

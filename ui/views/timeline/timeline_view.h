@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "ui/kit/themed.h"
+#include "ui/run/sources/preview_job.h"
 #include "ui/run/store/shown_run.h"
 #include "ui/run/store/verdict_feed.h"
 #include "ui/views/timeline/latest_steps.h"
@@ -29,7 +30,7 @@ class TimelineView final : public Themed<QWidget> {
     Q_OBJECT
   public:
     TimelineView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
-    /// The settings in the form. Their step is predicted when it is first painted; see ShownRun.
+    /// The settings in the form. Their step is predicted on another thread; see ShownRun.
     void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
     /// False where a prediction would give away the answer, as in a lesson: then only runs are shown.
     void setShowsPredictions(bool shows);
@@ -94,7 +95,6 @@ class TimelineView final : public Themed<QWidget> {
     void onCursor();
     void onVerdict();
     bool wantsPrediction() const { return showsPredictions_ && shown_.showsPreview(); }
-    void predictStep();
     void showStore(const RunStore& store);
     std::vector<int> ranksToShow() const;
     void layoutLanes();
@@ -133,9 +133,10 @@ class TimelineView final : public Themed<QWidget> {
     Focus& focus_;
     const std::shared_ptr<const VerdictFeed> verdicts_;
     ShownRun shown_;
-    RunStore prediction_;
+    std::shared_ptr<const PredictedStep> prediction_;
+    PreviewJob predictor_{*this};
     QPointer<TimelineView> partner_;
-    bool showsPredictions_ = true, predictionStale_ = false;
+    bool showsPredictions_ = true;
     TimelineScene scene_;
     TimelineStages stages_;
     TimelineLanes lanes_;

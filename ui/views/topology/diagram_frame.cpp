@@ -12,6 +12,7 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/phases.h"
 #include "ui/kit/strokes.h"
+#include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
 
@@ -59,11 +60,10 @@ double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScen
         std::pair(Activity::Computing, tr("Compute")),
         std::pair(Activity::Transferring, transferName(scene.run().transferIncludesWaiting())),
         std::pair(Activity::Waiting, isRealJob(scene.spec().origin) ? tr("Waiting or idle") : tr("Waiting"))};
-    const QFontMetricsF metrics(painter.font());
     const double side = std::round(0.8 * theme.fontPixels), lead = side + theme.space(1),
                  gap = theme.space(3);
     double width = 0;
-    for (const auto& entry : entries) width += lead + metrics.horizontalAdvance(entry.second) + gap;
+    for (const auto& entry : entries) width += lead + cachedTextWidth(entry.second, painter.font()) + gap;
     if (width > row.width()) return 0;
     double x = row.left();
     for (const auto& [activity, name] : entries) {
@@ -121,6 +121,10 @@ void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, co
                      Qt::AlignRight | Qt::AlignVCenter);
 }
 
+QStringList DiagramFrame::captions(const DiagramScene& scene, const Diagram& diagram) {
+    return diagram.title() + statusWordings(scene, diagram) + faultNoteWordings(scene) + diagram.legend();
+}
+
 void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const {
     if (banner.isEmpty()) return;
     painter.setPen(Qt::NoPen);
@@ -131,9 +135,9 @@ void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const Diag
     const QRectF inside = banner.adjusted(theme.space(3), 1, -theme.space(3), -1);
     constexpr int kFlags = Qt::TextWordWrap | int{Qt::AlignVCenter};
     for (const QString& wording : text.wordings) {
-        const QRectF needed = QFontMetricsF(painter.font()).boundingRect(inside, kFlags, wording);
+        const QSizeF needed = cachedTextSize(wording, painter.font(), inside.width());
         if (needed.height() <= inside.height() && needed.width() <= inside.width())
-            return painter.drawText(inside, kFlags, wording);
+            return drawCachedText(painter, inside, kFlags, wording);
     }
 }
 

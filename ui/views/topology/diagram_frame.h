@@ -25,6 +25,8 @@ struct DiagramFrame {
     static DiagramFrame of(const QRectF& view, const Theme& theme, const Rows& rows);
     void paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
                       bool withTitle) const;
+    /// The texts around the picture that may change with the moment.
+    static QStringList captions(const DiagramScene& scene, const Diagram& diagram);
     void paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const;
     void paintFormula(QPainter& painter, const Theme& theme, const StepFormula& text) const;
     /// The legend gives way to the latest fault. `hint` says what the user can do; it is left out first.

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "ui/kit/strokes.h"
+#include "ui/kit/text_size.h"
 #include "ui/views/topology/rank_groups.h"
 
 namespace rondo::ui {
@@ -19,12 +20,12 @@ void paintKey(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
               std::vector<KeyEntry> entries) {
     if (row.isEmpty()) return;
     const double unit = scene.unit(), gap = unit;
-    const QFontMetricsF metrics(captionFont(scene.theme));
+    const QFont font = captionFont(scene.theme);
     const auto indentOf = [&](const KeyEntry& entry) {
         return entry.swatch ? (entry.swatchUnits + 0.35) * unit : 0;
     };
     const auto widthOf = [&](const KeyEntry& entry) {
-        return indentOf(entry) + metrics.horizontalAdvance(entry.text) + 1;
+        return indentOf(entry) + cachedTextWidth(entry.text, font) + 1;
     };
     double width = -gap;
     for (const KeyEntry& entry : entries) width += widthOf(entry) + gap;

@@ -42,6 +42,7 @@ void ExchangeReplay::load(int step, const ExchangePlan& plan) {
 std::vector<ExchangeFrame::Transfer> transfersOfStep(const RunStore& run, int step,
                                                      const ExchangePlan& plan) {
     // A message's round follows from how many came before it, so a step with gaps cannot be shown.
+    if (run.messagesEver() > run.messages().size() && run.messages().front().step >= step) return {};
     if (const auto index = indexOfStep(run.steps(), step); index && run.eventsDropped() > 0) {
         const StepPoint& point = run.steps()[*index];
         if (latestStepWithAllMessages(run, point.seconds) != &point) return {};

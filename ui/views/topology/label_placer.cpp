@@ -84,7 +84,7 @@ QRectF LabelPlacer::paintAt(QPainter& painter, const Theme& theme, const QRectF&
     }
     painter.setFont(fontOfTone(theme, tone));
     painter.setPen(alert ? theme.faultText : tone == LabelTone::Muted ? theme.mutedText : theme.text);
-    painter.drawText(box, Qt::AlignCenter, text);
+    drawCachedText(painter, box, Qt::AlignCenter, text);
     return box;
 }
 
@@ -158,7 +158,7 @@ double paintFittingText(QPainter& painter, const QRectF& box, const QStringList&
     for (const QString& text : wordings) {
         const QSizeF size = cachedTextSize(text, painter.font());
         if (text.isEmpty() || size.width() + 1 > box.width() || size.height() > box.height()) continue;
-        painter.drawText(box, static_cast<int>(alignment), text);
+        drawCachedText(painter, box, static_cast<int>(alignment), text);
         return size.width();
     }
     return 0;

@@ -7,6 +7,7 @@
 #include "engine/results/time_shares.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
+#include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_key.h"
 
@@ -112,7 +113,7 @@ void StageCard::paintLayers(QPainter& painter) const {
         const int count = layers.end - layers.first;
         const QRectF box = chunkBox(chunk);
         // If there is no room for names, one chip counts all layers.
-        const double needed = QFontMetricsF(captionFont(theme)).horizontalAdvance(namesOfLayers(layers)) + 2;
+        const double needed = cachedTextWidth(namesOfLayers(layers), captionFont(theme)) + 2;
         const int rows = count > rowsOf(chunk) && needed > box.width() ? 1 : rowsOf(chunk);
         for (int row = 0; row < rows; ++row)
             paintChip(painter,

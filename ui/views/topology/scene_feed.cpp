@@ -1,9 +1,8 @@
 #include "ui/views/topology/scene_feed.h"
 
-#include <exception>
 #include <utility>
 
-#include "engine/results/step_preview.h"
+#include "ui/run/sources/preview_job.h"
 #include "ui/views/topology/scene_metrics.h"
 
 namespace rondo::ui {
@@ -88,29 +87,16 @@ void SceneFeed::measure() {
 }
 
 void SceneFeed::predict() {
-    struct Outcome {
-        std::vector<Event> step;
-        SpeedVerdict verdict;
-        Prediction prediction;
+    const auto work = [run = scene_.preview](const std::stop_token& stop) {
+        const auto step = predictStep(run, stop);
+        return std::pair(step, step ? predictedLoad(step->events) : LinkLoad());
     };
-    const auto outcome = std::make_shared<Outcome>();
-    const auto work = [outcome, run = scene_.preview] {
-        try {
-            *outcome = {previewStep(run), previewVerdict(run), {}};
-            // The preview of a simulated run that cannot be predicted is empty, and no error.
-            if (!outcome->step.empty() || run.spec().runOn != RunOn::Virtual)
-                outcome->prediction = previewPrediction(run);
-        } catch (const std::exception& error) {  // the settings may be invalid, which the form reports
-            outcome->verdict.bottleneck.cause = std::string("There is no prediction: ") + error.what();
-        }
-        return Problems{};
-    };
-    predictor_.start(work, [this, outcome](const QString&) {
-        const auto step = std::make_shared<RunStore>();
-        step->apply(outcome->step);
-        const auto previous = std::exchange(predictedStep_, step);  // the obsolete diagram still refers to it
-        showPredictedStep(scene_, *step, outcome->verdict);
-        scene_.predicted = evidenceIn(outcome->prediction);
+    predictor_.start(work, [this](auto outcome) {
+        auto& [step, load] = outcome;
+        // The obsolete diagram still refers to the previous step.
+        const auto previous = std::exchange(predictedStep_, {step, &step->events});
+        showPredictedStep(scene_, step->events, step->verdict, std::move(load));
+        scene_.predicted = evidenceIn(step->prediction);
         Q_EMIT subjectChanged();
     });
 }

@@ -31,11 +31,16 @@ void showVerdict(DiagramScene& scene, const RunVerdict& verdict) {
     if (!verdict.stale) scene.load = linkLoadIn(scene.run(), verdict.interval);
 }
 
-void showPredictedStep(DiagramScene& scene, const RunStore& step, const SpeedVerdict& verdict) {
+LinkLoad predictedLoad(const RunStore& step) {
+    return linkLoadIn(step, {0, steadyEndOf(step)});
+}
+
+void showPredictedStep(DiagramScene& scene, const RunStore& step, const SpeedVerdict& verdict,
+                       LinkLoad load) {
     const RunInterval whole{0, steadyEndOf(step)};
     scene.predictedStep = step.hasRun() ? &step : nullptr;
     scene.bottleneck = verdict.bottleneck;
-    scene.load = linkLoadIn(step, whole);
+    scene.load = std::move(load);
     // Unlike the first step, the verdict describes a pipeline that has filled.
     scene.timeSplit = verdict.shares.bubble ? verdict.timeSplit : timeSplitIn(step, whole);
 }

@@ -1,4 +1,5 @@
 // TopologyView: the layers of a frame.
+#include <QPaintEvent>
 #include <QToolButton>
 #include <algorithm>
 
@@ -24,7 +25,7 @@ void outlineNode(QPainter& painter, const DiagramNode& node, const Theme& theme)
 
 }  // namespace
 
-void TopologyView::paintEvent(QPaintEvent*) {
+void TopologyView::paintEvent(QPaintEvent* event) {
     const Theme& theme = scene().theme;
     QPainter painter(this);
     painter.setRenderHint(QPainter::Antialiasing);
@@ -52,11 +53,27 @@ void TopologyView::paintEvent(QPaintEvent*) {
     paintSelection(painter);
     paintMessages(painter, labels);
     paintEditing(painter);
+    paintCaptions(painter, event->rect());
+    if (hasFocus()) paintFocusFrame(painter, rect(), theme);
+}
+
+QRect TopologyView::pictureRows() const {
+    const int gap = scene().theme.space(1);
+    return QRectF(0, frame_.picture.top() - gap, width(), frame_.picture.height() + 2 * gap).toRect();
+}
+
+/// Most frames repaint only the picture. Its captions follow with the next frame if they have changed.
+void TopologyView::paintCaptions(QPainter& painter, const QRect& dirty) {
+    const Theme& theme = scene().theme;
+    const DiagramBanner verdict = banner();
+    const std::pair captions(DiagramFrame::captions(scene(), *diagram_) + verdict.wordings,
+                             scene().showsMoment());
+    if (std::exchange(captions_, captions) != captions && dirty != rect()) update();
+    if (pictureRows().contains(dirty)) return;
     frame_.paintHeading(painter, scene(), *diagram_, !title_);
-    frame_.paintBanner(painter, theme, banner());
+    frame_.paintBanner(painter, theme, verdict);
     if (formula_) frame_.paintFormula(painter, theme, *formula_);
     frame_.paintFooter(painter, scene(), *diagram_, hint(), !addWorker_->isHidden());
-    if (hasFocus()) paintFocusFrame(painter, rect(), theme);
 }
 
 LabelPlacer TopologyView::paintBackground(QPainter& painter) const {

@@ -257,12 +257,12 @@ void TopologyView::onChanged(const RunStore::Changes& changes) {
     if (!scene().hasRun()) return;
     if (diagram_->follow(changes) || diagram_->isOutdated() || changes.has<ClassMeasured>()) relayout();
     if (changes.state || changes.has<FaultHappened, WorldChanged, LiarsDescribed>()) refresh();
-    update();
+    update(pictureRows());
 }
 
 void TopologyView::onInstant() {
     if (layoutInputs() != laidOutFor_ || diagram_->isOutdated()) relayout();
-    update();
+    update(pictureRows());
 }
 
 std::vector<std::pair<QPointF, Message>> TopologyView::messagesHeld() {

@@ -128,6 +128,8 @@ class TopologyView final : public Themed<QWidget> {
 
     // topology_painting.cpp
     LabelPlacer paintBackground(QPainter& painter) const;
+    QRect pictureRows() const;
+    void paintCaptions(QPainter& painter, const QRect& dirty);
     void paintSelection(QPainter& painter) const;
     void paintEditing(QPainter& painter) const;
     void paintMessages(QPainter& painter, LabelPlacer& labels);
@@ -154,8 +156,9 @@ class TopologyView final : public Themed<QWidget> {
     std::unique_ptr<Diagram> diagram_;
     DiagramFrame frame_;
     LayoutInputs laidOutFor_;
-    QPixmap background_;            ///< null if it must be painted again
-    LabelPlacer backgroundLabels_;  ///< with what the background has reserved
+    QPixmap background_;                     ///< null if it must be painted again
+    LabelPlacer backgroundLabels_;           ///< with what the background has reserved
+    std::pair<QStringList, bool> captions_;  ///< as last painted, and whether they were those of a moment
     QToolButton *removeWorker_, *addWorker_;
     QWidget* title_ = nullptr;
     bool invites_ = true, paused_ = false, compact_ = false, showsFormula_ = false;

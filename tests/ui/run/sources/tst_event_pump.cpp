@@ -31,7 +31,7 @@ class TestEventPump final : public QObject {
         RunStore store;
         EventPump pump(store);
         QSignalSpy batches(&store, &RunStore::changed);
-        const int steps = static_cast<int>(EventPump::kMostPerFrame) + 10;
+        const int steps = static_cast<int>(EventPump::kMaxBatch) + 10;
         pump.take(test::madeRun(steps));
         QTRY_COMPARE(store.steps().size(), std::size_t(steps));
         QCOMPARE(batches.count(), 2);
@@ -46,6 +46,7 @@ class TestEventPump final : public QObject {
         bytes += std::string(64, '\xff');
         pump.feed(bytes);
         pump.feed(std::string(64, '\xff'));
+        pump.finishDecoding();
         QCOMPARE(damage.count(), 1);
         QVERIFY(!damage[0][0].toString().isEmpty());
         QTRY_COMPARE(store.steps().size(), std::size_t(5));
@@ -55,7 +56,7 @@ class TestEventPump final : public QObject {
         RunStore store;
         EventPump pump(store);
         pump.feed(std::string(64, 'x'));
-        QVERIFY(pump.damaged());
+        QTRY_VERIFY(pump.damaged());
         pump.restartStream();
         pump.feed(test::streamOf(test::madeRun(7)));
         QTRY_COMPARE(store.steps().size(), std::size_t(7));
@@ -94,10 +95,24 @@ class TestEventPump final : public QObject {
         EventPump pump(store);
         QSignalSpy drained(&pump, &EventPump::drained);
         pump.take(test::madeRun(3));
+        pump.feed(test::streamOf(test::madeRun(9)));
         pump.discardWaiting();
         pump.take(test::madeRun(2));
         QVERIFY(drained.wait());
+        pump.flush();
         QCOMPARE(store.steps().size(), std::size_t(2));
+    }
+
+    void flush_includesBytesThatAreNotDecodedYet() {
+        RunStore store;
+        EventPump pump(store);
+        const std::string bytes = test::streamOf(test::madeRun(25'000));
+        pump.feed(bytes.substr(0, bytes.size() / 2));
+        pump.feed(bytes.substr(bytes.size() / 2));
+        QCOMPARE(pump.waiting(), std::size_t(0));
+        pump.flush();
+        QCOMPARE(store.steps().size(), std::size_t(25'000));
+        QVERIFY(store.ended());
     }
 };
 

@@ -106,14 +106,14 @@ class TestRecordings final : public QObject {
         Player player(pump);
         std::size_t most = 0;
         connect(&store, &RunStore::changed, this, [&] { most = std::max(most, pump.waiting()); });
-        const int steps = 3 * static_cast<int>(EventPump::kMostPerFrame);
+        const int steps = 3 * static_cast<int>(EventPump::kMaxBatch);
         player.load(test::madeRun(steps));
         player.showAll();
         QVERIFY(player.atEnd());
         most = pump.waiting();
         QTRY_COMPARE(store.steps().size(), std::size_t(steps));
         QVERIFY(store.ended());
-        QVERIFY(most <= EventPump::kMostPerFrame);
+        QVERIFY(most <= EventPump::kMaxBatch);
         QCOMPARE(store.steps().back().step, steps - 1);
     }
 
@@ -137,11 +137,14 @@ class TestRecordings final : public QObject {
         EventPump pump(store);
         Player player(pump);
         QSignalSpy batches(&store, &RunStore::changed);
-        player.load(test::madeRun(3 * static_cast<int>(EventPump::kMostPerFrame)));
+        player.load(test::madeRun(3 * static_cast<int>(EventPump::kMaxBatch)));
+        const auto rewind = [&] {
+            QVERIFY(!store.steps().empty() && !store.ended());
+            player.rewind();
+        };
+        connect(&store, &RunStore::changed, &player, rewind, Qt::SingleShotConnection);
         player.showAll();
         QVERIFY(batches.wait());
-        QVERIFY(!store.steps().empty() && !store.ended());
-        player.rewind();
         QTRY_VERIFY(store.hasRun() && store.steps().empty());
         QCOMPARE(pump.waiting(), std::size_t(0));
     }

@@ -345,8 +345,8 @@ class TestRunController final : public QObject {
 
     // Its events reach the store in parts.
     void longRecording_isNoInterruptedOne() {
-        const auto events = test::madeRun(2 * EventPump::kMostPerFrame);
-        QVERIFY(events.size() > 2 * EventPump::kMostPerFrame);
+        const auto events = test::madeRun(2 * EventPump::kMaxBatch);
+        QVERIFY(events.size() > 2 * EventPump::kMaxBatch);
         RunStore store;
         RunController controller(store, fake("short"), folder_->path());
         controller.openRecording(write("long.rondo", test::streamOf(events)));

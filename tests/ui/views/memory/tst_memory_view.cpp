@@ -102,12 +102,13 @@ class TestMemoryView : public QObject {
         QCOMPARE(lab.spec().cluster.overrides,
                  (std::vector<WorkerOverride>{{.worker = 1, .memoryGb = 0.003}}));
         QVERIFY(view->isVisible());
-        QVERIFY(view->accessibleDescription().startsWith("Does not fit. Worker 1 needs 340\u00a0kB more"));
+        QTRY_VERIFY(
+            view->accessibleDescription().startsWith("Does not fit. Worker 1 needs 340\u00a0kB more"));
 
         QTRY_VERIFY(buttonStartingWith(*view, "ZeRO stage 1"));
         QTest::mouseClick(buttonStartingWith(*view, "ZeRO stage 1"), Qt::LeftButton);
         QCOMPARE(lab.spec().algorithm, AlgorithmSpec(ZeroAlgorithm{.stage = 1}));
-        QVERIFY(!view->accessibleDescription().contains("Does not fit"));
+        QTRY_VERIFY(!view->accessibleDescription().contains("Does not fit"));
         lab.undoStack().undo();
         QCOMPARE(lab.spec().algorithm, spec.algorithm);
     }

@@ -18,6 +18,7 @@ using test::RingRun;
 namespace {
 
 QString said(const MetricsCard& card) {
+    test::finishPreviews(card);
     return card.words().replace(QChar(0xa0), ' ');
 }
 
@@ -33,11 +34,13 @@ class tst_metrics_card : public QObject {
         MetricsCard card(store, focus_);
         RunSpec spec = RingRun{}.spec();
         card.setPreview(resolveRun(spec));
+        test::finishPreviews(card);
         QCOMPARE(card.metrics()[0].value, durationText(*predict(spec).stepSeconds));
         QCOMPARE(said(card).count("(predicted)"), 3);
         const double efficiency = card.metrics()[2].value.chopped(1).toDouble();
         spec.cluster.deviceGflops /= 10;
         card.setPreview(resolveRun(spec));
+        test::finishPreviews(card);
         QCOMPARE(card.metrics()[0].value, durationText(*predict(spec).stepSeconds));
         QVERIFY(card.metrics()[2].value.chopped(1).toDouble() > efficiency);
     }
@@ -84,6 +87,7 @@ class tst_metrics_card : public QObject {
         RunStore store;
         MetricsCard card(store, focus_);
         card.setPreview(resolveRun(RingRun{}.spec()));
+        test::finishPreviews(card);
         QVERIFY2(card.metrics()[0].tip.contains(u"2(N−1)(α + S/(Nβ))"), qPrintable(card.metrics()[0].tip));
     }
 

@@ -109,23 +109,46 @@ class tst_timeline_preview : public QObject {
         QCOMPARE(textsOf(view).filter("One step: ").size(), 1);
     }
 
-    void prediction_followsTheSettingsOnlyWhenPainted() {
+    void painting_neverPredicts_andThePreviousStepFadesUntilTheNextArrives() {
         RunStore store;
         Focus focus;
         TimelineView view(store, focus);
         view.resize(1062, 182);
         view.setPreview(slowLink(10));
+        view.grab();
         QVERIFY(!view.showsPrediction());
-        view.grab();
-        QVERIFY(view.showsPrediction());
+        QTRY_VERIFY(view.showsPrediction());
         const double slow = view.window().length();
+        const QImage before = view.grab().toImage();
+        view.setPreview(slowLink(5));
         view.setPreview(slowLink(40));
-        view.grab();
+        QCOMPARE(view.grab().toImage(), before);
+        view.findChild<PreviewJob*>()->findChild<QTimer*>()->stop();  // the prediction is late
+        QVERIFY(view.grab().toImage() != before);
+        QCOMPARE(view.window().length(), slow);
+        test::finishPreviews(view);
         QVERIFY(view.window().length() < slow / 2);
 
+        view.setPreview(slowLink(20));
         store.apply(RingRun{}.all());
         QVERIFY(!view.showsPrediction());
         QVERIFY(!textsOf(view).contains("Predicted"));
+    }
+
+    void repaintingAStrip_givesThePixelsOfTheWholePicture() {
+        RunStore store;
+        Focus focus;
+        TimelineView view(store, focus);
+        view.resize(1062, 182);
+        view.setPreview(slowLink());
+        test::finishPreviews(view);
+        const QImage whole = view.grab().toImage();
+        QVERIFY(!view.tracks().empty());
+        QImage inStrips = whole;
+        for (QRect strip(0, view.links().top(), 5, view.links().height()); strip.right() < view.width();
+             strip.translate(5, 0))
+            view.render(&inStrips, strip.topLeft(), strip);
+        QCOMPARE(inStrips, whole);
     }
 
     void withoutPredictions_onlyRunsAreShown() {

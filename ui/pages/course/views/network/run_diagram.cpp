@@ -64,7 +64,7 @@ void RunDiagram::takeEvents() {
     const auto cursor = focus_.cursor();
     focus_.setCursor(std::nullopt);
     if (state_ == StageRun::State::Predicted) {
-        showPredictedStep(scene_, *store_, {});
+        showPredictedStep(scene_, *store_, {}, predictedLoad(*store_));
     } else {
         scene_.shownRun = store_->hasRun() ? store_.get() : nullptr;
         // While a run is live, its workers' rings are enough to show progress, and cheap to keep up to date.
