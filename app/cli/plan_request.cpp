@@ -8,6 +8,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/model/named_models.h"
+#include "engine/planner/leaner_training.h"
 #include "engine/planner/model_config.h"
 #include "engine/planner/model_parts.h"
 #include "engine/planner/plan_advice.h"
@@ -182,6 +183,8 @@ PlannedTraining planFromOptions(const PlanOptions& options) {
     auto list = planTraining(request, kPlanFlags);
     if (list) {
         std::ranges::move(assumptionsOf(request), std::back_inserter(imported.notes));
+        if (std::string advice = adviceIfAllAreTight(request, *list); !advice.empty())
+            imported.notes.push_back(std::move(advice));
         if (std::string hint = hybridShardingHint(request, *list); !hint.empty())
             imported.notes.push_back(hint + " See --shard-group.");
         return {request, std::move(imported.notes), std::move(list).value()};

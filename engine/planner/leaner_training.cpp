@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <optional>
+#include <utility>
 
 #include "engine/base/quantity.h"
 #include "engine/model/large/stage_memory.h"
@@ -62,12 +63,17 @@ std::optional<LeanerTraining> withLeanerOptimiser(const PlanRequest& request) {
                           "Offloading the optimiser" + howItFits(request, offloaded)};
 }
 
+bool hasHeadroom(const PlanRequest& request) {
+    return anyFittingPlan(request) && !leanestPlan(request).estimate.isTight();
+}
+
 /// Halves the sequences until a plan fits.
-std::optional<LeanerTraining> withAdapters(const PlanRequest& request, std::int64_t weightBits) {
+std::optional<LeanerTraining> withAdapters(const PlanRequest& request, std::int64_t weightBits,
+                                           bool needsHeadroom = false) {
     PlanRequest tuning = request;
     tuning.loraRank = request.loraRank.value_or(kUsualLoraRank);
     tuning.weightBits = weightBits;
-    while (!anyFittingPlan(tuning)) {
+    while (needsHeadroom ? !hasHeadroom(tuning) : !anyFittingPlan(tuning)) {
         tuning.model.sequence /= 2;
         if (tuning.model.sequence < kMinOfferedSequence) return std::nullopt;
     }
@@ -90,9 +96,29 @@ std::vector<LeanerTraining> leanerTrainingThatFits(const PlanRequest& request) {
         if (auto quantised = withAdapters(request, 4);
             quantised && quantised->request.model.sequence > reached)
             all.push_back(*std::move(quantised));
+    const auto isSafe = [](const LeanerTraining& one) {
+        return one.request.loraRank && hasHeadroom(one.request);
+    };
+    if (!all.empty() && std::ranges::none_of(all, isSafe))
+        if (auto safe = withAdapters(request, 4, true)) {
+            if (safe->method == all.back().method) safe->method = "more headroom";
+            all.push_back(*std::move(safe));
+        }
     std::ranges::stable_partition(
         all, [&](const LeanerTraining& one) { return one.request.model == request.model; });
     return all;
+}
+
+std::string adviceIfAllAreTight(const PlanRequest& request, const PlanList& list) {
+    const auto tight =
+        std::ranges::count_if(list.plans, [](const RankedPlan& one) { return one.estimate.lacksHeadroom(); });
+    // With fixed choices, another plan is a smaller change than another way to train.
+    const bool isFree =
+        !request.tensor && !request.pipeline && !request.zero && !request.recompute && !request.microBatch;
+    if (!isFree || tight == 0 || std::cmp_less(tight, list.fitting)) return {};
+    for (const LeanerTraining& one : leanerTrainingThatFits(request))
+        if (hasHeadroom(one.request)) return "Every plan that fits is tight. " + one.text;
+    return {};
 }
 
 }  // namespace rondo

@@ -72,6 +72,21 @@ void addMemorySavingAssumptions(const PlanRequest& request, std::vector<std::str
         all.emplace_back("The experts are assumed to be quantised too, which not every implementation does.");
     if (request.optimizerBits == 8 && !request.loraRank)
         all.emplace_back("The 8-bit optimiser updates the 16-bit weights directly, without a 32-bit copy.");
+    if (request.optimizerBits == 32 && !request.loraRank && !request.offload)
+        all.push_back(std::string("Memory assumes mixed precision with a fused AdamW and 32-bit state.") +
+                      (gpuOf(request.gpu).hasBfloat16
+                           ? " Pure bfloat16 needs about half, apart from the activations."
+                           : ""));
+    if (request.recompute == Recomputation::Selective && request.framework != Framework::Megatron)
+        all.emplace_back(
+            "Outside Megatron-LM, selective recomputation needs your own calls of torch.utils.checkpoint.");
+}
+
+std::string leanUpdateAdvice(const ParallelPlan& plan) {
+    if (plan.zero == 1) return "Use DeepSpeed's 16-bit weights and fused Adam.";
+    return plan.zero == 0 && plan.weightReplicas() > 1
+               ? "Use AdamW(fused=True) and DDP's gradient_as_bucket_view=True."
+               : "Use AdamW(fused=True).";
 }
 
 std::int64_t peakWith32BitGradients(const PlanRequest& request, ParallelPlan plan) {
@@ -100,6 +115,8 @@ std::string frameworksText(const PlanRequest& request) {
 
 std::int64_t peakWithoutFusedKernels(const PlanRequest& request, ParallelPlan plan) {
     plan.layers.framework = Framework::PyTorch;
+    if (plan.layers.recompute == Recomputation::Selective && !request.recompute)
+        plan.layers.recompute = Recomputation::None;
     plan.layers.fp32Gradients = request.gradientBits == 32;
     return peakMemory(largeRunOf(request, plan));
 }
@@ -115,6 +132,11 @@ std::string memoryCaveats(const PlanRequest& request, const RankedPlan& ranked) 
     if (!estimate.fits()) return {};
     if (plan.layers.offload)
         return "Each machine also needs " + memoryText(hostBytes(request, plan)) + " of CPU memory.";
+    const bool isNearCapacity = (1 + kMemoryError) * static_cast<double>(estimate.defaultsPeak) >
+                                static_cast<double>(*estimate.memory.capacity);
+    if (estimate.needsFusedUpdate() || (estimate.defaultsPeak > estimate.memory.peak && isNearCapacity))
+        return "With autocast and PyTorch's defaults, it needs " + memoryText(estimate.defaultsPeak) + ". " +
+               leanUpdateAdvice(plan);
     if (!plan.fusesKernels()) return {};
     const std::int64_t capacity = *estimate.memory.capacity, peak = peakWithoutFusedKernels(request, plan);
     std::string text = "Without Megatron-LM's fused kernels, it needs " + memoryText(peak) +

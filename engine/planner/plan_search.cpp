@@ -222,8 +222,11 @@ class PlanSearch {
         if (!request_.gradientBits)
             plan.layers.fp32Gradients = plan.fusesKernels() && plan.zero < 2 && !published;
         const Recomputation recompute = plan.layers.recompute;
+        // PyTorch and Transformers have a switch only for recomputing whole layers.
         if (recompute == Recomputation::Selective && !request_.recompute)
-            if (const LayerActivations bytes(request_.model, plan); bytes.kept == bytes.layer) return;
+            if (const LayerActivations bytes(request_.model, plan);
+                bytes.kept == bytes.layer || !plan.fusesKernels())
+                return;
         // The published GPT runs with full recomputation had no sequence parallelism.
         if (recompute == Recomputation::Full && !request_.sequenceParallel && published) {
             run_.plan = plan;

@@ -25,7 +25,8 @@ std::int64_t freeBytesOf(const RankedPlan& one) {
 /// 0 for every plan with enough headroom.
 double memoryRiskOf(const RankedPlan& one) {
     const RankMemory& memory = one.estimate.memory;
-    return one.estimate.isTight() ? static_cast<double>(memory.peak) / static_cast<double>(*memory.capacity)
+    return one.estimate.isTight() ? static_cast<double>(std::max(memory.peak, one.estimate.defaultsPeak)) /
+                                        static_cast<double>(*memory.capacity)
                                   : 0;
 }
 
@@ -47,6 +48,11 @@ std::string replicationText(const ParallelPlan& plan) {
            (plan.isHybrid() ? " in shard groups of " + std::to_string(plan.shards()) : "");
 }
 
+const char* softwareFor(const ParallelPlan& plan) {
+    if (plan.fusesKernels()) return plan.usesLora() ? " in Megatron Bridge" : " in Megatron-LM";
+    return plan.layers.offload ? " in PyTorch with DeepSpeed" : " in PyTorch";
+}
+
 std::string methodText(const ParallelPlan& plan) {
     std::vector<std::string> methods;
     if (plan.tensor > 1)
@@ -62,7 +68,7 @@ std::string methodText(const ParallelPlan& plan) {
     std::string text = methods.empty() ? "Use one GPU" : "Use ";
     for (std::size_t i = 0; i < methods.size(); ++i)
         text.append(i == 0 ? "" : i + 1 < methods.size() ? ", " : " and ").append(methods[i]);
-    text += plan.fusesKernels() ? " in Megatron-LM" : " in PyTorch";
+    text += softwareFor(plan);
     text += ", with micro-batches of " + std::to_string(plan.microBatch);
     if (plan.layers.recompute != Recomputation::None)
         text.append(" and ").append(nameOf(plan.layers.recompute)).append(" recomputation");
@@ -76,13 +82,16 @@ std::string extraTimeText(const RankedPlan& plan, const RankedPlan& fastest) {
 }
 
 std::string whyFastest(const RankedPlan& plan, const RankedPlan& first) {
+    if (&plan != &first && !first.estimate.lacksHeadroom())
+        return "It " + extraTimeText(plan, first) + " than a plan that may not fit with PyTorch's defaults.";
     if (&plan != &first)
         return "It " + extraTimeText(plan, first) + " than a plan that leaves only " +
                memoryText(freeBytesOf(first)) + " free.";
     const StepBreakdown& time = plan.estimate.time;
     return "It spends " + formatPercent(time.compute / time.seconds()) +
            " of each step on forward and backward passes" +
-           (memoryRiskOf(plan) > 0 ? ", but leaves only " + memoryText(freeBytesOf(plan)) + " free." : ".");
+           (plan.estimate.lacksHeadroom() ? ", but leaves only " + memoryText(freeBytesOf(plan)) + " free."
+                                          : ".");
 }
 
 std::string whySimplest(const RankedPlan& simplest, const RankedPlan& fastest) {
@@ -131,11 +140,20 @@ std::vector<Recommendation> recommendPlans(const PlanList& list) {
     const RankedPlan& fastest =
         bestWithin(fitting, oneGpu ? kMaxSlowdownForSafety : kNearlyEqualTime, memoryRiskOf);
     add("fastest", oneGpu ? "Best plan" : "Fastest", fastest, whyFastest(fastest, *fitting.front()));
-    if (oneGpu) return all;
 
     const auto price = [&](const RankedPlan& plan) {
         return &plan == &fastest ? "." : ", and " + extraTimeText(plan, fastest) + '.';
     };
+    const auto addRoomy = [&](const RankedPlan& plan) {
+        add("headroom", "Most headroom", plan,
+            "It leaves " + memoryText(freeBytesOf(plan)) + " free on each GPU" + price(plan));
+    };
+    const auto safe =
+        std::ranges::find_if(fitting, [](const RankedPlan* one) { return !one->estimate.isTight(); });
+    const bool lacksSafePlan = fastest.estimate.isTight() && safe != fitting.end();
+    if (oneGpu && lacksSafePlan) addRoomy(**safe);
+    if (oneGpu) return all;
+
     const RankedPlan& simplest =
         bestWithin(unsplit.empty() ? fitting : unsplit, kMaxRecommendedSlowdown, effortOf);
     add("simplest", "Simplest", simplest, whySimplest(simplest, fastest) + price(simplest));
@@ -147,10 +165,11 @@ std::vector<Recommendation> recommendPlans(const PlanList& list) {
         simplest.estimate.stepSeconds() <= kMaxRecommendedSlowdown * fastest.estimate.stepSeconds();
     const std::int64_t gain =
         freeBytesOf(roomiest) - std::max(freeBytesOf(fastest), simplestCompetes ? freeBytesOf(simplest) : 0);
-    if (static_cast<double>(gain) >=
-        kMinExtraHeadroom * static_cast<double>(*roomiest.estimate.memory.capacity))
-        add("headroom", "Most headroom", roomiest,
-            "It leaves " + memoryText(freeBytesOf(roomiest)) + " free on each GPU" + price(roomiest));
+    if (lacksSafePlan && simplest.estimate.isTight())
+        addRoomy(roomiest.estimate.isTight() ? **safe : roomiest);
+    else if (static_cast<double>(gain) >=
+             kMinExtraHeadroom * static_cast<double>(*roomiest.estimate.memory.capacity))
+        addRoomy(roomiest);
     return all;
 }
 

@@ -41,19 +41,20 @@ struct DataSheet {
 };
 
 /// In the order of GpuKind. The B200's NVLink is twice as fast as the H100's, and the V100's half as fast as
-/// the A100's. A machine with PCIe cards is assumed to have 100 Gbit/s for eight of them.
+/// the A100's. A machine with PCIe cards is assumed to have 100 Gbit/s for eight of them. The L40S,
+/// L4 and T4 give PyTorch less than their nominal memory.
 constexpr auto kDataSheets = std::to_array<DataSheet>({
     {"A100 80 GB", 312, 80, 2039, 229, 200, &kA100Efficiency, true},
     {"A100 40 GB", 312, 40, 1555, 229, 200, &kA100Efficiency, true},
     {"H100 80 GB", 989, 80, 3350, 367, 400, &kH100Efficiency, true},
     {"H200", 989, 141, 4800, 367, 400, &kH100Efficiency},
     {"B200", 2250, 180, 7700, 734, 400, &kH100Efficiency},
-    {"L40S", 362, 48, 864, 0, 12.5, &kH100Efficiency},
+    {"L40S", 362, 47.7, 864, 0, 12.5, &kH100Efficiency},
     {"A40", 149.7, 48, 696, 0, 12.5, &kA100Efficiency},
     {"RTX A6000", 154.8, 48, 768, 0, 12.5, &kA100Efficiency},
     {"A10G", 70, 24, 600, 0, 12.5, &kA100Efficiency},
-    {"L4", 121, 24, 300, 0, 12.5, &kH100Efficiency},
-    {"T4", 65, 16, 320, 0, 12.5, &kH100Efficiency, false, false},
+    {"L4", 121, 23.8, 300, 0, 12.5, &kH100Efficiency},
+    {"T4", 65, 15.8, 320, 0, 12.5, &kH100Efficiency, false, false},
     {"V100 32 GB", 125, 32, 900, 114.5, 50, &kA100Efficiency, false, false},
     {"V100 16 GB", 125, 16, 900, 114.5, 50, &kA100Efficiency, false, false},
     {"RTX 5090", 209.5, 32, 1792, 0, 12.5, &kA100Efficiency},

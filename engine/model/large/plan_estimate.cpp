@@ -58,6 +58,7 @@ PlanEstimate estimatePlan(const LargeRun& run) {
             estimate.fullestStage = stage;
         }
     }
+    estimate.defaultsPeak = peakWithPyTorchDefaults(run, estimate.fullestStage, estimate.memory);
     StepBreakdown& time = estimate.time;
     time.bubble = std::max(0.0, pipelineSeconds(plan, parts) - time.seconds());
     time.update = std::min(tail, lastEnd.update);

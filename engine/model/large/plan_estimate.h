@@ -39,14 +39,22 @@ struct PlanEstimate {
     double mfu = 0, tokensPerSecond = 0;
     RankMemory memory;  ///< of the stage that needs the most, with the GPU's capacity
     std::int64_t fullestStage = 0;
+    std::int64_t defaultsPeak = 0;  ///< see peakWithPyTorchDefaults()
 
     double stepSeconds() const { return time.seconds(); }
     bool fits() const { return memory.fits(); }
     /// True if it fits, but by less than the error of the estimate.
-    bool isTight() const {
+    bool lacksHeadroom() const {
         return fits() && memory.capacity &&
                (1 + kMemoryError) * static_cast<double>(memory.peak) > static_cast<double>(*memory.capacity);
     }
+    /// True if it fits, but PyTorch's defaults would leave no room for CUDA's context.
+    bool needsFusedUpdate() const {
+        constexpr std::int64_t kContextBytes = 1'000'000'000;
+        return fits() && memory.capacity && defaultsPeak > memory.peak &&
+               defaultsPeak + kContextBytes > *memory.capacity;
+    }
+    bool isTight() const { return lacksHeadroom() || needsFusedUpdate(); }
 };
 
 /// The step time is within 5% of the simulated step. The plan must be valid.

@@ -171,4 +171,16 @@ bool fitsInMemory(const LargeRun& run) {
     return true;
 }
 
+std::int64_t peakWithPyTorchDefaults(const LargeRun& run, std::int64_t stage, const RankMemory& ledger) {
+    constexpr std::int64_t kFloatBytes = 4;
+    const ParallelPlan& plan = run.plan;
+    if (plan.fusesKernels() || plan.usesLora() || plan.layers.offload || plan.layers.optimizerBits < 32)
+        return ledger.peak;
+    // Under autocast, weights and gradients have 32 bits. The two moments and the temporary make three more.
+    const LocalParameters held = run.wordsOfStage(stage);
+    const std::int64_t update = kFloatBytes * (ownedPart(plan, held, 2) * 2 + ownedPart(plan, held, 1) * 3);
+    const bool usesDdp = plan.zero < 2 && plan.weightReplicas() > 1;
+    return std::max(ledger.peak, update) + (usesDdp ? kFloatBytes * held.total() : 0);
+}
+
 }  // namespace rondo

@@ -22,4 +22,8 @@ std::int64_t offloadedBytes(const LargeRun& run, std::int64_t stage);
 std::int64_t peakMemory(const LargeRun& run);  ///< of the fullest stage
 bool fitsInMemory(const LargeRun& run);
 
+/// The ledger assumes a fused optimiser, and gradients that are views of DDP's buckets. By default, AdamW
+/// has a temporary for each parameter, and the buckets are copies. Other recipes keep the ledger's peak.
+std::int64_t peakWithPyTorchDefaults(const LargeRun& run, std::int64_t stage, const RankMemory& ledger);
+
 }  // namespace rondo

@@ -175,7 +175,10 @@ class TestExpertsAndContext : public QObject {
 
     void loraThatNeedsShorterSequences_isOfferedWithTheLongestThatFit() {
         PlanRequest request{.model = named("llama3-8b", 8192), .memoryGb = 24, .devices = 1, .batch = 8};
-        PlanRequest offered = leanerTrainingThatFits(request).back().request;
+        const std::vector<LeanerTraining> offers = leanerTrainingThatFits(request);
+        const auto lora = std::ranges::find(offers, "LoRA", &LeanerTraining::method);
+        QVERIFY(lora != offers.end());
+        PlanRequest offered = lora->request;
         QVERIFY(planTraining(offered, kNames)->fitting > 0);
         const std::string length = groupedDigits(offered.model.sequence);
         offered.model.sequence *= 2;
@@ -198,9 +201,11 @@ class TestExpertsAndContext : public QObject {
 
     void ownAndNewerGpus_stateWhatIsAssumed() {
         const LanguageModel model = named("llama3-8b", 2048);
-        QCOMPARE(assumed({.model = model, .gpu = kH100}), "");
+        const std::string recipe = assumed({.model = model, .gpu = kH100});
+        VERIFY_FACTS(recipe,
+                     "Memory assumes…fused AdamW…bfloat16 needs about half, apart from the activations.");
         VERIFY_FACTS(assumed({.model = model, .gpu = {.tflops = 165}}), "…NVLink of the A100…PCIe…");
-        QCOMPARE(assumed({.model = model, .gpu = {.tflops = 165, .nvlinkGbPerS = 12}}), "");
+        QCOMPARE(assumed({.model = model, .gpu = {.tflops = 165, .nvlinkGbPerS = 12}}), recipe);
         VERIFY_FACTS(assumed({.model = model, .gpu = {GpuKind::B200With180Gb}}), "The B200 is not fitted…");
         VERIFY_FACTS(assumed({.model = model, .gpu = {GpuKind::T4}}), "The T4 is not fitted…float16…PCIe…");
         VERIFY_FACTS(assumed({.model = model, .memoryGb = 24}), "Times assume the speed of the A100…");

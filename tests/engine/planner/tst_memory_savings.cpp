@@ -34,6 +34,48 @@ QStringList offeredMethods(const PlanRequest& request) {
 class TestMemorySavings : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    /// The bytes are those of PyTorch's memory profiler for autocast with AdamW(foreach=True).
+    void defaultOptimiserStep_makesAPlanTight() {
+        for (const auto& [gpus, bytes] : {std::pair(1, 20), {2, 24}}) {
+            PlanRequest request = onOneGpu("gpt2-large", GpuKind::T4, 64);
+            request.devices = request.batch = gpus;
+            request.tensor = request.pipeline = 1;
+            request.zero = 0;
+            const RankedPlan plan = firstPlan(request);
+            QCOMPARE(plan.estimate.defaultsPeak, bytes * request.model.parameters());
+            QVERIFY(plan.estimate.isTight() && !plan.estimate.lacksHeadroom());
+            QVERIFY(memoryCaveats(request, plan).find("fused=True") != std::string::npos);
+        }
+    }
+
+    void recommendations_runInTheirSoftware_andIncludeASafePlanIfThereIsOne() {
+        for (const int gpus : {1, 2, 8})
+            for (const double memory : {9, 12, 16, 20, 24, 40}) {
+                PlanRequest request = onOneGpu("llama2-7b", GpuKind::Rtx4090, 2048);
+                request.devices = gpus;
+                request.memoryGb = memory;
+                request.loraRank = 16;
+                const PlanList list = valueOrThrow(planTraining(request, {}));
+                const auto isSafe = [](const RankedPlan& one) {
+                    return one.estimate.fits() && !one.estimate.isTight();
+                };
+                bool offersSafe = false;
+                for (const Recommendation& one : recommendPlans(list)) {
+                    const ParallelPlan& plan = list.plans[one.plan].plan;
+                    QVERIFY(plan.fusesKernels() || plan.layers.recompute != Recomputation::Selective);
+                    offersSafe = offersSafe || isSafe(list.plans[one.plan]);
+                }
+                QCOMPARE(offersSafe, std::ranges::any_of(list.plans, isSafe));
+            }
+    }
+
+    void tightLora_comesWithAnOfferOfQlora() {
+        PlanRequest request = onOneGpu("llama2-7b", GpuKind::T4, 2048);
+        QCOMPARE(offeredMethods(request), QStringList({"LoRA", "QLoRA"}));
+        request.loraRank = 16;
+        QVERIFY(adviceIfAllAreTight(request, *planTraining(request, {})).find("QLoRA") != std::string::npos);
+    }
+
     /// The counts are those of PEFT 0.18 with `target_modules="all-linear"`.
     void adaptersOnAllLinearLayers_areCountedAsInPeft() {
         const LayerOptions all{.loraRank = 16, .loraTargets = LoraTargets::All};

@@ -59,6 +59,7 @@ std::vector<PlanEstimate> everyPlan(const PlanRequest& request) {
                     plan.layers = {recompute, sequenceParallel, true};
                     plan.layers.fp32Gradients = plan.fusesKernels();
                     if (plan.tensor > request.model.kvHeads) continue;
+                    if (recompute == Recomputation::Selective && !plan.fusesKernels()) continue;
                     all.push_back(estimatePlan(largeRunOf(request, plan)));
                 }
     };

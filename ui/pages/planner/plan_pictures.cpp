@@ -149,6 +149,9 @@ QString PlanMemoryPicture::caption() const {
     const QString parts = tr("%1 of parameters, gradients and optimiser state, and %2 of activations")
                               .arg(bytesText(static_cast<double>(memory.owned())),
                                    bytesText(static_cast<double>(memory.activations)));
+    if (estimate().needsFusedUpdate())
+        return tr("This is tight. With PyTorch's defaults, the peak is %1.")
+            .arg(bytesText(static_cast<double>(estimate().defaultsPeak)));
     if (estimate().isTight())
         return tr("This is tight. Real runs often need %1% more than estimated, which would not fit.")
             .arg(100 * kMemoryError);

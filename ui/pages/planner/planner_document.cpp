@@ -17,7 +17,8 @@ Result<PlannedRequest> planInBackground(const PlanRequest& request, const PlanFi
                                         const std::stop_token& stop) {
     auto list = planTraining(request, names, stop);
     if (!list) return list.problems();
-    const std::string advice = adviceIfNothingFits(request, *list) + hybridShardingHint(request, *list);
+    std::string advice = adviceIfNothingFits(request, *list) + adviceIfAllAreTight(request, *list);
+    if (advice.empty()) advice = hybridShardingHint(request, *list);
     std::vector<Recommendation> recommended = recommendPlans(*list);
     const auto leaner = list->fitting > 0 ? std::vector<LeanerTraining>() : leanerTrainingThatFits(request);
     return PlannedRequest{request, std::move(list).value(), std::move(recommended),

@@ -90,6 +90,13 @@ void PlannerPage::themeChanged() {
     banner_->layout()->setContentsMargins(theme().space(3), theme().space(1), theme().space(3),
                                           theme().space(1));
     formCard_->setFixedWidth(formCardWidth(*this, theme()));
+    showAssumptions();
+}
+
+/// On a projector, a warning needs their room.
+void PlannerPage::showAssumptions() {
+    assumptions_->setVisible(!assumptions_->text().isEmpty() &&
+                             !(theme().sparse && answer_->property("problem").toBool()));
 }
 
 void PlannerPage::openConfig(const QString& file) {
@@ -129,9 +136,9 @@ void PlannerPage::showStatus(const QString& text, bool warning, bool outdated) {
     leaner_->setVisible(offersLeaner);
     if (offersLeaner)
         leaner_->setText(tr("Use %1").arg(QString::fromStdString(document_.result()->leaner->method)));
-    assumptions_->setVisible(!assumptions_->text().isEmpty());
     setSurface(*banner_, warning ? Surface::Warning : Surface::Well);
     restyle(*answer_, "problem", warning);
+    showAssumptions();
     for (QWidget* part : std::initializer_list<QWidget*>{results_, details_}) {
         part->setVisible(document_.result() != nullptr);
         setFaded(*part, outdated);

@@ -40,6 +40,7 @@ class PlannerPage final : public Themed<QWidget> {
 
   private:
     void present();
+    void showAssumptions();
     void showStatus(const QString& text, bool warning, bool outdated);
 
     PlannerDocument& document_;
