@@ -243,6 +243,9 @@ class VerdictRules {
         if (!diverged && !noLearning_.empty() && isTooShortToLearn(*known_.report)) return {};
         Sentences outcome = noLearning_;
         if (diverged) outcome.emplace_back("Training diverged.");
+        if (diverged && outside_)
+            outcome.emplace_back(
+                "The latest losses are infinite or NaN, so they are missing from the curve.");
         Found cause = attack();
         if (!cause && sumsGradients(spec_) && !spec_.weights.modelled && (!known_.state || !outcome.empty()))
             cause = makeVerdict(Kind::Learning, !outcome.empty(), "The gradients are summed",
@@ -375,7 +378,11 @@ class VerdictRules {
             "the CPU",
             "data loading"};
         const std::string& limit = limits.at(static_cast<std::size_t>(known_.bottleneck.kind));
-        if (!limit.empty()) return "Limited by " + limit;
+        const bool isWatched = outside_ && spec_.origin == RunOrigin::Live;
+        const bool hasOnlyHostTimes =
+            isWatched && !outside_->device.empty() && outside_->analysedSteps.empty();
+        if (!limit.empty()) return (hasOnlyHostTimes ? "May be limited by " : "Limited by ") + limit;
+        if (isWatched && known_.bottleneck.fraction > 0) return "No certain bottleneck";
         return serves(spec_) ? "Not saturated on average" : "No bottleneck found";
     }
 

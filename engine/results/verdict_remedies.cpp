@@ -19,7 +19,7 @@ std::vector<RunRemedy> learningRemedies(const RunSpec& spec, VerdictKind kind) {
     if (kind != VerdictKind::Attack && kind != VerdictKind::Divergence && kind != VerdictKind::Learning)
         return {};
     std::vector<RunRemedy> candidates = learningCandidates(spec);
-    if (kind == VerdictKind::Divergence && !isAttacked(spec)) {
+    if (kind == VerdictKind::Divergence && !isAttacked(spec) && !isOutside(spec)) {
         const double rate =
             std::visit([](const auto& optimizer) { return optimizer.learningRate; }, spec.optimizer);
         candidates.push_back(

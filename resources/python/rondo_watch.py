@@ -41,6 +41,7 @@ TIMED_STEPS, SLOWEST_STEPS, KEPT_DETAIL_BYTES = 16, 16, 2 << 20
 OTHER, LOAD, BACKWARD, UPDATE, WAIT, POST = range(6)
 BETWEEN, UNSEEN = 5, 6  # A step's totals have these after the first five phases, and count posting as waiting.
 LAST_CALLS, LAST_CALL_BYTES = 64, 1024
+MIN_EXCHANGED_ELEMENTS = 16  # A smaller collective is taken for a metric, unless the model is that small too.
 # The first name that an operator's name contains, without underscores, gives its kind.
 KINDS = ("barrier", "all_reduce", "all_gather", "reduce_scatter", "all_to_all", "broadcast", "reduce", "gather", "scatter", "send", "recv")
 ENCODER = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, check_circular=False)
@@ -278,8 +279,12 @@ def is_capturing() -> bool:
 
 
 def has_failed(work: Any) -> bool:
+    """Gloo fails a call's future, which wakes the rank, before it marks the call as completed."""
+    has_ended = False
+    with contextlib.suppress(RuntimeError):  # Not every call has a future.
+        has_ended = work and (work.is_completed() or work.get_future().done())
     try:
-        return bool(work and work.is_completed() and not type(work).wait.__wrapped__(work))
+        return bool(has_ended and not type(work).wait.__wrapped__(work))
     except RuntimeError:
         return True
 
@@ -407,7 +412,8 @@ class Watcher:
         self.posting_threads: set[int] = set()
         self.phase, self.progress, self.dropped, self.foreign_steps = OTHER, 0, 0, 0
         self.account, self.account_since = OTHER, self.start  # where the present time will be added to the step's totals
-        self.saw_gradients = False
+        self.saw_gradients = self.awaits_update = False
+        self.skipped_steps, self.largest_exchange, self.min_exchange = 0, 0, MIN_EXCHANGED_ELEMENTS
         self.last_calls = LastCalls(rank, self.start)
         self.unawaited_work: Any = None  # of the latest call for which PyTorch waits in C++
         self.call_error = 0  # the id of the latest exception that came out of a call
@@ -525,6 +531,9 @@ class Watcher:
             call.overlaps = True
         elif file.endswith(("parallel/distributed.py", "_ops.py")):
             call.blocks = True
+        if self.saw_gradients and len(members) > 1 and not (call.blocks and kind == "broadcast"):  # DDP broadcasts its buffers.
+            is_training = self.phase in (BACKWARD, UPDATE) or kind in ("send", "recv")
+            self.largest_exchange = max(self.largest_exchange, MIN_EXCHANGED_ELEMENTS if is_training else call.size[0])
         self.number(call)
         self.last_calls.add(self.call_fields(call, self.start))
         if call.overlaps and self.account in (BACKWARD, WAIT):  # After its last bucket, the backward pass only waits.
@@ -611,7 +620,7 @@ class Watcher:
             self.adopt_thread()
         while self.unhooked_models:
             hook_reducer(self, self.unhooked_models.pop())
-        self.step.has_gradients = self.saw_gradients = True
+        self.step.has_gradients = self.saw_gradients = self.awaits_update = True
         result = self.during(BACKWARD, original, *args, **kwargs)
         if not has_optimiser:
             self.end_step()
@@ -630,6 +639,8 @@ class Watcher:
             return
         if not scale and (factor := constant_factor_of(loss)) > 1:
             scale = self.unscale(factor)
+        for earlier, _, _ in self.step.losses[-4:]:  # for the heartbeat, in case no optimiser step follows
+            earlier.has_arrived()
         if len(self.step.losses) < MAX_STEP_EVENTS and (on_cpu or not is_capturing()):
             self.step.losses.append((Scalar(float(loss.item()) if on_cpu else loss), scale, micro_batches()))
 
@@ -667,6 +678,11 @@ class Watcher:
         if threading.get_ident() != self.main and self.phase == OTHER:
             self.adopt_thread()
         result = self.during(UPDATE, original, optimiser, *map(self.watched_closure, args), **kwargs)
+        self.awaits_update = False
+        if self.step.number == 1:
+            with contextlib.suppress(Exception):
+                largest = max(one.numel() for group in optimiser.param_groups for one in group["params"])
+                self.min_exchange = min(self.min_exchange, largest)
         if self.saw_gradients and not self.step.has_gradients:  # A wrapper may apply one backward pass in several parts.
             return result
         # Of several optimisers, the first ends the steps for as long as it is in use.
@@ -822,7 +838,12 @@ class Watcher:
         self.beat_at = at
         dropped = self.dropped + self.log.latest.dropped
         self.beats.write([encoded(["beat", self.rank, self.start, at, progress, at - self.moved, self.phase, self.shown(file), line,
-                                   dropped, self.on_gpu, state])])
+                                   dropped, self.on_gpu, state, *self.health()])])
+
+    def health(self) -> Record:
+        """The skipped steps, the present step's losses that are not finite, and whether the rank trains without the others."""
+        diverged = sum(not math.isfinite(loss.value or 0) for loss, _, _ in self.step.losses[:])
+        return [self.skipped_steps, diverged, self.saw_gradients and self.largest_exchange < self.min_exchange]
 
     def write_facts(self) -> None:
         facts = list(self.facts.copy())
@@ -1002,8 +1023,11 @@ def hook_training() -> None:
         return result
 
     def skip_overflow(watcher: Watcher, original: Function, /, *args: Any, **kwargs: Any) -> Any:
-        watcher.step.losses.clear()  # Only a step that the scaler has skipped has any left.
-        watcher.scale = None
+        if watcher.awaits_update and watcher.scale and watcher.step.has_gradients:
+            watcher.skipped_steps += 1
+            watcher.end_step()
+        watcher.step.losses.clear()  # those of a second optimiser
+        watcher.scale, watcher.awaits_update = None, False
         return original(*args, **kwargs)
 
     def report_exception(watcher: Watcher, original: Function, kind: Any, error: BaseException, trace: Any) -> Any:

@@ -134,6 +134,44 @@ class Unchanged(WatchTest):
         self.assertFalse(loss.item.called or torch.cuda.synchronize.called or torch.cuda.Event().synchronize.called)
 
 
+class Loops(WatchTest):
+    SCRIPT = JOB.with_name("watched_loops.py")
+
+    def reports(self, *names):
+        self.run_job([PYTHON, "-B", self.SCRIPT, *names])
+        return [json.loads(self.cli("trace", name, "--json").stdout.replace("\xa0", " ")) for name in names]
+
+    def place(self, comment):
+        return f"mostly at {self.SCRIPT.name}:{len(self.SCRIPT.read_text().partition('# ' + comment)[0].splitlines())}"
+
+    def test_no_healthy_loop_gets_an_alarm(self):
+        names = "early_fetch gan plain accumulation validation unequal_lengths rollouts two_loaders closure recomputation".split()
+        reports = self.reports(*names)
+        for name, report in zip(names, reports):
+            with self.subTest(name):
+                self.assertEqual((report["status"], report["bottleneck"]["kind"], report["verdict"]["kind"]), ("finished", "none", "speed"))
+                self.assertGreaterEqual(report["steps"], 20)
+                self.assertNotRegex(" ".join([report["verdict"]["text"], *report.get("notices", [])]), "stall|NaN|largest overhead")
+        for report in reports[:2]:
+            self.assertIn(self.place("forward"), report["verdict"]["text"])
+
+    def test_skipped_steps_and_time_outside_steps_are_reported(self):
+        script, scaler, outside = self.reports("skipped_by_the_script", "skipped_by_the_scaler", "outside_steps")
+        for report, words in (script, "75 backward passes"), (scaler, "skipped 75 of 100 steps"):
+            self.assertEqual((report["verdict"]["headline"], report["train_loss"]), ("Training diverged", None))
+            self.assertRegex(" ".join(report["notices"]), "step 25.*" + words)
+        self.assertRegex(" ".join(outside["notices"]), f"20.4 s, {self.place('before')}.* 30 s .*{self.place('after')}")
+
+    def test_ranks_that_share_only_their_loss_are_unsynchronised_but_local_sgd_is_not(self):
+        for shared in "loss", "model.module.weight":
+            report = self.real(f"""
+                for number in range(12):
+                    (loss := model.module(x).sum()).backward(); optimiser.step()
+                    if number == 9: dist.all_reduce({shared}.detach())
+            """, 0)
+            self.assertEqual("trains its own model" in " ".join(report.get("notices", [])), shared == "loss")
+
+
 class Explained(WatchTest):
     def test_the_manual_names_its_slow_loader(self):
         self.write("slow_loader.py", manual_example("first-diagnosis.md", "class Samples"))

@@ -9,7 +9,7 @@ import unittest
 
 from command_line import CLI, ROOT, CommandLineTest
 from played_job import Plan, play
-from watch_records import PHASES, SECOND, Job, call, plant, watch, write_week
+from watch_records import PHASES, SECOND, Cause, Job, call, plant, plant_delay, watch, write_week
 
 
 class RecordsTest(CommandLineTest):
@@ -135,6 +135,28 @@ class WholeRun(RecordsTest):
                 found += 1
         print(f"{found} of {cases} causes found")
         self.assertGreaterEqual(found, 0.95 * cases)
+
+    def test_a_hosts_times_do_not_show_that_its_gpu_is_idle(self):
+        for phase, headline in (watch.BETWEEN, "No certain bottleneck"), (watch.LOAD, "May be limited by data loading"):
+            self.setUp()
+            plant_delay(self.folder / "job", random.Random(1), Cause("periodic", None, phase, 0.9, 200, 1, True), 5, 1)
+            verdict = self.report()["verdict"]
+            self.assertEqual(verdict["headline"], headline)
+            self.assertIn("the GPU may be busy", verdict["text"])
+
+    def test_small_calls_are_limited_by_latency(self):
+        for elements, headline in (32, "Limited by latency"), (10**6, "Limited by bandwidth"):
+            self.setUp()
+            job = self.job()
+            for number in range(1, 21):
+                begins = range(10_000, 60_000, 1000)
+                calls = [call("all_gather", 50 * number + i, 9, elements=elements, begin=at, end=at + 950) for i, at in enumerate(begins)]
+                marks = [mark for at in begins for mark in ([at, watch.WAIT], [at + 950, watch.OTHER])]
+                for log in job.logs:
+                    log.write([[number, job.time, job.time + 61_000, 1.0, [marks, calls]]])
+                job.time += 61_000
+            job.end()
+            self.assertEqual(self.report()["verdict"]["headline"], headline)
 
     def test_released_records_get_no_all_clear_if_untimed_steps_were_slow(self):
         job = self.job()

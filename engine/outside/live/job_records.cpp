@@ -92,6 +92,15 @@ std::size_t eventBudgetOf(const RankProcess& process) {
     return kMaxJobEvents / static_cast<std::size_t>(std::max(8, process.world));
 }
 
+void addSighting(RankProcess& process, const Heartbeat& beat) {
+    std::vector<Sighting>& all = process.sightings;
+    if (all.size() >= eventBudgetOf(process) / 8) {
+        for (std::size_t i = 0; i < all.size() / 2; ++i) all[i] = all[2 * i];
+        all.resize(all.size() / 2);
+    }
+    all.push_back({beat.at, beat.phase, beat.site});
+}
+
 /// Thins like rondo_watch.py, but more for a large world or for a start that another has followed.
 void thinSteps(RankProcess& process, bool isSuperseded) {
     constexpr std::int64_t kFirstSteps = 8, kMinLatestSteps = 8;
@@ -328,8 +337,14 @@ class JobRecords::Parser {
         beat.dropped = fields_.integer(0, kMaxCount / kMaxWatchedRanks);
         beat.onGpu = fields_.flag();
         auto state = fields_.skipsNull() ? std::nullopt : std::optional(stateIn(RecordFields(fields_.any())));
+        if (fields_.hasMore()) {
+            beat.skippedSteps = fields_.integer(0, kMaxStepNumber);
+            beat.divergedLosses = fields_.integer(0, kMaxCount);
+            beat.trainsAlone = fields_.flag();
+        }
         RankProcess* own = process();
         if (!own || beat.at < own->beat.at) return;
+        if (beat.at > own->beat.at) addSighting(*own, beat);
         own->beat = beat;
         noteRecordAt(*own, beat.at);
         if (!state) return;
@@ -385,6 +400,20 @@ class JobRecords::Parser {
 const RecordedStep* RankProcess::step(std::int64_t number) const {
     const auto found = steps.find(number);
     return found == steps.end() ? nullptr : &found->second;
+}
+
+std::string RankProcess::usualPlace(FunctionRef<bool(const Sighting&)> isChosen) const {
+    std::map<std::pair<std::string_view, std::int32_t>, std::size_t> counts;
+    std::size_t total = 0;
+    for (const Sighting& one : sightings) {
+        if (!isChosen(one)) continue;
+        ++counts[{one.site.file, one.site.line}];
+        ++total;
+    }
+    for (const auto& [site, count] : counts)
+        if (count > 1 && 2 * count > total && !site.first.empty())
+            return ", mostly at " + std::string(site.first) + ':' + std::to_string(site.second);
+    return {};
 }
 
 const std::vector<std::int32_t>& RankProcess::membersOf(const RecordedCall& call) const {

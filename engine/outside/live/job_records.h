@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/functions.h"
 #include "engine/outside/script/rank_request.h"
 
 // What rondo_watch.py has recorded about a real job. The manual's "Watching a real job" has the format.
@@ -80,6 +81,16 @@ struct Heartbeat {
     RankPhase phase = RankPhase::Other;
     Site site;
     bool onGpu = false;
+    std::int64_t skippedSteps = 0;    ///< by GradScaler
+    std::int64_t divergedLosses = 0;  ///< since the last step
+    bool trainsAlone = false;  ///< it has computed gradients, but has made no call that could carry them
+};
+
+/// Where a heartbeat found its rank.
+struct Sighting {
+    Micros at = 0;
+    RankPhase phase = RankPhase::Other;
+    Site site;
 };
 
 struct StackFrame {
@@ -138,6 +149,7 @@ struct RankProcess : Liveness {
     std::map<ChannelId, const std::vector<std::int32_t>*> groups;
     std::map<std::int64_t, RecordedStep> steps;  ///< by number, from 1
     Heartbeat beat;
+    std::vector<Sighting> sightings;  ///< in order, and thinned to a bounded number
     std::optional<PostedState> state;
     std::optional<RankExit> exit;
     std::optional<RankDeath> death;
@@ -145,6 +157,9 @@ struct RankProcess : Liveness {
 
     std::int64_t lastStep() const { return steps.empty() ? 0 : steps.rbegin()->first; }
     const RecordedStep* step(std::int64_t number) const;
+    /// ", mostly at train.py:12" if most of the chosen sightings are there, and at least two; otherwise
+    /// empty.
+    std::string usualPlace(FunctionRef<bool(const Sighting&)> isChosen) const;
     /// Empty if the group is unknown.
     const std::vector<std::int32_t>& membersOf(const RecordedCall& call) const;
 };

@@ -1,11 +1,10 @@
 #include "engine/outside/live/watched_report.h"
 
-#include <cmath>
-
 #include "engine/base/quantity.h"
 #include "engine/base/rank_list.h"
 #include "engine/base/text.h"
 #include "engine/outside/live/hangs.h"
+#include "engine/outside/live/job_health.h"
 #include "engine/outside/live/whole_run.h"
 #include "engine/outside/profiler/assemble_job.h"
 #include "engine/outside/profiler/trace_verdict.h"
@@ -102,11 +101,17 @@ std::string slowestStepNotice(const Attempt& attempt, const JobPause& pause, Mic
     std::string notice = "The slowest step is step " + groupedDigits(pause.step) + ": " +
                          quantityText(pause.seconds, Quantity::Time) + ", against a median of " +
                          quantityText(medianStepSeconds(attempt), Quantity::Time) + '.';
-    if (!pause.phase.empty())
+    if (!pause.phase.empty()) {
+        const RankProcess& process = pause.rank ? *attempt.rank(*pause.rank) : attempt.reference();
+        const RecordedStep* step = process.step(number);
         return notice +
                (pause.rank ? " Rank " + std::to_string(*pause.rank) + " stalls in its "
-                           : " The job stalls in its ") +
-               pause.phase + '.';
+                           : " The extra time is in its ") +
+               pause.phase + process.usualPlace([&](const Sighting& one) {
+                   return step && step->begin <= one.at && one.at < step->end;
+               }) +
+               '.';
+    }
     const auto hasTimedIt = [number](const RankProcess* process) {
         return process->step(number) && process->step(number)->isTimed();
     };
@@ -142,23 +147,6 @@ std::vector<std::string> noticesAbout(const JobRecords& records, const JobHistor
     return notices;
 }
 
-std::optional<double> lastLossOf(const Attempt& attempt, bool isOver) {
-    const auto& steps = attempt.reference().steps;
-    for (auto next = std::make_reverse_iterator(steps.upper_bound(attempt.steps)); next != steps.rend();
-         ++next)
-        if (const double loss = attempt.lossAt(next->first, isOver); !std::isnan(loss)) return loss;
-    return std::nullopt;
-}
-
-/// A rank that was killed may not have written the steps that had a loss.
-bool recordsNoLoss(const Attempt& attempt) {
-    return std::ranges::all_of(attempt.ranks, [](const RankProcess* process) {
-        return !(process->death && process->steps.empty()) &&
-               std::ranges::all_of(process->steps,
-                                   [](const auto& one) { return std::isnan(one.second.loss); });
-    });
-}
-
 /// Empty unless the job's speed has changed since its last timed steps.
 std::string outdatedVerdictNotice(const Attempt& attempt, const OutsideReport& details) {
     constexpr std::int64_t kMinSteps = 4, kMaxSteps = 16;
@@ -171,17 +159,6 @@ std::string outdatedVerdictNotice(const Attempt& attempt, const OutsideReport& d
     return "The verdict may not hold for the latest steps. They were not timed, and take " +
            quantityText(latest, Quantity::Time) + " instead of " +
            quantityText(details.stepSeconds, Quantity::Time) + '.';
-}
-
-std::string divergenceNotice(const Attempt& attempt, bool isOver) {
-    std::string notice = "The loss has diverged to infinity or NaN.";
-    const auto& steps = attempt.reference().steps;
-    for (auto next = std::make_reverse_iterator(steps.upper_bound(attempt.steps)); next != steps.rend();
-         ++next)
-        if (std::isfinite(attempt.lossAt(next->first, isOver)))
-            return notice + " The last finite loss in the records is that of step " +
-                   groupedDigits(attempt.numberOf(next->first)) + '.';
-    return notice;
 }
 
 /// Empty if nothing says that the job has failed.
@@ -228,13 +205,7 @@ Report reportOfWatched(const JobRecords& records, const JobHistory& history, con
         const Attempt& latest = history.attempts.back();
         report.steps = latest.numberOf(latest.steps);
         report.seconds = secondsOf(history.sinceStart(latest.reference().recordedAt));
-        report.trainLoss = lastLossOf(attemptToAnalyse(history), history.isOver);
-        if (report.trainLoss && std::isinf(*report.trainLoss))
-            report.notices.push_back(divergenceNotice(attemptToAnalyse(history), history.isOver));
-        if (report.steps > 1 && recordsNoLoss(attemptToAnalyse(history)))
-            report.notices.emplace_back(
-                "Rondo could not read the loss, because backward() does not start from a plain scalar "
-                "tensor. Report it with rondo.log(loss=…).");
+        judgeLearning(attemptToAnalyse(history), history.isOver, report);
         judgeWholeRun(attemptToAnalyse(history), details, report);
         if (std::string outdated = outdatedVerdictNotice(attemptToAnalyse(history), details);
             !outdated.empty())
@@ -254,6 +225,7 @@ Report reportOfWatched(const JobRecords& records, const JobHistory& history, con
         findTrouble(history, history.attempts.empty() ? 0 : hostStepSeconds(history.attempts.back()));
     const bool isHopeless = !history.isOver && trouble && trouble->isPermanent;
     if (trouble) details.problem = trouble->problem;
+    if (!trouble && !history.attempts.empty()) noteTimeOutsideSteps(records, history.attempts.back(), report);
     if (history.isOver || isHopeless)
         report.error = trouble ? trouble->problem.text : launcherFailure(history);
     report.status = !report.error.empty() ? RunState::Failed

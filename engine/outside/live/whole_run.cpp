@@ -9,6 +9,7 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/outside/outside_run.h"
 #include "engine/outside/profiler/intervals.h"
+#include "engine/outside/profiler/trace_verdict.h"
 
 namespace rondo::live {
 
@@ -43,6 +44,15 @@ std::string accountText(Account account) {
 }
 std::string secondsText(double seconds) {
     return quantityText(seconds, Quantity::Time);
+}
+
+bool hasOnlySmallCalls(const RankProcess& process) {
+    std::optional<std::int64_t> largest;
+    for (const auto& [number, step] : process.steps)
+        if (step.detail && number > kWarmUpSteps)
+            for (const RecordedCall& call : step.detail->calls)
+                largest = std::max(largest.value_or(0), call.bytes);
+    return largest && *largest <= profiler::kMaxLatencyBoundBytes;
 }
 
 /// One step, or the steps between two that all ranks have kept.
@@ -124,7 +134,9 @@ class WholeRun {
         return losses;
     }
 
-    /// All candidates, with their costs as fractions of the time. Their order does not depend on `losses`.
+    /// All candidates, with their costs as fractions of the time. Code that all ranks run has the kind None,
+    /// because its place in the loop does not tell whether it is an overhead. Their order does not depend on
+    /// `losses`.
     std::vector<Delay> delaysIn(const TimeLosses& losses) const {
         std::vector<Delay> delays;
         const auto add = [&](BottleneckKind kind, double seconds, std::string text,
@@ -136,19 +148,21 @@ class WholeRun {
         const auto latest = static_cast<std::size_t>(std::ranges::max_element(lateness) - lateness.begin());
         const double jitter = profiler::lowerMedian(lateness),
                      all = std::accumulate(lateness.begin(), lateness.end(), 0.0);
-        add(BottleneckKind::Worker, lateness[latest] - jitter, latenessText(latest, losses),
+        add(BottleneckKind::Worker, lateness[latest] - jitter,
+            latenessText(latest, losses) + placeOf(latest, largestAccount(losses.late[latest])),
             attempt_.stepping[latest]->rank);
         add(BottleneckKind::Worker, all - (lateness[latest] - jitter),
             "The ranks wait for each other, but no single rank is always late");
         add(BottleneckKind::Data, entryOf(losses.usual, Account::Load),
-            "Data loading is the largest overhead");
+            onGpu_ ? "The host waits for data loading" : "Data loading is the largest overhead");
         AccountSeconds paused = losses.paused;
         entryOf(paused, Account::Load) = 0;
         entryOf(paused, Account::Between) =
             onGpu_ ? entryOf(paused, Account::Between) : entryOf(losses.usual, Account::Between);
-        add(BottleneckKind::Cpu, sumOfAccounts(paused), sharedPauseText(largestAccount(paused)));
+        add(BottleneckKind::None, sumOfAccounts(paused), sharedPauseText(largestAccount(paused)));
         const double waiting = entryOf(losses.usual, Account::Wait) - (losses.late.size() > 2 ? all : 0);
-        add(BottleneckKind::Link, onGpu_ ? 0 : std::max(0.0, waiting),
+        add(hasOnlySmallCalls(attempt_.reference()) ? BottleneckKind::Latency : BottleneckKind::Link,
+            onGpu_ ? 0 : std::max(0.0, waiting),
             "All ranks wait in their calls, for transfers or in a pipeline bubble");
         return delays;
     }
@@ -229,10 +243,29 @@ class WholeRun {
         if (hidesCause(account))
             return "Some steps take far longer than the others, but a GPU's host does not show which rank "
                    "causes that";
-        if (account == Account::Between) return "The " + accountText(account) + " is the largest overhead";
-        return (attempt_.stepping.size() > 1 ? "All ranks stall in some steps, in their "
-                                             : "The job stalls in some steps, in its ") +
-               accountText(account);
+        return (account == Account::Between ? "Much of the time goes to the "
+                                            : "Some steps take far longer than the others, in their ") +
+               accountText(account) + placeOf(0, account);
+    }
+
+    /// The source line at which a rank spends its extra time in this account.
+    std::string placeOf(std::size_t rank, Account account) const {
+        const RankProcess& process = *attempt_.stepping[rank];
+        const bool isBetween = account == Account::Between;
+        std::map<Micros, Micros> beginByEnd;
+        for (const auto& [number, step] : process.steps) {
+            if (number <= kWarmUpSteps || !step.totals) continue;
+            const Micros own = step.totals->own.at(static_cast<std::size_t>(account));
+            if (isBetween)
+                beginByEnd[step.begin + own] = step.begin;
+            else if (static_cast<double>(own) / kSecond > 2 * entryOf(typical_, account))
+                beginByEnd[step.end] = step.begin;
+        }
+        const RankPhase phase = isBetween ? RankPhase::Other : static_cast<RankPhase>(account);
+        return process.usualPlace([&](const Sighting& one) {
+            const auto interval = beginByEnd.upper_bound(one.at);
+            return one.phase == phase && interval != beginByEnd.end() && interval->second <= one.at;
+        });
     }
 
     /// A rank is a straggler if its lateness in the median step explains much of its cost.
@@ -299,12 +332,13 @@ void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& repor
     const std::vector<Delay> delays = run.delaysIn(whole);
     const std::vector<std::int64_t>& timed = details.analysedSteps;
     const Delay& largest = *std::ranges::max_element(delays, {}, [](const Delay& one) {
-        return one.stepSeconds >= thresholdOf(one) ? one.stepSeconds : -1;
+        return std::tuple(one.stepSeconds >= thresholdOf(one), one.kind != BottleneckKind::None,
+                          one.stepSeconds);
     });
     const bool matters = largest.stepSeconds >= thresholdOf(largest);
     // Timed steps count a pause of all ranks as their computation.
     const bool isMissed =
-        matters && largest.kind == BottleneckKind::Cpu && largest.stepSeconds > report.bottleneck.fraction;
+        matters && largest.kind == BottleneckKind::None && report.bottleneck.kind == BottleneckKind::None;
     if (!timed.empty() && !isMissed)
         if (const TimeLosses part =
                 run.lossesIn(timed.front() - attempt.stepsBefore, timed.back() - attempt.stepsBefore);
@@ -320,7 +354,11 @@ void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& repor
     Bottleneck verdict = matters ? bottleneckFor(largest, {.waiting = 1})
                                  : bottleneckFor({}, {.compute = computing, .waiting = 1 - computing});
     if (attempt.onGpu())
-        verdict.remark = "These are the host's times, and this verdict is untested on real GPUs.";
+        verdict.remark =
+            "These are the host's times, during which the GPU may be busy. To find out, watch the job with "
+            "--profile STEP.";
+    else if (matters && largest.kind == BottleneckKind::None)
+        verdict.remark = "The records cannot tell whether that is useful work or a pause.";
     const Bottleneck& own = report.bottleneck;
     if (!timed.empty() && own.kind != BottleneckKind::None &&
         (own.kind != verdict.kind || own.rank != verdict.rank))

@@ -231,13 +231,30 @@ class TraceDiagnosis {
         return {};
     }
 
+    /// Latency, if most of this time is in barriers and small calls.
+    BottleneckKind limitOfCalls(Use use) const {
+        Time small = 0;
+        for (const TimeUse& rank : model_.uses)
+            for (const Segment& segment : rank.device.segments) {
+                if (segment.use != use || !segment.event) continue;
+                const auto& call = static_cast<const Comm&>(*segment.event);
+                if (call.kind == CommKind::Barrier || (call.bytes > 0 && call.bytes <= kMaxLatencyBoundBytes))
+                    small += segment.length();
+            }
+        return 2 * toSeconds(small) > all_.of(use) ? BottleneckKind::Latency : BottleneckKind::Link;
+    }
+
     Cause transfers() const {
+        const BottleneckKind kind = limitOfCalls(Use::Transfer);
         const bool isClear = shareOf(Use::Transfer) > 10 * shareOf(Use::Unmatched);
-        return {{BottleneckKind::Link,
+        return {{kind,
                  {},
                  isClear ? model_.gainOf({.noTransfers = true}) : shareOf(Use::Transfer),
                  "Communication is exposed: computation does not hide the transfers"},
-                Use::Transfer};
+                Use::Transfer,
+                kind == BottleneckKind::Latency
+                    ? " Most of it is in small calls, so fewer calls would help more than bandwidth."
+                    : ""};
     }
 
     Cause unmatchedCalls() const {
@@ -249,7 +266,7 @@ class TraceDiagnosis {
                     isPointToPoint(static_cast<const Comm*>(segment.event)->kind))
                     inMessages += segment.length();
         const bool mayBeBubble = isPipeline_ && 2 * toSeconds(inMessages) > all_.of(Use::Unmatched);
-        return {{mayBeBubble ? BottleneckKind::Bubble : BottleneckKind::Link,
+        return {{mayBeBubble ? BottleneckKind::Bubble : limitOfCalls(Use::Unmatched),
                  {},
                  shareOf(Use::Unmatched) + shareOf(Use::Transfer),
                  mayBeBubble ? "Sends and receives are exposed, but the trace cannot tell whether that is "

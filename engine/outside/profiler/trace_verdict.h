@@ -5,6 +5,9 @@
 
 namespace rondo::profiler {
 
+/// Even 1 Gbit/s carries this in 66 µs, which is about the latency of such a link.
+inline constexpr std::int64_t kMaxLatencyBoundBytes = 8192;
+
 /// The rank for which the others wait longest at collectives, or at messages if there are no collectives.
 struct LatestArrival {
     Rank rank;
