@@ -121,7 +121,7 @@ foreach(part 1 2)
     rondo_test(hints/test_conclusions_${part} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hints/test_conclusions.py ${PROJECT_BINARY_DIR} ${part}/2)
     set_tests_properties(hints/test_conclusions_${part} PROPERTIES TIMEOUT 1800 COST 100)
 endforeach()
-set_tests_properties(app/tst_bench outside/test_watch outside/test_exercises PROPERTIES TIMEOUT 600 COST 100)
+set_tests_properties(app/tst_bench outside/test_watch outside/test_exercises PROPERTIES TIMEOUT 1200 COST 100)
 # In .ci/nightly, these have many times as many cases.
 set_tests_properties(outside/test_trace_causes outside/test_watch_records app/tst_quantize_command PROPERTIES TIMEOUT 3600)
 set(RONDO_WEB_TESTS ${CMAKE_CURRENT_SOURCE_DIR}/web)

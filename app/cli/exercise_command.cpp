@@ -81,7 +81,7 @@ constexpr std::array kCostColumns{ExerciseCost::BytesPerRank, ExerciseCost::Tota
                                   ExerciseCost::Messages, ExerciseCost::Seconds};
 
 /// Each cost is the worst ratio to its target over the world sizes.
-std::string gradeRow(const Submission& submission, const ExerciseCheck& check) {
+std::string gradeRow(const Submission& submission, const ExerciseCheck& check, double maxPoints) {
     std::string row = csvCell(submission.student) + ',';
     for (const bool holds : {check.passed, check.correct})
         row += check.graded == false ? "," : holds ? "1," : "0,";
@@ -93,7 +93,10 @@ std::string gradeRow(const Submission& submission, const ExerciseCheck& check) {
                 worst = std::max(worst.value_or(0), cost.measured / cost.target);
         row += (worst ? plainNumber(std::round(*worst * 1000) / 1000) : "") + ',';
     }
-    return row + csvCell(check.feedback) + ',' + csvCell(submission.notes) + '\n';
+    const std::string points =
+        check.graded == false ? "" : plainNumber(std::round(100 * maxPoints * fractionOfPoints(check)) / 100);
+    return row + csvCell(check.feedback) + ',' + csvCell(submission.notes) + ',' + points + ',' +
+           csvCell(submission.studentId) + '\n';
 }
 
 /// The signs in Rondo's own feedback are no reason for a byte order mark.
@@ -115,7 +118,7 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
     const auto submissions = valueOrThrow(submissionsIn(exercise, options.path, scratch.path(), options.csv));
     std::string csv = "student,passed,correct,";
     for (const ExerciseCost column : kCostColumns) csv.append(nameOf(column)).append("_ratio,");
-    csv += "feedback,notes\n";
+    csv += "feedback,notes,points,student_id\n";
     boost::json::array grades;
     std::size_t ungraded = 0;
     for (const Submission& submission : submissions) {
@@ -125,7 +128,7 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
             gradeSubmission(exercise, submission, limitedLaunch(submission.script, options, command));
         if (command.stopToken().stop_requested()) break;
         ungraded += check.graded == false ? 1 : 0;
-        csv += gradeRow(submission, check);
+        csv += gradeRow(submission, check, options.points);
         boost::json::object& grade = grades.emplace_back(checkJson(check, submission.file)).as_object();
         grade["student"] = submission.student;
         grade["notes"] = submission.notes;

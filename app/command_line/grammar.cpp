@@ -387,6 +387,12 @@ void addExercises(Grammar& cli) {
             "folder FOLDER",
             "A folder or zip archive with a script, notebook, archive or subfolder for each student");
     cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
+    const auto addPoints = [&](ExerciseOptions& options) {
+        cli.option("--points", options.points, "The score of a solution that meets every target")
+            ->check(CLI::Range(0.01, 100'000.0))
+            ->capture_default_str();
+    };
+    addPoints(grade);
     cli.json(grade.output.json);
     auto& homework =
         add(Action::Export, "export", "Write an exercise as a Jupyter notebook or a Gradescope autograder",
@@ -395,9 +401,7 @@ void addExercises(Grammar& cli) {
         ->required()
         ->transform(CLI::IsMember({"notebook", "gradescope"}, CLI::ignore_case));
     cli.option("--wheel FILE|URL", homework.wheel, "Where it gets Rondo's wheel")->required();
-    cli.option("--points", homework.points, "The autograder's score for a solution that meets every target")
-        ->check(CLI::Range(0.01, 100'000.0))
-        ->capture_default_str();
+    addPoints(homework);
     cli.json(homework.output.json);
 }
 

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <memory>
+#include <regex>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -32,12 +34,13 @@ std::optional<PlatformName> moodleName(const std::string& name, const std::strin
 }
 
 /// "parkmin_LATE_40117_9001_NAME", with the numbers of the student and of the file, or
-/// "parkmin_40117_text.html".
+/// "parkmin_40117_text.html". An anonymous student is "LATE_anon_k3Xp9".
 std::optional<PlatformName> canvasName(const std::string& name, std::string& fileNumber) {
-    std::istringstream parts(name);
+    std::istringstream parts(name.substr(name.starts_with("LATE_anon_") ? name.find('_') + 1 : 0));
     PlatformName found;
     Submitter& submitter = found.submitter;
-    while (std::getline(parts, submitter.number, '_') && !isPlatformNumber(submitter.number))
+    while (std::getline(parts, submitter.number, '_') && !isPlatformNumber(submitter.number) &&
+           !(submitter.isAnonymous() && submitter.number != "LATE"))
         if (submitter.name.empty() || (submitter.number != "LATE" && submitter.number != "late"))
             submitter.name += (submitter.name.empty() ? "" : "_") + submitter.number;
     if (!std::getline(parts, fileNumber, '_') || submitter.name.empty()) return {};
@@ -47,6 +50,20 @@ std::optional<PlatformName> canvasName(const std::string& name, std::string& fil
     }
     return isPlatformNumber(fileNumber) && std::getline(parts, found.original, '\0') ? std::optional(found)
                                                                                      : std::nullopt;
+}
+
+/// Canvas appends a number or a UUID to a name that the student has uploaded before. It stays if it tells
+/// two of their files apart.
+void restoreUploadedNames(const std::vector<PlatformName*>& files) {
+    constexpr std::size_t kMaxNameBytes = 255;
+    static const std::regex kSuffix(
+        R"((-([1-9]\d?|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}))+(?=(\.\w+)+$))");
+    std::map<std::pair<Submitter, std::string>, std::vector<PlatformName*>> byName;
+    for (PlatformName* file : files)
+        if (file->original.size() <= kMaxNameBytes)
+            byName[{file->submitter, std::regex_replace(file->original, kSuffix, "")}].push_back(file);
+    for (const auto& [key, same] : byName)
+        if (same.size() == 1 && !key.second.starts_with('.')) same.front()->original = key.second;
 }
 
 /// The words of a name, without case, accents or punctuation.
@@ -98,7 +115,12 @@ std::vector<std::optional<PlatformName>> platformNames(std::span<const std::stri
     // Names with a date, such as "ring_2026_12_ada.py", repeat their numbers.
     const bool isCanvas = 2 * matches >= names.size() && fileNumbers.size() == matches &&
                           students.size() >= minCanvasStudents && matches <= kMaxMeanFiles * students.size();
-    return isCanvas ? canvas : moodle;
+    if (!isCanvas) return moodle;
+    std::vector<PlatformName*> uploads;
+    for (std::size_t i = 0; i < names.size(); ++i)
+        if (canvas[i] && !moodle[i]) uploads.push_back(&*canvas[i]);
+    restoreUploadedNames(uploads);
+    return canvas;
 }
 
 }  // namespace rondo

@@ -14,6 +14,8 @@ struct Submitter {
     std::string download = {};  ///< the folder or archive in which `number` is unique
 
     std::string label() const { return name + '_' + number; }
+    /// With anonymous grading, Canvas gives every student this name, and a code as their number.
+    bool isAnonymous() const { return name == "anon"; }
     /// True if a name that a student has typed can be this one, in any order of its words.
     bool isCalled(const std::string& typed) const;
     auto operator<=>(const Submitter&) const = default;

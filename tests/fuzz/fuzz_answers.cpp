@@ -19,7 +19,7 @@ static const std::vector<AnswerKey>& keys() {
 
 /// Any file gets exactly one row, whose cells are single lines.
 static void check(Input input) {
-    const auto rows = gradebookOf({{"file", parseAnswers(seedOf(input))}}, keys());
+    const auto rows = gradebookOf({{"file", parseAllAnswers(seedOf(input)).back()}}, keys());
     const auto table = gradebookCells(rows, keys());
     require(table.size() == 2 && table[1].size() == table[0].size());
     for (const std::string& cell : table[1]) require(arePlainWords(cell));

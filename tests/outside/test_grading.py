@@ -6,10 +6,22 @@ import json
 import textwrap
 import unittest
 import zipfile
+from pathlib import Path
 
 from command_line import ROOT, CommandLineTest, manual_example
 
 SHIFT = "w = d.isend(x + 0, (d.get_rank() + 1) % d.get_world_size()); d.recv(x); w.wait()"
+FEDAVG = """import torch, torch.distributed as d
+def server(weights, samples):
+    sends = [d.isend(weights, rank) for rank in samples]
+    mean, update = torch.zeros_like(weights), torch.empty_like(weights)
+    for rank in samples:
+        d.recv(update, rank)
+        mean += samples[rank] / sum(samples.values()) * update
+    weights.copy_(mean)
+    for send in sends: send.wait()
+def client(weights, train): d.recv(weights, 0); train(weights); d.send(weights, 0)
+"""
 
 
 def solution(body=SHIFT, function="shift"):
@@ -99,6 +111,31 @@ class Grading(CommandLineTest):
                 self.assertEqual(["identical" in row["notes"] for row in rows], [name == "moodle"] * 2 + [False])
                 self.assertEqual((self.folder / "in/grades.csv").read_bytes().startswith(codecs.BOM_UTF8), name == "moodle")
         self.assertIn("unchanged starter", rows[2]["notes"])
+
+    def test_canvas_may_rename_files_and_hide_names(self):
+        self.own_exercise(manual_example("exercises.md", "Check("))
+        uuid = "0b5c1a7e-93d4-4f60-8a21-5de7c0f3b9aa"
+        for name, code in {"anon_k3Xp9_71_shift-2.py": "from helper import shift", "anon_k3Xp9_72_helper-1-1.py": solution(),
+                           "LATE_anon_04417_73_shift.py": "from helper import shift", f"LATE_anon_04417_74_helper-{uuid}.py": solution(),
+                           "anon_Qw7Zr_75_shift.py": solution("import time; time.sleep(1); " + SHIFT),
+                           "anon_Td5Ve_text.html": "Sorry"}.items():
+            self.write("in/" + name, code)
+        rows = csv.DictReader(self.cli("exercise", "grade", "shift", "in", "--points", 10).stdout.splitlines())
+        self.assertEqual(sorted((row["student_id"], row["points"]) for row in rows),
+                         [("04417", "10"), ("Qw7Zr", "7.5"), ("Td5Ve", "0"), ("k3Xp9", "10")])
+
+    def test_values_must_not_depend_on_the_timing_or_on_lucky_sizes(self):
+        self.checked("fedavg", FEDAVG, passes=True)  # It reuses a tensor before wait(), but after the replies.
+        halving = (Path(__file__).with_name("solutions") / "halving-doubling/right.py").read_text()
+        for exercise, code, words in [
+                ("fedavg", FEDAVG.replace("torch.zeros_like(weights)", "weights.zero_()"), r"answer.py:\d+, rank 0 .* changes before wait"),
+                ("fedavg", FEDAVG.replace("recv(update, rank)", "recv(update)"), "may arrive in any order"),
+                ("halving-doubling", halving.replace("rank - power", "0").replace("rank + power < size", "rank == 0 < size - power"),
+                 "6 ranks")]:
+            with self.subTest(words):
+                result = self.checked(exercise, code)
+                self.assertFalse(result["correct"])
+                self.assertRegex(result["feedback"], words)
 
     def test_names_that_only_resemble_a_platforms_keep_their_rows(self):
         self.own_exercise(manual_example("exercises.md", "Check("))

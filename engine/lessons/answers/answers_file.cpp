@@ -43,7 +43,7 @@ Problem damagedAnswers(const std::string& why) {
 
 /// The answers that a student has pasted into an e-mail or a course site's text box, which saves them as
 /// HTML.
-std::string pastedAnswersIn(const std::string& text) {
+std::vector<std::string> pastedAnswersIn(const std::string& text) {
     constexpr std::pair<std::string_view, char> kChanged[]{{"&quot;", '"'}, {"&#34;", '"'},  {"“", '"'},
                                                            {"”", '"'},      {"&nbsp;", ' '}, {"&#160;", ' '},
                                                            {"\u00A0", ' '}, {"\n", ' '}};
@@ -57,8 +57,14 @@ std::string pastedAnswersIn(const std::string& text) {
                            : isChanged         ? changed->first.size()
                                                : 1);
     }
-    const std::size_t begin = plain.find(R"({"format":"rondo-answers")"), end = plain.rfind('}');
-    return begin < end && end != std::string::npos ? plain.substr(begin, end + 1 - begin) : "";
+    constexpr std::string_view kStart = R"({"format":"rondo-answers")";
+    std::vector<std::string> all;
+    for (std::size_t begin = plain.find(kStart), next = 0; begin != std::string::npos; begin = next) {
+        next = plain.find(kStart, begin + 1);
+        std::string& one = all.emplace_back(plain.substr(begin, next - begin));
+        if (const std::size_t end = one.rfind('}'); end != std::string::npos) one.resize(end + 1);
+    }
+    return all;
 }
 
 /// The file's object, if it has the format and the version of an answers file.
@@ -68,8 +74,8 @@ Result<boost::json::object> answersObject(std::string bytes) {
     std::string text = textFrom(std::move(bytes));
     if (text.find_first_not_of(" \t\n") == std::string::npos) return damagedAnswers("the file is empty");
     JsonText json = readJson(text);
-    if (std::string pasted = json ? "" : pastedAnswersIn(text); !pasted.empty() && readJson(pasted)) {
-        text = std::move(pasted);
+    if (auto pasted = pastedAnswersIn(json ? "" : text); pasted.size() == 1 && readJson(pasted.front())) {
+        text = std::move(pasted.front());
         json = readJson(text);
     }
     if (!json && text.find(kAnswersFormat) != std::string::npos && kind.empty())
@@ -133,6 +139,17 @@ Result<AnswersFile> parseAnswers(std::string bytes) {
             return damagedAnswers("it answers the question " +
                                   shown(boost::json::value(prediction.question)) + " twice");
     return answers;
+}
+
+std::vector<Result<AnswersFile>> parseAllAnswers(const std::string& bytes) {
+    constexpr std::size_t kMaxPasted = 100;
+    std::vector all{parseAnswers(bytes)};
+    if (all.front() || bytes.size() > kMaxAnswersBytes) return all;
+    const std::vector<std::string> pasted = pastedAnswersIn(textFrom(bytes));
+    if (pasted.size() < 2 || pasted.size() > kMaxPasted) return all;
+    all.clear();
+    std::ranges::transform(pasted, std::back_inserter(all), parseAnswers);
+    return all;
 }
 
 }  // namespace rondo

@@ -41,5 +41,7 @@ AnswersFile blankAnswers(const Lesson& lesson, bool builtIn);
 std::string answersText(const AnswersFile& answers);
 /// Takes a file's bytes in any encoding that textFrom() knows. The problem does not name the file.
 Result<AnswersFile> parseAnswers(std::string bytes);
+/// The same with one result for each lesson, if several were pasted into one text.
+std::vector<Result<AnswersFile>> parseAllAnswers(const std::string& bytes);
 
 }  // namespace rondo

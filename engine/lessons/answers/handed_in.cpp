@@ -12,9 +12,16 @@ Result<std::vector<HandedIn>> handedInFiles(const std::string& folder, const std
     const auto hasRoom = [&] { return files.size() <= kMaxHandedInFiles && total <= kMaxHandedInBytes; };
     const Problems problems = visitDownload(folder, ignored, [&](const SubmittedFile& file) {
         const auto bytes = file.read(kMaxAnswersBytes + 1);
-        files.push_back({file.path, bytes ? parseAnswers(*bytes) : Problem{{}, bytes.problems().front().what},
-                         file.submitter});
-        if (files.back().answers) total += bytes->size();
+        if (!bytes) {
+            files.push_back({file.path, Problem{{}, bytes.problems().front().what}, file.submitter});
+            return hasRoom();
+        }
+        bool hasAnswers = false;
+        for (Result<AnswersFile>& answers : parseAllAnswers(*bytes)) {
+            hasAnswers = hasAnswers || answers;
+            files.push_back({file.path, std::move(answers), file.submitter});
+        }
+        if (hasAnswers) total += bytes->size();
         return hasRoom();
     });
     if (!problems.empty()) return problems;
@@ -22,7 +29,7 @@ Result<std::vector<HandedIn>> handedInFiles(const std::string& folder, const std
         return Problem{folder,
                        "it has more than 20,000 files or 500 MB of answers; grade its subfolders one by one"};
     if (files.empty()) return Problem{folder, "it has no files; put the students' answers files into it"};
-    std::ranges::sort(files, {}, &HandedIn::file);
+    std::ranges::stable_sort(files, {}, &HandedIn::file);
     return files;
 }
 

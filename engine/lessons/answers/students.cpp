@@ -24,7 +24,8 @@ std::string folderOfFile(const HandedIn& file) {
 
 /// Prefers the student's own spelling, if it is the name that the platform has.
 void nameAfterPlatform(StudentFiles& student, const Submitter& submitter) {
-    student.name = writtenWords(submitter.name, kMaxStudentCharacters);
+    student.name =
+        writtenWords(submitter.isAnonymous() ? submitter.label() : submitter.name, kMaxStudentCharacters);
     for (const LessonFile& one : student.files) {
         const std::string typed = typedNameIn(*one.file);
         if (submitter.isCalled(typed))

@@ -31,25 +31,27 @@ Result<Exercise> readExercise(const std::filesystem::path& folder) {
     Exercise exercise;
     exercise.name = folder.filename();
     exercise.folder = folder;
-    std::vector<std::int64_t> sizes;
+    std::vector<std::int64_t> sizes, unevenSizes;
     Problems problems;
     JsonFieldReader io(object, file, problems);
     io("title", exercise.title, 1);
     io.optional("summary", exercise.summary);
     io.optional("number", exercise.number);
     io("workers", sizes);
+    io.optional("uneven_workers", unevenSizes);
     if (problems.empty()) io.require("workers", !sizes.empty(), "at least one world size");
     io.refuseOthers();
     for (const char* part : {"statement.md", "starter.py", "check.py"})
         if (!std::filesystem::exists(folder / part))
             problems.push_back({folder / part, "an exercise needs this file"});
     if (!problems.empty()) return problems;
-    for (const std::int64_t size : sizes) {
-        const auto spec = scriptSpecFrom(
-            boost::json::object{{"name", exercise.title}, {"workers", size}, {"cluster", cluster}});
-        if (!spec) return Problem{file, spec.error()};
-        exercise.runs.push_back(*spec);
-    }
+    for (const auto& [list, runs] : {std::pair(&sizes, &exercise.runs), {&unevenSizes, &exercise.unevenRuns}})
+        for (const std::int64_t size : *list) {
+            const auto spec = scriptSpecFrom(
+                boost::json::object{{"name", exercise.title}, {"workers", size}, {"cluster", cluster}});
+            if (!spec) return Problem{file, spec.error()};
+            runs->push_back(*spec);
+        }
     return exercise;
 }
 

@@ -14,6 +14,8 @@ struct Exercise {
     std::string title, summary;
     std::int64_t number = 0;    ///< its place in the list
     std::vector<RunSpec> runs;  ///< one for each world size that is checked
+    /// Further runs, in which ranks are late at random and sends are read late. Only their values count.
+    std::vector<RunSpec> unevenRuns;
 };
 
 /// In their order.

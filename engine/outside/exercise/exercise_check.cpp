@@ -138,7 +138,7 @@ std::string checkCosts(const ScriptOutcome& outcome, std::vector<CostCheck>& che
     return feedback;
 }
 
-/// Sentences that continue the feedback on a correct solution.
+/// Sentences that continue the feedback.
 std::string noticesText(const std::vector<std::string>& notices) {
     constexpr std::size_t kMaxNotices = 3;
     std::string text;
@@ -157,17 +157,23 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     const LinkTerms link = ClusterLinks(cluster).nic(kNone);
     launch.arguments = {launch.shownSource, plainNumber(link.latency), plainNumber(link.bytesPerSecond),
                         plainNumber(cluster.deviceGflops * 1e9)};
-    auto spec = exercise.runs.begin();
+    std::vector<RunSpec> runs = exercise.runs;
+    runs.insert(runs.end(), exercise.unevenRuns.begin(), exercise.unevenRuns.end());
+    if (!exercise.unevenRuns.empty()) launch.arguments.push_back(std::to_string(exercise.runs.size()));
+    std::size_t index = 0;
     std::vector<std::string> notices;  // of the smallest world size that has any
-    launchScript(launch, exercise.runs, [&](ScriptOutcome outcome) {
-        const std::int64_t workers = spec++->workers;
+    launchScript(launch, runs, [&](ScriptOutcome outcome) {
+        const bool isUneven = index >= exercise.runs.size();
+        const std::string ranks =
+            counted(runs[index++].workers, "rank") + (isUneven ? " of unequal speed" : "");
         const std::string fault = faultOfCheck(outcome, launch.script), mistake = whyIncorrect(outcome);
         check.graded = fault.empty();
         check.correct = fault.empty() && mistake.empty();
-        const std::string feedback = check.correct ? checkCosts(outcome, check.costs)
-                                     : !fault.empty()
-                                         ? "Not graded, because " + fault
-                                         : "It fails with " + counted(workers, "rank") + ". " + mistake;
+        if (isUneven && check.correct) return true;
+        std::string feedback = check.correct    ? checkCosts(outcome, check.costs)
+                               : !fault.empty() ? "Not graded, because " + fault
+                                                : "It fails with " + ranks + ". " + mistake;
+        if (isUneven) feedback += noticesText(outcome.report.notices);
         if (notices.empty()) notices = outcome.report.notices;
         if (check.passed || !feedback.empty()) shown = std::move(outcome);
         if (feedback.empty()) return true;

@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 #include <cctype>
 #include <filesystem>
+#include <map>
 #include <sstream>
 
 #include "engine/base/plain_number.h"
@@ -17,6 +18,8 @@
 namespace rondo {
 
 namespace {
+
+constexpr double kFractionForValues = 0.5;
 
 namespace fs = std::filesystem;
 
@@ -151,11 +154,19 @@ std::string gradescopeAutograder(const Homework& homework) {
     files["autograder.json"] = prettyPrint(boost::json::object{{"exercise", folder.string()},
                                                                {"wheel", wheel},
                                                                {"points", homework.points},
-                                                               {"fraction_for_values", 0.5},
+                                                               {"fraction_for_values", kFractionForValues},
                                                                {"time_limit", homework.timeLimit},
                                                                {"memory_limit", homework.memoryLimitGb}}) +
                                '\n';
     return zipArchiveOf(files);
+}
+
+double fractionOfPoints(const ExerciseCheck& check) {
+    if (!check.correct || check.passed) return check.correct ? 1 : 0;
+    std::map<ExerciseCost, bool> isMissed;
+    for (const CostCheck& cost : check.costs) isMissed[cost.cost] |= !cost.passed;
+    const auto missed = std::ranges::count_if(isMissed, [](const auto& target) { return target.second; });
+    return 1 - (1 - kFractionForValues) * static_cast<double>(missed) / static_cast<double>(isMissed.size());
 }
 
 }  // namespace rondo

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "engine/outside/exercise/exercise_files.h"
+#include "engine/results/exercise_result.h"
 
 // Exports an exercise for students who have only Rondo's wheel. resources/homework has the code that it
 // contains.
@@ -22,6 +23,10 @@ struct Homework {
     WheelAddress wheel;
     double timeLimit = 0, memoryLimitGb = 0, points = 0;
 };
+
+/// The fraction of the points that the autograder gives by default: half for correct values, and the rest
+/// in equal parts for the targets that are met at every world size.
+double fractionOfPoints(const ExerciseCheck& check);
 
 // These throw BadInput.
 /// A Jupyter notebook that installs the wheel, and has the statement, the starter and the check.

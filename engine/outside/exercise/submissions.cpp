@@ -49,6 +49,7 @@ struct StudentWork {
     bool isSingleFile = false;
     std::size_t unpackedBytes = 0;
     std::vector<Candidate> candidates;
+    std::string id = {};
 };
 
 /// "A, B, C and 4 more"
@@ -78,6 +79,7 @@ class SubmissionCollector {
         const auto readable = file.read(0);
         if (work.firstEntry.empty())
             work = {scratch_ / std::to_string(students_.size()), file.entry, {}, isEntry && readable};
+        if (file.submitter) work.id = file.submitter->number;
         anyIsCheckable_ = anyIsCheckable_ || isScript || !isEntry || !readable;
         if (!readable && !fs::is_directory(file.onDisk))
             work.problem = file.path + ": " + readable.problems().front().what;
@@ -168,7 +170,8 @@ class SubmissionCollector {
                 others.push_back(one.path);
         }
         if (isAmbiguous) {
-            chosen_.push_back({.student = work.firstEntry, .problem = whyNothingToCheck(work)});
+            chosen_.push_back(
+                {.student = work.firstEntry, .problem = whyNothingToCheck(work), .studentId = work.id});
             return;
         }
         for (const auto& [entry, one] : best) {
@@ -177,8 +180,8 @@ class SubmissionCollector {
                 notes = one->path + " was graded, but not " + firstFewOf(others, others.size()) + '.';
             if (!work.problem.empty()) notes += (notes.empty() ? "" : " ") + work.problem + '.';
             if (one->problem.empty() && !one->isStarter) sameCode_[one->codeHash].push_back(chosen_.size());
-            chosen_.push_back(
-                {entry, download_ / one->path, one->problem.empty() ? one->script : "", one->problem, notes});
+            chosen_.push_back({entry, download_ / one->path, one->problem.empty() ? one->script : "",
+                               one->problem, notes, work.id});
         }
     }
 

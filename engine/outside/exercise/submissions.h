@@ -15,6 +15,7 @@ struct Submission {
     std::string script;   ///< where it is on disk; empty if there is a `problem`
     std::string problem;  ///< the feedback, if there is nothing to check
     std::string notes;    ///< sentences about what the teacher should check
+    std::string studentId = {};  ///< as Moodle or Canvas has it in the file's name
 };
 
 /// One submission for each student in a folder or zip archive, by name. Scripts in archives are unpacked into

@@ -19,6 +19,7 @@ from . import wrong_values
 from .simulator import calls, meter, process_group, rank, sources
 from .simulator.devices import tensors_in
 from .simulator.peak_memory import PeakMemory
+from .simulator.uneven_timing import timing
 
 COSTS = ("bytes_per_rank", "total_bytes", "memory", "rounds", "dependent_rounds", "seconds")
 POINT_TO_POINT = ("send", "recv")
@@ -54,6 +55,8 @@ class Check:
         self.latency, self.bytes_per_second, self.flops_per_second = map(float, sys.argv[2:5])
         sources.hide(self._check_file)
         dist.init_process_group("gloo")
+        if sys.argv[5:] and timing.earlier_runs >= int(sys.argv[5]):
+            timing.begin()
         self.rank: int = dist.get_rank()
         self.world_size: int = dist.get_world_size()
         self.peers: Collection[int] = range(self.world_size)  # the ranks to which this one may send
@@ -142,7 +145,7 @@ class Check:
         wrong = ~((actual - expected).abs() <= tolerance * expected.abs().max()).flatten()
         if wrong.any():
             first = int(wrong.nonzero()[0])
-            cause = wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
+            cause = "" if timing.is_on else wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
             self.fail(f"has {int(wrong.sum()):,} of {len(wrong):,} values wrong in {what}: element {first} is "
                       f"{float(actual.flatten()[first]):g} instead of {float(expected.flatten()[first]):g}. {cause}".strip())
 

@@ -3,6 +3,8 @@
 #include <QTemporaryDir>
 #include <QTest>
 #include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <fstream>
 
 #include "engine/lessons/answers/gradebook.h"
@@ -201,6 +203,9 @@ class TestGradebook : public QObject {
             << QStringList{"munozzoe_1_7_a.json=Zoë Muñoz", "lin_LATE_2_8_a-1.json=Zoë Muñoz",
                            "oh_3_9_a.pdf="}
             << QStringList{"lin/lin_2/has the name,identical", "Zoë Muñoz/munozzoe_1/identical", "oh/oh_3/"};
+        QTest::newRow("anonymous in Canvas")
+            << QStringList{"anon_k3Xp9_7_a.json=Sam Lee", "LATE_anon_07215_8_a.json=sam lee"}
+            << QStringList{"anon_07215/anon_07215/has the name", "anon_k3Xp9/anon_k3Xp9/has the name"};
         QTest::newRow("a friend's file in a folder")
             << QStringList{"ada/a.json=Ada", "bo/a.json=Ada"}
             << QStringList{"Ada/ada/same name,identical", "Ada/bo/same name,identical"};
@@ -231,6 +236,24 @@ class TestGradebook : public QObject {
             seen << QString::fromStdString(cells[0] + '/' + cells.back() + '/') + mentioned.join(',');
         }
         QTEST(seen.mid(1), "rows");
+    }
+
+    void lessonsPastedIntoOneTextBox_allCount() {
+        const std::vector keys{keyOf(), keyOf(replaced(kLesson, "# Own", "# Second"))};
+        std::string page;
+        for (const char* lesson : {"Own", "Second"}) {
+            AnswersFile answers = answersOf("Ada", 1, 4, "See {this}.");
+            answers.lesson = answers.title = lesson;
+            page +=
+                "<p>Next:</p><p>" + boost::json::serialize(boost::json::parse(answersText(answers))) + "</p>";
+        }
+        const QTemporaryDir folder;
+        std::ofstream(folder.filePath("ada_1_text.html").toStdString()) << page << page.substr(0, 60);
+        const auto cells =
+            gradebookCells(gradebookOf(*handedInFiles(folder.path().toStdString()), keys), keys);
+        QCOMPARE(cells.size(), 3u);
+        QCOMPARE(cells[1][0] + ' ' + cells[1][3], "Ada 4");
+        QVERIFY(cells[2][6].find("cut off") != std::string::npos);
     }
 
     void fileOfVersion1_isRead() {

@@ -57,7 +57,10 @@ void StatementView::present(const Exercise& exercise) {
             .trimmed() +
         QStringLiteral("\n\n") +
         tr("Rondo checks your solution with %1 ranks.")
-            .arg(QLocale(QLocale::English, QLocale::UnitedKingdom).createSeparatedList(sizes)));
+            .arg(QLocale(QLocale::English, QLocale::UnitedKingdom).createSeparatedList(sizes)) +
+        (exercise.unevenRuns.empty()
+             ? QString()
+             : tr(" The values must also be right with other numbers of ranks, of unequal speed.")));
 }
 
 }  // namespace rondo::ui

@@ -13,6 +13,7 @@ from .devices import plain_tensors
 from .futures import futures
 from .patching import Function, wrap
 from .sources import called_function, current_site
+from .uneven_timing import timing
 
 
 class Call:
@@ -43,6 +44,7 @@ class Call:
         """Waits for the call, or with "poll" asks whether it has completed."""
         owner = rank.current()
         if not self.done and self.id not in owner.completed:
+            timing.before_wait()
             owner.ask(action, current_site(), call=self.id, amount=timeout, **fields)
         if self.id in owner.completed:
             self.sender, own_round, parts = owner.completed.pop(self.id)
@@ -79,7 +81,7 @@ class Call:
         self.complete()
 
     def watch_send_buffer(self, tensor: torch.Tensor, values: payloads.Part) -> None:
-        if self.by_user and self.name != "send":  # send() waits at once
+        if self.by_user and self.name != "send" and not timing.is_on:  # send() waits at once
             self._sent = tensor, values
 
     def _warn_if_changed(self, tensor: torch.Tensor, values: payloads.Part) -> None:

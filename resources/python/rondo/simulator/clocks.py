@@ -13,6 +13,7 @@ from . import rank
 from .futures import futures
 from .patching import replace_for_script
 from .sources import current_site
+from .uneven_timing import timing
 
 RESOLUTION_NS = 1000  # time.time() cannot resolve much less
 
@@ -40,6 +41,8 @@ clock = Clock()
 def _sleep(seconds: float) -> None:
     if not rank.current().is_caller() or not 0 <= seconds < math.inf:
         return time.sleep(seconds)
+    if timing.is_on:  # A loop that polls with shorter sleeps would take too long to outlast the delays.
+        seconds = max(seconds, 0.001)
     rank.current().request("sleep", current_site(), amount=float(seconds), name="sleep")
     rank.current().ask("clock", current_site())  # the script may be waiting for another rank's file
     futures.run_callbacks()

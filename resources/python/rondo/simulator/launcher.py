@@ -20,6 +20,7 @@ import torch
 from . import clocks, cuda, generators, meter, mpi, process_group, rank, sources
 from .devices import DeviceMapping, placement
 from .spawner import Spawner
+from .uneven_timing import timing
 from .world import Engine, World, end_all_processes
 
 
@@ -80,6 +81,7 @@ def launch(descriptor: int, memory_bytes: int, arguments: list[str]) -> None:
         while True:
             placement.gpu_count = engine.peek()["world_size"]
             World(engine, placement.gpu_count, _script_body(arguments, source, spawner)).run()
+            timing.earlier_runs += 1
             for lingering in multiprocessing.active_children():
                 lingering.kill()
             engine.socket.sendall(rank.encode([{"do": "clock"}]))

@@ -122,11 +122,21 @@ class PayloadStore:
     def add(self, rank: int, payload: Payload) -> None:
         if payload.kind == "probe":
             self._probes.add((rank, payload.call))
+        elif payload.kind == "changed":
+            self._change(rank, payload)
         elif payload.collective is None:
             self._sent[rank, payload.call] = payload.parts
         else:
             self._collective_of[rank, payload.call] = payload.collective
             self._members.setdefault(payload.collective, []).append((rank, payload))
+
+    def _change(self, rank: int, payload: Payload) -> None:
+        """Replaces the values of a call, unless they have been taken."""
+        key = rank, payload.call
+        if key in self._sent:
+            self._sent[key] = payload.parts
+        elif key in self._collective_of:
+            dict(self._members[self._collective_of[key]])[rank].parts[:] = payload.parts
 
     def take(self, rank: int, call: int, sender: int, sender_call: int) -> list[Part]:
         """The result of a call that has completed; empty for a send. Only a receive or probe has a `sender`."""

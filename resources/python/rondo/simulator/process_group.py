@@ -18,6 +18,7 @@ from .calls import Call, Work
 from .devices import HALF_TYPES, placement, plain_tensors
 from .patching import Function, NotSimulated, convert_arguments, ignore, refusing, replace_for_script, returning, wrap
 from .sources import current_site
+from .uneven_timing import timing
 
 Tensors = Sequence[torch.Tensor]
 BACKEND = "rondo"
@@ -105,6 +106,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
             self._message_counts[kind, peer] += 1
         if kind == "send":
             call.watch_send_buffer(inputs[0], parts[0])
+        timing.before_post(call, inputs, parts, from_anyone=kind == "recv" and peer is None)
         self._membership.post(call, kind, parts, peer, op, **fields)
         return call
 

@@ -96,6 +96,11 @@ class Rank:
             self._noticed.add((site, text))
             self.request("remark", site, text=text)
 
+    def change_payload(self, payload: Payload, text: str, site: Site) -> None:
+        """The notice comes first, because the new values may end the run before the rank's other requests are played."""
+        self._requests.insert(0, {"do": "remark", "file": site.file, "line": site.line, "text": text})
+        self._payloads.append(payload)
+
     def claim(self, index: int) -> None:
         """A spawned process takes the rank that it asks for, unless another one has asked for it before."""
         self.blocked = True
