@@ -1,5 +1,6 @@
 #include "engine/comm/virtual_time/virtual_runtime.h"
 
+#include <algorithm>
 #include <deque>
 
 #include "engine/base/platform/cores.h"
@@ -146,7 +147,11 @@ class FiberRuntime final : public GuestRuntime {
 
     void compute(double flops, FunctionRef<void()> work, FunctionRef<void()> meanwhile) override {
         constexpr double kMinSharedFlops = 2e4;  // a smaller pass or update takes as long as waking a thread
-        if (flops < kMinSharedFlops || worldSize_ == 1 || platform::usableCores() == 1)
+        // Beside a far larger task, it would gain less than that one loses by moving to another core's cache.
+        constexpr double kMinFractionOfLargest = 1.0 / 32;
+        largestFlops_ = std::max(largestFlops_, flops);
+        if (flops < std::max(kMinSharedFlops, kMinFractionOfLargest * largestFlops_) || worldSize_ == 1 ||
+            platform::usableCores() == 1)
             return Runtime::compute(flops, work, meanwhile);
         SharedTask task(work);
         meanwhile();
@@ -188,6 +193,7 @@ class FiberRuntime final : public GuestRuntime {
     std::function<void(Rank)> body_;
     std::function<void()> onEnd_;
     int returned_ = 0;
+    double largestFlops_ = 0;
 };
 
 }  // namespace
