@@ -360,6 +360,8 @@ void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& repor
     else if (matters && largest.kind == BottleneckKind::None)
         verdict.remark = "The records cannot tell whether that is useful work or a pause.";
     const Bottleneck& own = report.bottleneck;
+    // Only timed steps tell which calls take the time.
+    if (verdict.kind == BottleneckKind::Link && own.kind == BottleneckKind::Latency) verdict.kind = own.kind;
     if (!timed.empty() && own.kind != BottleneckKind::None &&
         (own.kind != verdict.kind || own.rank != verdict.rank))
         report.notices.push_back("In steps " + groupedDigits(timed.front()) + "–" +
