@@ -5,8 +5,8 @@
 
 namespace rondo::profiler {
 
-/// Even 1 Gbit/s carries this in 66 µs, which is about the latency of such a link.
-inline constexpr std::int64_t kMaxLatencyBoundBytes = 8192;
+/// One Ethernet frame. A larger call may be limited by the bandwidth of a very slow link.
+inline constexpr std::int64_t kMaxLatencyBoundBytes = 1500;
 
 /// The rank for which the others wait longest at collectives, or at messages if there are no collectives.
 struct LatestArrival {
