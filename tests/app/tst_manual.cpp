@@ -32,7 +32,7 @@ class TestManual : public QObject {
         for (const QString& page : kManual.entryList({"*.md"}))
             if (page != "README.md" && !page.startsWith("reference-"))
                 QTest::newRow(qPrintable(page)) << kManual.filePath(page);
-        QTest::newRow("CONTRIBUTING.md") << QString(sourcePath("CONTRIBUTING.md"));
+        QTest::newRow(".github/CONTRIBUTING.md") << QString(sourcePath(".github/CONTRIBUTING.md"));
     }
     /// A page's `sh` blocks run in order in an empty folder. Blocks that need other machines are `text`.
     void examples_run() {
@@ -54,7 +54,7 @@ class TestManual : public QObject {
     }
 
     void links_leadToFilesAndHeadings() {
-        QStringList documents{sourcePath("README.md"), sourcePath("CONTRIBUTING.md")}, broken;
+        QStringList documents{sourcePath("README.md"), sourcePath(".github/CONTRIBUTING.md")}, broken;
         for (const char* top : {"/app", "/engine", "/net", "/ui", "/resources", "/tests"})
             for (QDirIterator file(QString(sourcePath()) + top, {"*.md"}, QDir::Files,
                                    QDirIterator::Subdirectories);

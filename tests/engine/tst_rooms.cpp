@@ -40,7 +40,7 @@ std::map<std::string, Place> rowsOf(const std::string& top) {
     return rows;
 }
 
-/// The rule between the top folders, from the table in CONTRIBUTING.md.
+/// The rule between the top folders, from the table in .github/CONTRIBUTING.md.
 bool mayUse(const std::string& top, const std::string& other) {
     if (other == "net" || other == "ui" || other == "app") return top == other || top == "app";
     return other != "tests";

@@ -35,7 +35,7 @@ class TestLineChart : public QObject {
   private Q_SLOTS:
     void theManualsRecipe_givesAChartWithTooltipAndTable() {
         const QString recipe =
-            contentsOf("CONTRIBUTING.md").section("### A chart", 1).section("```", 1, 1).mid(4);
+            contentsOf(".github/CONTRIBUTING.md").section("### A chart", 1).section("```", 1, 1).mid(4);
         QVERIFY(recipe.startsWith("ChartSpec") &&
                 contentsOf("tests/ui/kit/tst_line_chart.cpp").contains(recipe));
         LineChart chart;
