@@ -8,7 +8,7 @@ private_marker=$build/private-debian
 portable=$build/portable
 private_gigabytes=5
 
-# It is outside the checkout, because its files belong to root, and because NFS, encrypted homes and Windows drives cannot hold them.
+# It is outside the checkout, because its files belong to root, and because encrypted homes and Windows drives cannot hold them.
 private_folder() {
     cat "$private_marker" 2>/dev/null || echo "$(realpath -m "${RONDO_DEBIAN_PARENT:-/var/lib}")/rondo-debian-$(id -u)"
 }
@@ -21,7 +21,9 @@ sources_digest() {
         \( -name '.*' -o -name __pycache__ \) -prune -o ! -type d -printf '%p %s %T@\n') | LC_ALL=C sort | sha256sum
 }
 
-portable_is_current() { [ "$(cat "$portable/sources" 2>/dev/null)" = "$(sources_digest)" ]; }
+portable_is_current() {
+    [[ -e $build/app/rondo && -e $build/app/rondo-cli && $(cat "$portable/sources" 2>/dev/null) = "$(sources_digest)" ]]
+}
 
 # Refuses, before anything is downloaded, what would otherwise fail at the end of the build.
 check_private_requirements() {
@@ -70,6 +72,9 @@ as_private_root() {
         sudo -n true 2>/dev/null || echo "The private Debian in $(private_folder) needs sudo."
         may_use_sudo || fail "sudo is not available, or cannot ask for your password without a terminal.
 $1"
+        if [ "$2" = enter ] && sudo -n test ! -w "$build/install.log" 2>/dev/null; then
+            fail "root may not write to $build, as is usual on NFS and SSHFS. Clone Rondo on a local disk, and run the command there."
+        fi
         sudo=(sudo)
     fi
     "${sudo[@]}" "$root/app/setup/private_root" "${@:2}"

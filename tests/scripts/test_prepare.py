@@ -10,7 +10,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 STAND_INS = {
     "id": 'echo "$FAKE_UID"',
-    "sudo": '[ -n "$FAKE_SUDO" ] || exit 1; [ "$1" = -n ] || { echo sudo >>"$CALLS"; exec "$@"; }',
+    "sudo": '[ -n "$FAKE_SUDO" ] || exit 1; if [ "$1" = -n ]; then shift; else echo sudo >>"$CALLS"; fi; exec "$@"',
     # Everything is installed, including Boost, except for the packages in FAKE_MISSING.
     "dpkg-query": 'case " $FAKE_MISSING " in *" ${*: -1} "*) exit 1 ;; esac\n'
                   'case $* in *boost-json*) echo installed 1.83.0-4 ;; *) printf installed ;; esac',
@@ -117,7 +117,7 @@ class PrivateDebian(Checkout):
     def build(self):
         (self.parent / "rondo-debian-1000").mkdir(exist_ok=True)
         (self.folder / "build/private-debian").write_text(f"{self.parent}/rondo-debian-1000\n")
-        self.shell("private_debian", 'mkdir -p "$portable"; sources_digest >"$portable/sources"')
+        self.shell("private_debian", 'mkdir -p "$portable" build/app; touch build/app/rondo{,-cli}; sources_digest >"$portable/sources"')
 
     def test_one_call_of_sudo_installs_and_builds(self):
         result = self.on_ubuntu("--packages", "xvfb", "openssh-server")
@@ -158,6 +158,23 @@ class PrivateDebian(Checkout):
             self.call("sh", "-c", change)
             result = self.on_ubuntu("rondo", "rondo-cli")
             self.assertEqual((result.returncode, result.stdout, self.calls.count("sudo")), (0, "", builds), change)
+
+    def test_a_deleted_program_is_linked_again_without_losing_the_build(self):
+        self.build()
+        (self.folder / "build/build.ninja").touch()
+        (self.folder / "build/app/rondo-cli").unlink()
+        self.on_ubuntu("rondo", "rondo-cli")
+        self.assertEqual(len(self.as_root), 1)
+        shutil.copy(ROOT / "app/setup/private_root", self.folder / "app/setup")
+        self.call("app/setup/private_root", "adopt", self.parent / "rondo-debian-1000")
+        self.assertEqual(os.readlink(self.folder / "build/app/rondo-cli"), "../portable/bin/rondo-cli")
+        self.assertTrue((self.folder / "build/build.ninja").exists())
+
+    def test_a_checkout_that_root_cannot_write_to_is_refused_with_that_cause(self):
+        self.stand_in("bin/test", '[ "$1 $2" = "! -w" ]')
+        result = self.on_ubuntu()
+        self.assertEqual((result.returncode, self.as_root), (1, []))
+        self.assertRegex(result.stderr, "root may not write to .*/build.*local disk")
 
     def test_removing_deletes_only_a_build_that_was_made_with_it(self):
         self.assertEqual(self.on_ubuntu("--remove").returncode, 0)
