@@ -235,15 +235,19 @@ std::optional<FileFacts> requireFiles(const DataSpec& data) {
     return std::visit(look, data);
 }
 
-DataFacts inspectData(const DataSpec& data) {
-    if (const auto files = factsOfFiles(data))
-        return {files->shape, files->train, files->clients, true, files->clientNames, files->classNames};
+DataFacts impliedFacts(const DataSpec& data) {
     return std::visit(
         [&](const auto& kind) -> DataFacts {
             return {kind.shape(), kind.train > 0 ? std::optional(kind.train) : std::nullopt, 0,
                     !filesDecideShape(data)};
         },
         data);
+}
+
+DataFacts inspectData(const DataSpec& data) {
+    if (const auto files = factsOfFiles(data))
+        return {files->shape, files->train, files->clients, true, files->clientNames, files->classNames};
+    return impliedFacts(data);
 }
 
 ResolvedRun resolveRun(RunSpec spec) {

@@ -31,7 +31,9 @@ std::optional<FileFacts> factsOfFiles(const DataSpec& data);
 /// BadInput, as reading the data would, if a run couldn't begin with these files.
 std::optional<FileFacts> requireFiles(const DataSpec& data);
 
-/// The facts from factsOfFiles(), at the same cost, or else those that the settings imply.
+/// The facts that the settings imply. It reads no file.
+DataFacts impliedFacts(const DataSpec& data);
+/// The facts from factsOfFiles(), at the same cost, or else impliedFacts().
 DataFacts inspectData(const DataSpec& data);
 /// Reads the data's files, as inspectData() does. Call it once when settings change, and pass the result on.
 ResolvedRun resolveRun(RunSpec spec);

@@ -40,7 +40,7 @@ RunOrigin recordedOrigin(std::string_view text) {
 
 Result<RunSpec> parseRecordedSpec(std::string_view text) {
     const RunSpec spec = readLeniently(text);
-    return isOutside(spec) ? spec : parseRunSpec(text);
+    return isOutside(spec) ? spec : parseStoredSpec(text);
 }
 
 }  // namespace rondo

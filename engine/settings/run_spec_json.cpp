@@ -111,9 +111,7 @@ bool isIndex(std::string_view text) {
     return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos && text.size() < 7;
 }
 
-}  // namespace
-
-Result<ResolvedRun> resolvedRunFrom(const json::value& value) {
+Result<ResolvedRun> resolveWithFacts(const json::value& value, DataFacts (*factsOf)(const DataSpec&)) {
     if (!value.is_object())
         return Problem{"", shown(value) + ", expected an object with the settings of a run"};
     RunSpec spec;
@@ -126,12 +124,18 @@ Result<ResolvedRun> resolvedRunFrom(const json::value& value) {
     for (std::string* path : {&spec.weights.startFrom, &spec.distill.from, &spec.requests.path})
         *path = resolvedPath(*path);
     if (!problems.empty()) return asWritten(std::move(problems), value);
-    DataFacts data = inspectData(spec.data);
+    DataFacts data = factsOf(spec.data);
     countClients(spec, data.clients, value);
     ResolvedRun run(std::move(spec), std::move(data));
     problems = validate(run);
     if (!problems.empty()) return asWritten(std::move(problems), value);
     return run;
+}
+
+}  // namespace
+
+Result<ResolvedRun> resolvedRunFrom(const json::value& value) {
+    return resolveWithFacts(value, inspectData);
 }
 
 Result<RunSpec> runSpecFrom(const json::value& value) {
@@ -144,6 +148,26 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
     const auto value = parsed(text);
     if (!value) return value.problems();
     return runSpecFrom(*value);
+}
+
+Result<RunSpec> storedSpecFrom(const json::value& value) {
+    auto spec = runSpecFrom(value);
+    if (spec) return spec;
+    if (const auto withoutFiles = resolveWithFacts(value, impliedFacts)) return withoutFiles->spec();
+    return spec;
+}
+
+Result<RunSpec> parseStoredSpec(std::string_view text) {
+    const auto value = parsed(text);
+    if (!value) return value.problems();
+    return storedSpecFrom(*value);
+}
+
+ResolvedRun resolveStoredRun(RunSpec spec) {
+    ResolvedRun run = resolveRun(std::move(spec));
+    DataFacts implied = impliedFacts(dataOf(run.spec()));
+    if (run.data() == implied || validate(run).empty()) return run;
+    return {run.spec(), std::move(implied)};
 }
 
 Result<RunSpec> parseSpecOfHost(std::string_view text, const SampleShape& shape) {

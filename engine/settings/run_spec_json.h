@@ -20,6 +20,12 @@ namespace rondo {
 Result<RunSpec> parseRunSpec(std::string_view text);
 Result<RunSpec> runSpecFrom(const boost::json::value& json);
 Result<ResolvedRun> resolvedRunFrom(const boost::json::value& json);
+/// Reads the settings in a recording or a checkpoint. Their data files may have been edited since, so files
+/// that no longer fit the settings are treated as missing.
+Result<RunSpec> storedSpecFrom(const boost::json::value& json);
+Result<RunSpec> parseStoredSpec(std::string_view text);
+/// resolveRun() for such settings.
+ResolvedRun resolveStoredRun(RunSpec spec);
 /// Reads the settings that a host has sent, and validates them for the `shape` of the host's samples. It
 /// opens no file, because their paths mean something else on this machine, or nothing.
 Result<RunSpec> parseSpecOfHost(std::string_view text, const SampleShape& shape);

@@ -1,6 +1,7 @@
 """Tables that name their clients, and each client's accuracy, which PyTorch recomputes from the exported weights."""
 import json
 import random
+import shutil
 import struct
 import unittest
 
@@ -110,6 +111,16 @@ class ClientData(CommandLineTest):
         run = "run", ROOT / "tests/outside/released/readings/total.csv", "--set", "workers=1"
         self.cli(*run, "--set", 'stop={"steps":2}', "--checkpoint", "state.ckpt")
         self.cli(*run, "--set", 'stop={"steps":4}', "--set", "data.keep_totals=true", "--resume", "state.ckpt", code=2)
+        self.assertIn("checkpoint", self.last.stderr)
+
+    def test_a_checkpoint_resumes_on_a_copy_after_its_data_has_gained_a_client(self):
+        whole = self.json("run", "sites", "--set=stop.rounds=4")
+        self.cli("run", "sites", "--set=stop.rounds=2", "--checkpoint", "state.ckpt")
+        shutil.copytree(self.folder / "sites", self.folder / "backup")
+        self.write("sites/south.csv", table(visits("west", "later")))
+        rest = "--set=stop.rounds=4", "--resume", "state.ckpt"
+        self.assertEqual(self.json("run", "backup", *rest)["weights_sha256"], whole["weights_sha256"])
+        self.cli("run", "sites", *rest, code=2)
         self.assertIn("checkpoint", self.last.stderr)
 
     def test_files_as_people_save_them_equal_one_clean_table(self):

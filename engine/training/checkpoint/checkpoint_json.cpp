@@ -227,6 +227,7 @@ RunSpec specIn(const json::object& all, const std::string& where) {
     // An earlier release may have counted a table's row of totals as a client.
     if (const auto withTotals = withValue(all.at("spec"), "data.keep_totals", true))
         if (auto earlier = runSpecFrom(*withTotals)) return std::move(*earlier);
+    if (auto stored = storedSpecFrom(all.at("spec"))) return std::move(*stored);
     Problems problems = spec.problems();
     for (Problem& problem : problems)
         problem.where = problem.where.empty() ? where : where + '.' + problem.where;

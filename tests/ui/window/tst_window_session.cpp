@@ -12,6 +12,7 @@
 #include <QTest>
 #include <QTimer>
 
+#include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/run/settings/setup_form.h"
@@ -226,6 +227,7 @@ class TestWindowSession final : public QObject {
             auto window = folder_->open(false);
             window->openFile(folder_->write("run.rondo", test::streamOf(test::madeRun(12))));
             QTRY_VERIFY(!window->store().report().isEmpty());
+            QTRY_VERIFY(window->statusBar()->currentMessage().startsWith("Opened run.rondo."));
             if (cleared) window->controller().clear();
             window->close();
         }
@@ -239,6 +241,33 @@ class TestWindowSession final : public QObject {
             QCOMPARE(window->topBar().status(), QString("Ready"));
         else
             QTRY_COMPARE(window->store().steps().size(), std::size_t(12));
+        QCOMPARE(window->statusBar()->currentMessage(), QString());
+    }
+
+    void recording_keepsItsSettings_afterItsTableHasGainedAClient() {
+        const auto writeTable = [this](int clients) {
+            std::string text = "site,age,label\n";
+            for (int row = 0; row < 120; ++row)
+                text += "site" + std::to_string(row % clients) + ',' + std::to_string(row % 17) +
+                        (row < 60 ? ",ill\n" : ",well\n");
+            return folder_->write("visits.csv", text).toStdString();
+        };
+        const std::string quotedPath = '"' + writeTable(3) + '"';
+        const std::string settings = R"({"data": {"kind": "csv", "path": )" + quotedPath + R"(},
+            "model": {"kind": "logistic"}, "batch": 4, "split": {"kind": "column", "column": "site"},
+            "algorithm": {"kind": "federated", "clients": 3, "fraction": 1}, "stop": {"rounds": 12}})";
+        QVERIFY(parseRunSpec(settings));
+        writeTable(12);
+        QVERIFY(!parseRunSpec(settings));
+        std::vector<Event> events = test::madeRun(12);
+        std::get<RunStarted>(events.front()).spec = settings;
+
+        auto window = folder_->open(false);
+        window->openFile(folder_->write("run.rondo", test::streamOf(events)));
+        QTRY_VERIFY(!window->store().report().isEmpty());
+        QVERIFY(clientsOf(window->store().spec()));
+        QCOMPARE(clientsOf(window->store().spec())->clients, 3);
+        QVERIFY(window->store().resolved().data().clientNames.empty());
     }
 
     void saving_isConfirmedByAToast() {

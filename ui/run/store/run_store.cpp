@@ -6,7 +6,6 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/base/json/read_json.h"
 #include "engine/comm/control/recovery.h"
-#include "engine/data/data_files.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/simulated_class.h"
 #include "engine/results/step_preview.h"
@@ -108,7 +107,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     listOf<MemberChanged>() = std::move(machines);
     run_.started = event;
     auto parsed = parseRecordedSpec(event.spec);
-    if (parsed) run_.resolved = resolveRun(std::move(*parsed));
+    if (parsed) run_.resolved = resolveStoredRun(std::move(*parsed));
     if (parsed && !isRealJob(spec().origin)) run_.capacities = LinkCapacities(spec());
     run_.places = RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()));
     // The run knows the size of its data, which the settings alone may not tell.
