@@ -208,6 +208,27 @@ class TestExamplePage final : public QObject {
                  qPrintable(verdict()));
     }
 
+    void theControls_stayInPlace_whileTheTextBelowThemChanges() {
+        open("federated");
+        QuestionPage& page = window_->setup().questionPage();
+        const auto controlTops = [&] {
+            QList<int> tops;
+            for (const SettingEditor* editor : page.editors())
+                tops << editor->field()->mapTo(window_.get(), QPoint()).y();
+            return tops;
+        };
+        const QList<int> before = controlTops();
+        QCOMPARE(before.size(), 3);
+        for (const int lines : {1, 2, 5, 1, 0}) {
+            page.setCaption(QString("A line\n").repeated(lines));
+            // A frame can be painted and a click can arrive in any pass of the event loop.
+            for (int pass = 0; pass < 10; ++pass) {
+                QCoreApplication::sendPostedEvents();
+                QCOMPARE(controlTops(), before);
+            }
+        }
+    }
+
     void aNewPipeline_hasOneStepTime() {
         window_->showPlace(Place::Home);
         QVERIFY(clickOn(*window_, "New experiment") && clickInForm(window_->setup(), "Pipeline"));

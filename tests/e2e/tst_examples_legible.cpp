@@ -14,6 +14,7 @@
 #include "tests/support/window/test_part.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/kit/pending_layouts.h"
 #include "ui/pages/lab/lower_tabs.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/lab/run_starter.h"
@@ -39,10 +40,7 @@ class TestExamplesLegible final : public QObject {
     }
     static void settleLayouts() {
         QCoreApplication::processEvents();
-        // A new size reaches one more of the nested layouts with each pass.
-        constexpr int kLayoutDepth = 8;
-        for (int pass = 0; pass < kLayoutDepth; ++pass)
-            QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
+        finishPendingLayouts();
     }
     void audit(const QString& what) {
         settleLayouts();

@@ -78,7 +78,12 @@ class WindowProbe final : public QObject {
         return false;
     }
 
+    /// Waits for a pending repaint, which has low priority, so that the list matches the screen.
     void timerEvent(QTimerEvent* /*event*/) override {
+        QCoreApplication::postEvent(this, new QEvent(QEvent::User), Qt::LowEventPriority - 1);
+    }
+
+    void customEvent(QEvent* /*event*/) override {
         QJsonArray widgets;
         for (const QWidget* window : QApplication::topLevelWidgets()) listWidgets(*window, {}, widgets);
         problems_.removeDuplicates();

@@ -7,6 +7,7 @@
 #include <QStatusBar>
 
 #include "engine/settings/run_inputs.h"
+#include "ui/kit/pending_layouts.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/themed.h"
 #include "ui/pages/classroom/class_questions.h"
@@ -261,6 +262,7 @@ bool MainWindow::event(QEvent* event) {
     }
     if (event->type() != QEvent::UpdateRequest) return QMainWindow::event(event);
     figures_->frames().begin();
+    finishPendingLayouts();  // or controls would jump for a frame, and a click could miss them
     const bool handled = QMainWindow::event(event);
     figures_->frames().end();
     return handled;

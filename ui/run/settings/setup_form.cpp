@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ui/kit/pending_layouts.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/settings/demo_edits.h"
 #include "ui/run/settings/front_page.h"
@@ -24,14 +25,6 @@
 namespace rondo::ui {
 
 namespace {
-
-/// The page's height and the scroll range follow pending layouts, each of which can post a request to the
-/// next.
-void flushFormLayouts() {
-    constexpr int kMaxNesting = 8;
-    for (int pass = 0; pass < kMaxNesting; ++pass)
-        QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
-}
 
 /// True for the paths that the strategy tiles stand for.
 bool isStrategyChoice(const QString& path) {
@@ -241,7 +234,7 @@ void SetupForm::turnTo(std::optional<Section> section, bool asksQuestion) {
     header_->searchField().clear();
     widget()->setMinimumHeight(0);
     placeHeader();
-    flushFormLayouts();
+    finishPendingLayouts();
     verticalScrollBar()->setValue(0);
     updateTabOrder();
     Q_EMIT pageChanged();
@@ -292,7 +285,7 @@ void SetupForm::reveal(const QString& path) {
     openSection(homeOf(*shown));
     SettingEditor* found = page(section_).editor(shown->row.path);
     if (found->isHidden()) header_->searchField().clear();
-    flushFormLayouts();
+    finishPendingLayouts();
     ensureWidgetVisible(found);
     if (found->layers()) found->layers()->reveal(path);
 }
@@ -345,7 +338,7 @@ void SetupForm::keepingRowInPlace(const std::function<void()>& change) {
     }
     change();
     if (!held || held->isHidden()) return;
-    flushFormLayouts();
+    finishPendingLayouts();
     scrollTo(verticalScrollBar()->value() + held->mapTo(viewport(), QPoint()).y() - top);
 }
 
@@ -353,7 +346,7 @@ void SetupForm::keepingRowInPlace(const std::function<void()>& change) {
 void SetupForm::scrollTo(int y) {
     if (y > verticalScrollBar()->maximum()) {
         widget()->setMinimumHeight(viewport()->height() + y);
-        flushFormLayouts();
+        finishPendingLayouts();
     }
     verticalScrollBar()->setValue(y);
 }
