@@ -196,6 +196,21 @@ class TestExamplePage final : public QObject {
                  interrupts ? finished.workers : 32);
     }
 
+    void aChangeThatWaitsForARunToStop_leavesTheUserOnAnotherPage() {
+        open("server-or-ring");
+        window_->document().change("stop.steps", 10, false);
+        QVERIFY(clickOn(window_->topBar(), "Step"));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->controller().state() == RunController::State::Paused, 60'000);
+        window_->document().change("workers", 2, false);
+        Q_EMIT window_->setup().questionPage().controlReleased();
+        window_->showPlace(Place::Home);
+        QTRY_VERIFY_WITH_TIMEOUT(window_->store().hasRun() && window_->store().spec().workers == 2, 60'000);
+        QVERIFY(ends());
+        QVERIFY(window_->place() == Place::Home);
+        window_->startRun();
+        QVERIFY(window_->place() == Place::Lab);
+    }
+
     void afterASlowRun_aChangeWaitsForRun() {
         window_->findChild<ExampleRunner*>()->setPatience(0);
         open("server-or-ring");

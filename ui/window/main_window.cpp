@@ -193,8 +193,8 @@ void MainWindow::fitScreen() {
     fitToScreen(*this, session_.has("geometry"));
 }
 
-void MainWindow::onStarting(bool forComparison) {
-    if (!forComparison) showPlace(Place::Lab);  // a series must not pull the user back with each of its runs
+void MainWindow::onStarting(bool showsLab) {
+    if (showsLab) showPlace(Place::Lab);
     transport_->setLessonRun(false);
     kept_.setRemembers(true);
     messages_->dismissAll();

@@ -139,7 +139,7 @@ class MainWindow final : public QMainWindow {
     void connectWindow();
     void connectPanels();
     void showStatus(const QString& text);
-    void onStarting(bool forComparison);
+    void onStarting(bool showsLab);
 
     const Places places_;
     Session session_;

@@ -85,7 +85,8 @@ void MainWindow::connectRuns() {
         if (place() != Place::Course || !inLesson()) starter_->step();
     });
     connect(leftover_, &LeftoverRun::changed, transport_, &Transport::setLeftoverRun);
-    connect(starter_, &RunStarter::starting, this, &MainWindow::onStarting);
+    connect(starter_, &RunStarter::starting, this,
+            [this](bool /*forComparison*/, bool showsLab) { onStarting(showsLab); });
     connect(series_, &RunSeries::kept, this, [this](const QString& name) {
         panels_->get<ComparisonPanel>().showLatest();
         showStatus(tr("Kept %1 for comparison.").arg(name));

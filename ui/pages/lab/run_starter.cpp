@@ -60,11 +60,11 @@ void RunStarter::choosePlace(const std::function<void()>& begin) {
     });
 }
 
-void RunStarter::start(const RunSpec& spec, bool forComparison) {
+void RunStarter::start(const RunSpec& spec, Cause cause) {
     latest_ = spec;
-    forComparison_ = forComparison;
+    forComparison_ = cause == Cause::Comparison;
     form_.markFailure({}, {});
-    Q_EMIT starting(forComparison);
+    Q_EMIT starting(forComparison_, cause == Cause::User);
 }
 
 void RunStarter::run() {
@@ -87,9 +87,14 @@ void RunStarter::runAsSet(const QString& checkpoint) {
     });
 }
 
+void RunStarter::runAtOnce() {
+    start(document_.validSpec(), Cause::Example);
+    controller_.run(latest_);
+}
+
 void RunStarter::launch(const QString& checkpoint) {
     if (usesPhones() && checkpoint.isEmpty()) return runWithPhones();
-    start(document_.validSpec(), false);
+    start(document_.validSpec(), Cause::User);
     controller_.run(latest_, checkpoint);
 }
 
@@ -101,13 +106,13 @@ void RunStarter::step() {
             runWithPhones();
             return controller_.pause();
         }
-        start(document_.validSpec(), false);
+        start(document_.validSpec(), Cause::User);
         controller_.step(latest_);
     });
 }
 
 void RunStarter::runForComparison(const RunSpec& spec) {
-    start(spec, true);
+    start(spec, Cause::Comparison);
     controller_.run(latest_);
 }
 
@@ -115,7 +120,7 @@ void RunStarter::runWithPhones() {
     if (!canRun() || controller_.watching()) return;
     startsPhonesNext_ = !mayBegin();
     if (startsPhonesNext_) return controller_.stop();
-    start(document_.validSpec(), false);
+    start(document_.validSpec(), Cause::User);
     controller_.runWithPhones(latest_);
 }
 
@@ -127,7 +132,7 @@ void RunStarter::onRunEnded() {
 }
 
 void RunStarter::runBranch(const QString& recording, const BranchChoice& choice) {
-    start(choice.spec, true);
+    start(choice.spec, Cause::Comparison);
     controller_.branch(recording, choice);
 }
 

@@ -26,8 +26,8 @@ class RunStarter final : public QObject {
     void run();
     /// The same without asking for a table's label: for scripts, and from a checkpoint, which has its label.
     void runAsSet(const QString& checkpoint = {});
-    /// The same without any question, for a change of settings that are known to be valid.
-    void runAtOnce() { launch({}); }
+    /// Runs an example's valid settings automatically: without any question, and never on phones.
+    void runAtOnce();
     /// One step of the run or recording that is shown. Without a run, starts one, which pauses after its
     /// first step.
     void step();
@@ -54,14 +54,16 @@ class RunStarter final : public QObject {
 
   Q_SIGNALS:
     /// A run with the settings latest() is about to start, so the messages about the previous one can be
-    /// removed.
-    void starting(bool forComparison);
+    /// removed. `showsLab` is false for automatic runs, which may start after the user has left the Lab.
+    void starting(bool forComparison, bool showsLab);
 
   private:
+    enum class Cause { User, Example, Comparison };
+
     bool canRun();
     void choosePlace(const std::function<void()>& begin);
     void launch(const QString& checkpoint);
-    void start(const RunSpec& spec, bool forComparison);
+    void start(const RunSpec& spec, Cause cause);
     void onSettings();
     void markFailure();
     void onRunEnded();
