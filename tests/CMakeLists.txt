@@ -94,6 +94,7 @@ if(RONDO_UI)
     foreach(journey GettingStarted FeaturedExamples)
         rondo_test(journeys/${journey} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_first_minutes.py ${PROJECT_BINARY_DIR} ${journey})
     endforeach()
+    set_tests_properties(journeys/FeaturedExamples PROPERTIES TIMEOUT 600)  # whole runs of ten examples, on cores shared with other tests
     rondo_test(journeys/test_own_demo /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_own_demo.py ${PROJECT_BINARY_DIR})
     rondo_test(journeys/test_client_tables /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_client_tables.py ${PROJECT_BINARY_DIR})
     rondo_test(journeys/test_own_model /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_own_model.py ${PROJECT_BINARY_DIR})
