@@ -211,6 +211,16 @@ class TestExamplePage final : public QObject {
         QVERIFY(window_->place() == Place::Lab);
     }
 
+    void anInterruptedBaseline_saysSoInTheLegend() {
+        open("server-or-ring");
+        window_->document().change("stop.steps", 10, false);
+        QVERIFY(clickOn(window_->topBar(), "Step"));
+        QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
+        QVERIFY(clickInForm(window_->setup(), "Ring"));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->store().state() == RunState::Finished, 60'000);
+        QTRY_VERIFY(curves().legend.texts().contains("Server (stopped early)"));
+    }
+
     void afterASlowRun_aChangeWaitsForRun() {
         window_->findChild<ExampleRunner*>()->setPatience(0);
         open("server-or-ring");

@@ -143,7 +143,10 @@ QStringList KeptRuns::previousNames(const RunStore& store, bool hideAttack) cons
     const auto before = previous(store);
     if (!before || !store.hasRun()) return {plain};
     const QString label = differenceLabel(before->spec, store.spec(), hideAttack, question_);
-    if (!label.isEmpty()) return {tr("%1 (previous run)").arg(label), label, plain};
+    // The verdict may quote a complete run of these settings, which was made in the background.
+    const bool wasStopped = before->ending.state == RunState::Stopped;
+    if (!label.isEmpty())
+        return {tr("%1 (%2)").arg(label, wasStopped ? tr("stopped early") : plain), label, plain};
     if (before->spec.attack != store.spec().attack || before->spec.liars != store.spec().liars)
         return {plain};
     return {tr("previous run: same settings"), plain};
