@@ -79,8 +79,10 @@ class TestExportModel final : public QObject {
             QSKIP("needs python3-opencv, python3-onnx and python3-torch");
         const QStringList cases{"ask_table",         "raw_table",      "images",   "resume",
                                 "reordered_columns", "private_ranges", "released", "avr"};
-        const Outcome checked = python(QStringList{sourcePath("tests/app/saved_schema.py"), kCli} + cases);
-        QVERIFY2(checked.code == 0, qPrintable(checked.err.right(2000)));
+        for (const QString& name : cases) {
+            const Outcome checked = python({sourcePath("tests/app/saved_schema.py"), kCli, name});
+            QVERIFY2(checked.code == 0, qPrintable(name + ": " + checked.err.right(2000)));
+        }
     }
 
     void export_writesWhatARunWrites() {
