@@ -7,6 +7,7 @@
 #include <QSlider>
 #include <QTest>
 
+#include "ui/kit/pending_layouts.h"
 #include "ui/kit/value_slider.h"
 #include "ui/run/settings/setup_form.h"
 
@@ -19,6 +20,7 @@ namespace rondo::test {
 inline bool clickInForm(QWidget& form, const QString& text) {
     for (QAbstractButton* button : form.findChildren<QAbstractButton*>()) {
         if (!button->isVisibleTo(&form) || button->text() != text) continue;
+        ui::finishPendingLayouts();  // a new text may change the size of the button
         QTest::mouseClick(button, Qt::LeftButton);
         return true;
     }

@@ -4,6 +4,8 @@
 #include <QLabel>
 #include <QTest>
 
+#include "ui/kit/pending_layouts.h"
+
 namespace rondo::test {
 
 /// The texts of all visible labels, a line each.
@@ -32,6 +34,7 @@ inline bool clickOn(const QWidget& widget, const QString& name) {
         return found != nullptr;
     };
     if (!QTest::qWaitFor(isThere, 60'000)) return false;
+    ui::finishPendingLayouts();  // a new text may change the size of the button
     QTest::mouseClick(found, Qt::LeftButton);
     return true;
 }

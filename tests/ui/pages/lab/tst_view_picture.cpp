@@ -114,19 +114,22 @@ class TestViewPicture final : public QObject {
     /// Goes through both dialogs as a user does; returns the name that the second one proposed.
     QString save(const QString& file, std::optional<PictureFormat> format) {
         QString proposed;
+        QTimer fileDialogPoll;
+        fileDialogPoll.callOnTimeout(this, [&] {
+            auto* where = qobject_cast<QFileDialog*>(QApplication::activeModalWidget());
+            if (!where) return;
+            fileDialogPoll.stop();
+            proposed = QFileInfo(where->selectedFiles().value(0)).fileName();
+            where->findChild<QLineEdit*>("fileNameEdit")->setText(file);
+            where->findChild<QDialogButtonBox*>()->button(QDialogButtonBox::Save)->click();
+        });
         QTimer::singleShot(0, window_.get(), [&] {
             auto* dialog = qobject_cast<PictureDialog*>(QApplication::activeModalWidget());
             if (!dialog) return;
             if (format) dialog->findChildren<QComboBox*>()[2]->setCurrentIndex(static_cast<int>(*format));
             QDir().mkpath(QStringLiteral("pictures"));
             dialog->grab().save(QStringLiteral("pictures/dialog.png"));
-            QTimer::singleShot(0, window_.get(), [&] {
-                auto* where = qobject_cast<QFileDialog*>(QApplication::activeModalWidget());
-                if (!where) return;
-                proposed = QFileInfo(where->selectedFiles().value(0)).fileName();
-                where->selectFile(file);
-                where->findChild<QDialogButtonBox*>()->button(QDialogButtonBox::Save)->click();
-            });
+            fileDialogPoll.start(10);
             dialog->findChild<QDialogButtonBox*>()->button(QDialogButtonBox::Save)->click();
         });
         menu().savePicture(panelNamed("timeline"));
