@@ -126,18 +126,46 @@ class WorkerSession::Session {
                                 const std::stop_token& stop) { return dataFor(spec, stop); },
                  .ownData = options.ownData,
                  .tellOwner = [this](const std::string& sentence) { showOwnDataNote(sentence); },
-                 .ownsProcess = true}) {
+                 .ownsProcess = true}),
+          member_(io, memberOptions(), memberHandlers()) {
+        events_.setMember(&member_);
+    }
+    ~Session() { events_.setMember(nullptr); }
+
+    net::MemberEnd run() {
+        std::thread preparation([this] {
+            try {
+                becomeReady();
+            } catch (const std::exception& error) {
+                member_.leave(error.what());
+            }
+        });
+        rank_.run();
+        preparation.join();
+        if (auto state = end_->mayRetry ? rank_.finalState() : std::nullopt) {
+            const std::lock_guard lock(mutex_);
+            identity_.interrupted = std::move(state);
+        }
+        return *end_;
+    }
+    void leave() { member_.leave("left"); }
+
+  private:
+    net::MemberOptions memberOptions() const {
         net::MemberOptions member;
-        member.url = options.url;
-        member.code = options.code;
-        member.fingerprint = options.fingerprint;
-        member.name = identity.name;
-        member.software = options.software;
-        member.token = identity.token;
-        member.joinWithin = options.joinWithin;
-        if (options.giveUpAfter)
-            member.maxSuspension = std::min<Nanoseconds>(member.maxSuspension, *options.giveUpAfter);
-        const net::MemberHandlers handlers{
+        member.url = options_.url;
+        member.code = options_.code;
+        member.fingerprint = options_.fingerprint;
+        member.name = identity_.name;
+        member.software = options_.software;
+        member.token = identity_.token;
+        member.joinWithin = options_.joinWithin;
+        if (options_.giveUpAfter)
+            member.maxSuspension = std::min<Nanoseconds>(member.maxSuspension, *options_.giveUpAfter);
+        return member;
+    }
+    net::MemberHandlers memberHandlers() {
+        return {
             .joined = [this](const net::Welcome& welcome) { joined(welcome); },
             .binaryMessage = [this](const net::FrameHeader& header,
                                     std::span<const std::byte> body) { received(header, body); },
@@ -153,33 +181,7 @@ class WorkerSession::Session {
             .hostIsBack = [this] { showHostIsBack(); },
             .beat = [this](std::int64_t bytes) { sendProgress(bytes); },
         };
-        member_.emplace(io, member, handlers);
-        events_.setMember(&*member_);
     }
-    ~Session() {
-        events_.setMember(nullptr);
-        member_.reset();
-    }
-
-    net::MemberEnd run() {
-        std::thread preparation([this] {
-            try {
-                becomeReady();
-            } catch (const std::exception& error) {
-                member_->leave(error.what());
-            }
-        });
-        rank_.run();
-        preparation.join();
-        if (auto state = end_->mayRetry ? rank_.finalState() : std::nullopt) {
-            const std::lock_guard lock(mutex_);
-            identity_.interrupted = std::move(state);
-        }
-        return *end_;
-    }
-    void leave() { member_->leave("left"); }
-
-  private:
     std::unique_ptr<RankNetwork> connect(const BeginWorld& world, std::function<Nanoseconds()> now,
                                          std::stop_token stop) {
         const auto spec = parseSpecOfHost(world.spec, world.shape);
@@ -200,7 +202,7 @@ class WorkerSession::Session {
         if (links_) progress.links = links_->sample();
         for (const net::LinkProgress& link : progress.links) progress.bytes += link.bytes;
         if (steadyNow() - lastStepEnded_.load() < std::chrono::milliseconds(500)) progress.links.clear();
-        member_->send(progress);
+        member_.send(progress);
     }
     /// Leaves out what an older host would refuse, and weights that the host has itself.
     void sendReport(RankReport& report, std::uint32_t generation) {
@@ -217,7 +219,7 @@ class WorkerSession::Session {
                 }
             },
             report);
-        member_->send(rankFrame(report, generation));
+        member_.send(rankFrame(report, generation));
     }
     void showOwnDataNote(const std::string& sentence) {
         JoinStatus status = statusOf(JoinStatus::Kind::OwnData);
@@ -312,7 +314,7 @@ class WorkerSession::Session {
         // With a relay, a loopback address may be a tunnel to another computer.
         const bool sameComputer = !options_.byRelayOnly &&
                                   (options_.url.host == "localhost" || options_.url.host.starts_with("127."));
-        while (!end_ && !sameComputer && !member_->clock())
+        while (!end_ && !sameComputer && !member_.clock())
             changed_.wait_for(lock, std::chrono::milliseconds(50), [&] { return end_.has_value(); });
         if (end_) return;
         lock.unlock();
@@ -324,7 +326,7 @@ class WorkerSession::Session {
             options_.ownData ? withCapability(options_.software, kLocalDataCapability) : options_.software;
         if (options_.software == Announcement::own())
             ready.software = withCapability(ready.software, kProbeCapability);
-        member_->send(ready);
+        member_.send(ready);
     }
 
     void received(const net::FrameHeader& header, std::span<const std::byte> body) {
@@ -334,7 +336,7 @@ class WorkerSession::Session {
         }
         if (header.kind != net::FrameHeader::Kind::RankMessage) return;
         auto command = decodeRankCommand(body);
-        if (!command) return member_->leave("the host sent a malformed command: " + command.error());
+        if (!command) return member_.leave("the host sent a malformed command: " + command.error());
         if (header.generation == kDownloadWorld && hostFollowsProgress_) return download(*command);
         if (header.generation == kProbeWorld) return probe(*command);
         if (answerForInterruptedWorld(*command)) return;
@@ -373,13 +375,13 @@ class WorkerSession::Session {
         const auto* world = std::get_if<BeginWorld>(&command);
         downloading_ = world != nullptr;
         if (world && !keptData(world->dataSha256) && samples_.expect(world->dataSha256))
-            member_->send(net::Want{world->dataSha256});
+            member_.send(net::Want{world->dataSha256});
         confirmDownload();
     }
     void confirmDownload() {
         if (!downloading_ || samples_.percent()) return;
         downloading_ = false;
-        member_->send(rankFrame(RankReport(WaitingForStep{Step{0}}), kDownloadWorld));
+        member_.send(rankFrame(RankReport(WaitingForStep{Step{0}}), kDownloadWorld));
     }
     /// Null unless the samples with this hash are here. Frees any others.
     std::shared_ptr<const Dataset> keptData(const std::string& sha256) {
@@ -412,7 +414,7 @@ class WorkerSession::Session {
         }();
         if (auto kept = keptData(sha256)) return kept;
         if (sha256.empty()) return loadData(spec, stop);
-        if (samples_.expect(sha256)) member_->send(net::Want{sha256});
+        if (samples_.expect(sha256)) member_.send(net::Want{sha256});
         std::optional<Samples> samples = samples_.await(stop);
         if (!samples) return readOwnCopy(spec, sha256, stop);
         const std::lock_guard lock(mutex_);
@@ -429,7 +431,7 @@ class WorkerSession::Session {
                                 {options_.fingerprint, options_.code.fingerprint}};
     }
     Nanoseconds hostNow() const {
-        const auto clock = member_->clock();
+        const auto clock = member_.clock();
         return steadyNow() - (clock ? clock->offset : Nanoseconds{0});
     }
 
@@ -455,7 +457,8 @@ class WorkerSession::Session {
     net::PeerListener listener_;
     RemoteRank rank_;
     std::jthread probe_;
-    std::optional<net::Member> member_;
+    /// Its handlers use all of the above, and itself, from its construction until its destructor returns.
+    net::Member member_;
 };
 
 net::MemberEnd WorkerSession::runOnce(net::IoThread& io, Identity& identity) {

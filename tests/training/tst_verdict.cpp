@@ -23,7 +23,7 @@ using namespace rondo::test;
 
 RunSpec shortExample(const std::string& name) {
     RunSpec spec = *loadRunSpec(sourcePath("resources/runs/") + name + ".json");
-    spec.stop = {.steps = std::min<std::int64_t>(4, *spec.stop.steps)};
+    if (spec.stop.steps) spec.stop = {.steps = std::min<std::int64_t>(4, *spec.stop.steps)};
     return spec;
 }
 

@@ -46,10 +46,8 @@ Batch rowsOf(const Batch& batch, std::int64_t first, std::int64_t count) {
     const auto rows = [&](const torch::Tensor& all) {
         return all.defined() ? all.narrow(0, first, count) : all;
     };
-    return {rows(batch.inputs),
-            rows(batch.targets),
-            rows(batch.answers),
-            {batch.keys.begin() + first, batch.keys.begin() + first + count}};
+    const auto keys = batch.keysOf(first, count);
+    return {rows(batch.inputs), rows(batch.targets), rows(batch.answers), {keys.begin(), keys.end()}};
 }
 
 class TorchDataParallelWorker final : public TorchWorker,

@@ -263,9 +263,7 @@ void TorchStage::forward(const StageOp& op, Micro& micro, Phase phase, FunctionR
         OpenBatch& batch = batches_.at(op.step.value);
         const auto [begin, end] = chunkOf(batch.samples, shared_.plan.microBatches(), op.op.microBatch);
         if (part == 0) micro.input = batch.batch.inputs.narrow(0, begin, end - begin);
-        const auto keys =
-            std::span(batch.batch.keys)
-                .subspan(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin));
+        const auto keys = batch.batch.keysOf(begin, end - begin);
         // Cuts at every operation only serve a separate pass for weight gradients.
         micro.graph.emplace(!keep                         ? SplitBackward::Cut::Nothing
                             : shared_.plan.splitsBackward ? SplitBackward::Cut::EveryOperation

@@ -14,6 +14,12 @@ struct Batch {
     torch::Tensor targets;  ///< [B], for sequences [B, T]
     torch::Tensor answers;  ///< of a trained model to learn from, [B, classes]; undefined without one
     std::vector<std::uint64_t> keys = {};  ///< each sample's seed for dropout; empty outside training
+
+    /// The keys of `count` samples from `first` on, or none if the batch has none.
+    std::span<const std::uint64_t> keysOf(std::int64_t first, std::int64_t count) const {
+        if (keys.empty()) return {};
+        return std::span(keys).subspan(static_cast<std::size_t>(first), static_cast<std::size_t>(count));
+    }
 };
 Batch batchOf(const Samples& samples, std::span<const std::int64_t> chosen);
 /// Prepares the batch of the `chosen` samples for a training step: derives their keys from the run's seed,
