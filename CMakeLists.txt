@@ -40,6 +40,7 @@ if(CMAKE_UNITY_BUILD)
 endif()
 if(RONDO_SANITIZE)
     add_compile_options(-fsanitize=${RONDO_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
+    add_compile_definitions(_GLIBCXX_ASSERTIONS)  # checks the indices of containers and spans, and access to optionals
     add_link_options(-fsanitize=${RONDO_SANITIZE})
 endif()
 
@@ -56,7 +57,7 @@ find_package(Boost 1.81 CONFIG REQUIRED PATHS ${RONDO_UNPACKED_BOOST})
 cmake_path(IS_PREFIX RONDO_UNPACKED_BOOST ${Boost_DIR} RONDO_BOOST_IS_UNPACKED)
 if(RONDO_BOOST_IS_UNPACKED)
     set(Boost_USE_STATIC_LIBS ON)
-    add_compile_options(-fmacro-prefix-map=${RONDO_UNPACKED_BOOST}=/usr)  # Boost's errors contain __FILE__.
+    rondo_hide_include_folder(${RONDO_UNPACKED_BOOST}/include)  # Boost's errors contain __FILE__.
 endif()
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context json)
 find_package(ZLIB REQUIRED)

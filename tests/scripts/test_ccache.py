@@ -12,7 +12,9 @@ project(small CXX)
 include(setup/ccache.cmake)
 include(setup/unity_units.cmake)
 file(GLOB sources part/*.cpp)
+rondo_hide_include_folder(${PROJECT_SOURCE_DIR}/system)
 add_library(small STATIC ${sources})
+target_include_directories(small SYSTEM PRIVATE ${PROJECT_SOURCE_DIR}/system)
 target_include_directories(small PRIVATE ${PROJECT_SOURCE_DIR})
 target_precompile_headers(small PRIVATE <part/shared.h>)
 set_target_properties(small PROPERTIES UNITY_BUILD ON)
@@ -32,12 +34,28 @@ class Ccache(unittest.TestCase):
         results = log.read_text().splitlines()
         return results.count("direct_cache_hit"), results.count("cache_miss")
 
-    def test_a_copy_hits_after_a_precompiled_header_was_edited(self):
+    def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        first, second = self.folder / "first", self.folder / "elsewhere/second"
-        shutil.copytree(SETUP, first / "setup")
-        (first / "part").mkdir()
-        (first / "CMakeLists.txt").write_text(PROJECT)
+        self.first, self.second = self.folder / "first", self.folder / "elsewhere/second"
+        shutil.copytree(SETUP, self.first / "setup")
+        (self.first / "part").mkdir()
+        (self.first / "system").mkdir()
+        (self.first / "CMakeLists.txt").write_text(PROJECT)
+
+    def test_a_cached_precompiled_header_brings_no_path_of_its_checkout(self):
+        (self.first / "system/library.h").write_text("inline const char* where() { return __FILE__; }\n")
+        (self.first / "part/shared.h").write_text("#include <library.h>\n")
+        (self.first / "part/one.cpp").write_text("const char* one() { return where(); }\n")
+        self.build(self.first)
+        shutil.copytree(self.first, self.second, ignore=shutil.ignore_patterns("build"))
+        (self.second / "part/one.cpp").write_text("const char* other() { return where(); }\n")
+        self.assertEqual(self.build(self.second), (1, 1))
+        library = (self.second / "build/libsmall.a").read_bytes()
+        self.assertIn(b"/usr/include/library.h", library)
+        self.assertNotIn(bytes(self.folder), library)
+
+    def test_a_copy_hits_after_a_precompiled_header_was_edited(self):
+        first, second = self.first, self.second
         for name in "one", "two":
             (first / f"part/{name}.cpp").write_text(f"int {name}() {{ return kValue; }}\n")
         for value in 1, 2:
