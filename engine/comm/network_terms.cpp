@@ -19,7 +19,8 @@ double NetworkTerms::busyToAll(double bytes) const {
 
 NetworkTerms networkTermsOf(const ClusterSpec& cluster, int ranks) {
     const ClusterLinks links(cluster);
-    NetworkTerms terms{.ranks = ranks, .groupSize = links.rackSize()};
+    // With a fixed message time the links have no racks, but a hierarchical all-reduce still has its groups.
+    NetworkTerms terms{.ranks = ranks, .groupSize = static_cast<int>(cluster.groups.size)};
     for (int rank = 0; rank < std::max(1, ranks); ++rank)
         terms.link = LinkTerms::slower(terms.link, links.between(rank, rank));
     terms.between = LinkTerms::slower(terms.link, links.terms({{NetworkLink::Kind::Uplink}}));

@@ -51,6 +51,19 @@ class TestMeasuredVerdicts : public QObject {
         QVERIFY2(slowest >= 1 && slowest < 1.05, qPrintable(QString::number(slowest)));
     }
 
+    void slowestStep_ofAFederatedRun_isItsLongestRound() {
+        RunSpec spec = test::clientsSpec(FederatedAlgorithm{.clients = test::kTen}, RunOn::Virtual, 4);
+        spec.cluster.devices = {{.kind = DeviceKind::Phone, .dropout = 0.2}, {.kind = DeviceKind::Laptop}};
+        spec.quantitySkew = 1;
+        spec.evaluateEvery = 1;
+        double longest = 0, previous = 0;
+        for (const HistoryEntry& round : test::train(spec).report.history)
+            longest = std::max(longest, round.seconds - std::exchange(previous, round.seconds));
+        spec.evaluateEvery = 0;
+        test::compareClosely(test::train(spec).report.slowestStepSeconds.value_or(0), longest, 1e-9,
+                             "slowest");
+    }
+
     void nonIid_isSaidOnlyOfDataThatDiffers_data() {
         QTest::addColumn<QString>("changes");
         QTest::addColumn<bool>("differs");

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "engine/base/scope_exit.h"
 #include "engine/comm/communicator.h"
 #include "engine/comm/transfer_log.h"
 #include "engine/comm/virtual_time/flow_connections.h"
@@ -98,7 +99,11 @@ class VirtualCommunicator final : public Communicator,
 
     void sendBuffered(Rank to, const Parcel& parcel) override {
         if (!network_.flows_ || !network_.flows_->overlapsSends()) return send(*this, to, parcel);
-        if (std::exchange(hasRequest_, false)) awaitSpareBandwidth();
+        if (std::exchange(hasRequest_, false)) {
+            waitingReply = {to, parcel.bytes};
+            const ScopeExit sent([this] { waitingReply.reset(); });
+            awaitSpareBandwidth();
+        }
         if (const SendTicket ticket = beginSend(to, parcel); ticket.id >= kFlow) buffered_.insert(ticket.id);
     }
     void flushSends() override {
@@ -130,6 +135,8 @@ class VirtualCommunicator final : public Communicator,
 
     TrafficMeter meter;
     DeliveryObserver* observer = nullptr;
+    /// The receiver and the bytes of a buffered message that waits for bandwidth. It counts as in flight.
+    std::optional<std::pair<Rank, ReceivedBytes>> waitingReply;
 
   private:
     /// Jitter must not let a message overtake an earlier one with the same receiver and tag.
@@ -328,6 +335,8 @@ void VirtualNetwork::forEachInFlight(FunctionRef<void(Rank, Rank, ReceivedBytes)
         if (const InFlight& message = messages_[id]; !unused[id] && message.traffic == Traffic::Data)
             visit(message.from, message.to,
                   std::as_bytes(std::span(message.content)).first(message.contentBytes));
+    for (const auto& end : ends_)
+        if (const auto& reply = end->waitingReply) visit(end->rank(), reply->first, reply->second);
 }
 
 bool VirtualNetwork::enterRing(Rank rank, Lane lane, FirstRingBytes firstBytes) {

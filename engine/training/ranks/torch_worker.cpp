@@ -310,7 +310,7 @@ RankFigures TorchWorker::figures() {
     figures.sentTo = before_.sentTo;
     figures.firstStepBegan = firstStepBegan_;
     figures.lastStepEnded = lastStepEnded_;
-    if (shared_.runtime.virtualTime()) figures.slowestStep = slowestStep_;
+    if (shared_.spec.runOn == RunOn::Virtual) figures.slowestStep = slowestStep_;
     figures.faults = faults_;
     figures.transferSeconds = compute_.transferSeconds();
     for (LaneRecorder* lane : {&compute_, &communication_}) {

@@ -260,7 +260,7 @@ std::vector<Section> sections() {
              {"deadlocked", "boolean", "", "The run failed because all ranks waited for each other.",
               "absent if false"},
              {"data_skew", "object", "", "How much the samples of the workers or clients differ.",
-              "absent with an IID split or differential privacy"},
+              "absent with the splits `iid` and `same`, a single worker or client, or differential privacy"},
              {"data_skew.labels", "number", "",
               "The mean total variation distance between an owner's labels and all labels, from 0 to 1."},
              {"data_skew.labels_if_iid", "number", "",
