@@ -1,7 +1,6 @@
 # rondo_tests(<folder> LIBRARIES … [HEADERS …] [HEADERS_OF <target>] [SOURCES …]): the tst_*.cpp of a folder and its
 # subfolders are one program, <folder>_tests, which ctest starts once for each of them: `engine_tests tst_dataset`. HEADERS are compiled once
-# for all of them; HEADERS_OF shares another target's. QUARTERED: tests that ctest runs in four parts side by side,
-# `tst_x 1/4` to `tst_x 4/4`.
+# for all of them; HEADERS_OF shares another target's.
 set(RONDO_TEST_DEFINITIONS QT_NO_KEYWORDS)
 # Absolute paths in a command keep ccache from reusing its result in another checkout. Qt Test adds two for QFINDTESTDATA.
 get_target_property(definitions Qt6::Test INTERFACE_COMPILE_DEFINITIONS)
@@ -24,14 +23,24 @@ foreach(header messages collectives communicator_conformance)
 endforeach()
 add_custom_target(conformance_moc DEPENDS ${RONDO_CONFORMANCE})
 
+# The time limit only ends a test that hangs, so it allows for `tests/run --all` on a busy machine.
 function(rondo_test name program)
     add_test(NAME ${name} COMMAND ${program} ${ARGN})
-    set_tests_properties(${name} PROPERTIES TIMEOUT 300 ENVIRONMENT
+    set_tests_properties(${name} PROPERTIES TIMEOUT 900 ENVIRONMENT
         "QT_QPA_PLATFORM=offscreen;TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/tsan.supp")
 endfunction()
 
+# rondo_scripts(<folder> <name>… [ARGUMENTS …]): tests in Python, which take the build folder as their first argument.
+set(RONDO_PYTHON /usr/bin/python3 -B)
+function(rondo_scripts folder)
+    cmake_parse_arguments(ARG "" "" "ARGUMENTS" ${ARGN})
+    foreach(name ${ARG_UNPARSED_ARGUMENTS})
+        rondo_test(${folder}/${name} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/${name}.py ${PROJECT_BINARY_DIR} ${ARG_ARGUMENTS})
+    endforeach()
+endfunction()
+
 function(rondo_tests folder)
-    cmake_parse_arguments(ARG "" "HEADERS_OF" "LIBRARIES;HEADERS;SOURCES;QUARTERED" ${ARGN})
+    cmake_parse_arguments(ARG "" "HEADERS_OF" "LIBRARIES;HEADERS;SOURCES" ${ARGN})
     set(program ${folder}_tests)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/tst_*.cpp)
     set(moc ${RONDO_MOC_FOLDER}/${folder})
@@ -52,14 +61,7 @@ function(rondo_tests folder)
         get_filename_component(name ${source} NAME_WE)
         rondo_moc(${source} ${moc}/${name}.moc)
         target_sources(${program} PRIVATE ${moc}/${name}.moc)
-        if(name IN_LIST ARG_QUARTERED)
-            foreach(part 1 2 3 4)
-                rondo_test(${folder}/${name}_${part} ${program} ${name} ${part}/4)
-                set_tests_properties(${folder}/${name}_${part} PROPERTIES TIMEOUT 3600 COST 100)  # begins first
-            endforeach()
-        else()
-            rondo_test(${folder}/${name} ${program} ${name})
-        endif()
+        rondo_test(${folder}/${name} ${program} ${name})
     endforeach()
 endfunction()
 
@@ -82,23 +84,18 @@ target_link_libraries(shifted_clock PRIVATE ${CMAKE_DL_LIBS})
 add_dependencies(app_tests rondo-cli rondo-bench shifted_clock)
 if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
-    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls tst_lesson_played)
-    rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
+    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui)
+    rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui)
     rondo_use_stand_ins(hints_tests ../app/stand_ins)
-    set_tests_properties(app/tst_manual e2e/tst_one_verdict PROPERTIES TIMEOUT 600 COST 100)
-    # In .ci/nightly, each makes all runs of all lessons, or dozens of whole runs in the window.
-    set_tests_properties(app/tst_lesson_claims e2e/tst_example_page PROPERTIES TIMEOUT 3600 COST 100)
     add_dependencies(e2e_tests rondo rondo-cli)
     add_library(window_probe MODULE journeys/window_probe.cpp)
     target_link_libraries(window_probe PRIVATE Qt6::Widgets)
     foreach(journey GettingStarted FeaturedExamples)
-        rondo_test(journeys/${journey} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_first_minutes.py ${PROJECT_BINARY_DIR} ${journey})
+        rondo_test(journeys/${journey} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_first_minutes.py ${PROJECT_BINARY_DIR} ${journey})
     endforeach()
-    set_tests_properties(journeys/FeaturedExamples PROPERTIES TIMEOUT 600)  # whole runs of ten examples, on cores shared with other tests
-    rondo_test(journeys/test_own_demo /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_own_demo.py ${PROJECT_BINARY_DIR})
-    rondo_test(journeys/test_client_tables /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_client_tables.py ${PROJECT_BINARY_DIR})
-    rondo_test(journeys/test_own_model /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_own_model.py ${PROJECT_BINARY_DIR})
-    rondo_test(journeys/test_classroom /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_classroom.py ${PROJECT_BINARY_DIR})
+    rondo_scripts(journeys test_own_demo test_client_tables test_own_model test_classroom)
+    rondo_scripts(scripts test_archive ARGUMENTS --verbose)
+    rondo_scripts(web test_run_page test_own_lesson test_course test_slides ARGUMENTS --verbose)
     # Measures, judges nothing: built by name, run by hand.
     foreach(bench bench_timeline bench_window)
         add_executable(${bench} EXCLUDE_FROM_ALL bench/${bench}.cpp)
@@ -107,46 +104,30 @@ if(RONDO_UI)
     add_dependencies(bench_window rondo-cli)
 endif()
 foreach(script ccache prepare quick style)
-    rondo_test(scripts/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/test_${script}.py --verbose)
+    rondo_test(scripts/test_${script} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/scripts/test_${script}.py --verbose)
 endforeach()
-if(RONDO_UI)
-    rondo_test(scripts/test_archive /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/test_archive.py ${PROJECT_BINARY_DIR} --verbose)
-endif()
-rondo_test(journeys/test_remote_workers /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_remote_workers.py ${PROJECT_BINARY_DIR} --verbose)
-rondo_test(app/test_plan_memory /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/app/test_plan_memory.py ${PROJECT_BINARY_DIR} --verbose)
-foreach(script launch script_mistakes script_fidelity grading exercises traces trace_causes mpi homework watch watch_records shared_budget client_data
-        private_data models image_inputs)
-    rondo_test(outside/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
-endforeach()
-foreach(part 1 2)
-    rondo_test(hints/test_conclusions_${part} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hints/test_conclusions.py ${PROJECT_BINARY_DIR} ${part}/2)
-    set_tests_properties(hints/test_conclusions_${part} PROPERTIES TIMEOUT 1800 COST 100)
-endforeach()
-set_tests_properties(app/tst_bench outside/test_watch outside/test_exercises PROPERTIES TIMEOUT 1200 COST 100)
-# In .ci/nightly, these have many times as many cases.
-set_tests_properties(outside/test_trace_causes outside/test_watch_records app/tst_quantize_command PROPERTIES TIMEOUT 3600)
-set(RONDO_WEB_TESTS ${CMAKE_CURRENT_SOURCE_DIR}/web)
-rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${PROJECT_BINARY_DIR} --verbose)
+rondo_scripts(journeys test_remote_workers ARGUMENTS --verbose)
+rondo_scripts(app test_plan_memory ARGUMENTS --verbose)
+rondo_scripts(outside test_launch test_script_mistakes test_script_fidelity test_grading test_exercises test_traces test_trace_causes
+    test_mpi test_homework test_watch test_watch_records test_shared_budget test_client_data test_private_data test_models
+    test_image_inputs ARGUMENTS --verbose)
+rondo_scripts(web test_page test_phone_page test_phone_rounds ARGUMENTS --verbose)
 # One short trial, which checks the counts but not the speed.
-rondo_test(web/voters /usr/bin/python3 -B ${RONDO_WEB_TESTS}/voters.py ${PROJECT_BINARY_DIR} --trials 1 --seconds 0.5)
-rondo_test(web/phones /usr/bin/python3 -B ${RONDO_WEB_TESTS}/phones.py ${PROJECT_BINARY_DIR} --rounds 3)
-foreach(script phone_page phone_rounds)
-    rondo_test(web/test_${script} /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
-endforeach()
-set_tests_properties(web/test_page web/voters web/phones web/test_phone_page web/test_phone_rounds PROPERTIES SKIP_RETURN_CODE 77)
-if(RONDO_UI)
-    foreach(script run_page own_lesson course slides)
-        rondo_test(web/test_${script} /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
-        set_tests_properties(web/test_${script} PROPERTIES SKIP_RETURN_CODE 77)
-    endforeach()
-    set_tests_properties(web/test_course PROPERTIES TIMEOUT 3600 COST 100)  # .ci/nightly exports and plays all lessons
-endif()
+rondo_scripts(web voters ARGUMENTS --trials 1 --seconds 0.5)
+rondo_scripts(web phones ARGUMENTS --rounds 3)
 
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
-file(STRINGS slow.txt slow_tests REGEX "^[^#]")
-foreach(name ${slow_tests})
-    if(RONDO_UI OR TEST ${name})  # without the window, some of them do not exist
-        set_tests_properties(${name} PROPERTIES LABELS slow)
-    endif()
-endforeach()
+# Sets properties of the tests whose names match. Without the window, some tests do not exist.
+function(rondo_test_properties pattern)
+    get_directory_property(names TESTS)
+    list(FILTER names INCLUDE REGEX "^(${pattern})$")
+    set_tests_properties(${names} PROPERTIES ${ARGN})
+endfunction()
+rondo_test_properties("web/.*" SKIP_RETURN_CODE 77)
+# These walk through all examples, lessons, exercises or commands, so they start first.
+rondo_test_properties(".*/(tst_example.*|tst_lesson_(played|claims)|tst_manual|test_course|test_exercises|test_trace_causes|FeaturedExamples)"
+    TIMEOUT 3600 COST 100)
+# These measure real time, or have real ranks that judge each other by it.
+rondo_test_properties("net/tst_shaper" RUN_SERIAL ON)
+rondo_test_properties("net/tst_liveness|room/tst_stalled_links|app/tst_(bench|measured_class)|outside/test_watch" PROCESSORS 2 COST 200)
+include(single_subjects.cmake)
 add_subdirectory(fuzz)

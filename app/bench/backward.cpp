@@ -111,7 +111,7 @@ static boost::json::object run() {
          {Subject{"mlp", MlpModel{}, pictures, 128}, Subject{"cnn", CnnModel{}, pictures, 16},
           Subject{"transformer", TransformerModel{4, 128, 4}, sequences, 8},
           Subject{"resnet20", Resnet20Model{}, SampleShape{{3, 32, 32}, 10}, 8}})
-        results.push_back(measure(subject));
+        if (results.empty() || !isSmallest()) results.push_back(measure(subject));
     return {{"results", std::move(results)}};
 }
 

@@ -91,5 +91,7 @@ inline double numberAt(const boost::json::value& result, std::string_view key) {
 
 /// With RONDO_BRIEF_BENCH in the environment a benchmark makes one short round, to test that it works.
 bool isBrief();
+/// If its value is "smallest", a benchmark also leaves out its larger models and worlds.
+bool isSmallest();
 
 }  // namespace rondo::cli

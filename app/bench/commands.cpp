@@ -78,6 +78,11 @@ bool isBrief() {
     return std::getenv("RONDO_BRIEF_BENCH") != nullptr;
 }
 
+bool isSmallest() {
+    const char* const size = std::getenv("RONDO_BRIEF_BENCH");
+    return size && std::string_view(size) == "smallest";
+}
+
 int carryOut(const Command& command) {
     return std::visit(
         Overloaded{

@@ -9,6 +9,7 @@
 #include "app/bench/bench.h"
 #include "app/bench/python_peer.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/quantity.h"
 #include "engine/base/random.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/coordinator/training_run.h"
@@ -96,11 +97,14 @@ double peakMegabytes() {
 
 /// Ten thousand clients of ten samples, a hundred in a round.
 boost::json::object manyClients() {
-    const RunSpec spec = roundsSpec(10'000, 0.01, 10, isBrief() ? 1 : 5);
+    const std::int64_t clients = isSmallest() ? 200 : 10'000;
+    const RunSpec spec = roundsSpec(clients, 0.01, 10, isBrief() ? 1 : 5);
     const auto data = std::make_shared<const Dataset>(loadDataset(spec.data, 1, 2));
     const double seconds = secondsPerRound(spec, data);
-    return {
-        {"clients", 10'000}, {"chosen", 100}, {"seconds_per_round", seconds}, {"peak_mb", peakMegabytes()}};
+    return {{"clients", clients},
+            {"chosen", clients / 100},
+            {"seconds_per_round", seconds},
+            {"peak_mb", peakMegabytes()}};
 }
 
 }  // namespace
@@ -108,7 +112,7 @@ boost::json::object manyClients() {
 static boost::json::object run() {
     useOneTorchThread();
     // First, since it measures the peak of this process's memory.
-    std::fprintf(stderr, "10,000 clients …\n");
+    std::fprintf(stderr, "Many clients …\n");
     boost::json::object many = manyClients();
     const RunSpec spec = roundsSpec(kClients, 1, kSamples, kRounds);
     const auto data = std::make_shared<const Dataset>(loadDataset(spec.data, 1, 2));
@@ -143,9 +147,10 @@ static std::string describe(const boost::json::value& r) {
             : "";
     return formatText(
         "10 clients × 50 local steps (2NN): %.3f s per round, %.2f× as fast as a plain LibTorch "
-        "loop%s\n10,000 clients × 10 samples, 100 clients per round: %.3f s per round, %.0f MB peak "
+        "loop%s\n%s clients × 10 samples, %.0f clients per round: %.3f s per round, %.0f MB peak "
         "memory\nThe first line shows medians of %d trials. PyTorch baseline: %s",
         numberAt(r, "seconds_per_round"), numberAt(r, "ratio_to_plain_libtorch"), pytorch.c_str(),
+        groupedDigits(many.at("clients").as_int64()).c_str(), numberAt(many, "chosen"),
         numberAt(many, "seconds_per_round"), numberAt(many, "peak_mb"), kTimes,
         r.at("peer").as_string().c_str());
 }

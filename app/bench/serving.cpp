@@ -145,6 +145,7 @@ static boost::json::object run() {
     for (const Subject& subject : {Subject{"mlp", MlpModel{{200, 200}}, &PlainModel::mlp, 2000},
                                    Subject{"cnn", CnnModel{}, &PlainModel::cnn, 50}})
         for (int workers = 1; workers <= cores; workers = workers < cores ? cores : cores + 1) {
+            if (!results.empty() && isSmallest()) break;
             std::fprintf(stderr, "%s, %d %s …\n", subject.name, workers, workers == 1 ? "worker" : "workers");
             results.push_back(measure(subject, workers, data));
         }

@@ -120,18 +120,23 @@ boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
     useOneTorchThread();
     const auto data = std::make_shared<const Dataset>(loadDataset(DigitsData{4096, 32}, 1, 2));
     const std::string script = ddpScript();
-    DdpPeer alone("", 1), two(script, 2), four(script, 4);
+    DdpPeer alone("", 1), two(script, 2), four(isSmallest() ? "" : script, 4);
     boost::json::array results;
     printRow("model workers   samples/s   vs independent    with events   vs DDP");
-    // Both peers load PyTorch now, not during a measurement.
-    for (DdpPeer* peer : {&two, &four}) peer->samplesPerSecond(benchModels().front(), 1);
-    for (const BenchModel& model : benchModels())
-        for (const auto& [workers, peer] : {std::pair{1, &alone}, {2, &two}, {4, &four}}) {
-            results.push_back(measure(model, workers, data, *peer));
-            printRow(rowOf(results.back()));
-        }
-    results.push_back(measure(convertedResnet(), 2, data, two));
-    printRow(rowOf(results.back()));
+    const auto addRow = [&](const BenchModel& model, int workers, DdpPeer& peer) {
+        results.push_back(measure(model, workers, data, peer));
+        printRow(rowOf(results.back()));
+    };
+    if (isSmallest()) {
+        addRow(benchModels().front(), 2, two);
+    } else {
+        // Both peers load PyTorch now, not during a measurement.
+        for (DdpPeer* peer : {&two, &four}) peer->samplesPerSecond(benchModels().front(), 1);
+        for (const BenchModel& model : benchModels())
+            for (const auto& [workers, peer] : {std::pair{1, &alone}, {2, &two}, {4, &four}})
+                addRow(model, workers, *peer);
+        addRow(convertedResnet(), 2, two);
+    }
     return {{"cores", platform::usableCores()},
             {"openblas", blasInfo().openblas},
             {"rounds", rounds()},

@@ -53,7 +53,7 @@ static boost::json::object run() {
     const std::int64_t baseline = *memoryOf(trainOnProcesses(specOf(3, 1, 8))).resident;
     boost::json::array results;
     std::int64_t parameters = 0;
-    for (std::int64_t stage = 0; stage <= 3; ++stage) {
+    for (std::int64_t stage = 0; stage <= 3; stage += isSmallest() ? 3 : 1) {
         std::fprintf(stderr, "stage %d …\n", static_cast<int>(stage));
         const Report report = trainOnProcesses(isBrief() ? specOf(stage, 24, 512) : specOf(stage, 25, 1448));
         const RankMemory memory = memoryOf(report);

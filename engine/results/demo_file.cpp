@@ -209,7 +209,8 @@ Result<json::value> loadDemoJson(const std::string& file) {
     for (json::value& entry : list && list->is_array() ? json::array(list->get_array()) : json::array()) {
         if (const json::value* name = findSetting(entry, "file"); !name || *name != path.filename().c_str())
             continue;
-        for (const char* builtInOnly : {"file", "group", "topic", "keywords", "featured", "conclusions"})
+        for (const char* builtInOnly :
+             {"file", "group", "topic", "keywords", "featured", "conclusions", "checks"})
             entry.get_object().erase(builtInOnly);
         (*settings).get_object()["demo"] = entry;
     }

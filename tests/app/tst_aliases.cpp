@@ -2,6 +2,7 @@
 #include <QTest>
 
 #include "app/command_line/program.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -107,6 +108,8 @@ class TestAliases : public QObject {
             QTest::newRow(standard) << standard << alias;
     }
     void presets() {
+        SKIP_UNLESS_ROW("secure-aggregation", "gradient-inversion", "simulated-ring-8",
+                        "serve-model-parallel");
         QFETCH(QString, standard);
         QFETCH(QString, alias);
         const Outcome expected = execute({"predict", standard, "--json"});

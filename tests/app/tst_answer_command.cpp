@@ -4,6 +4,7 @@
 #include <QTest>
 #include <cmath>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -40,6 +41,7 @@ class TestAnswerCommand : public QObject {
     }
 
     void theRanges_areThoseOfSeparateRuns() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QJsonObject answer =
             answerOf({"serve-queue", "--set", "requests.count=200", "--set", "seed=7", "--seeds", "3"});
         std::vector<double> latencies;
@@ -60,6 +62,7 @@ class TestAnswerCommand : public QObject {
     }
 
     void aPassingStraggler_isMeasuredWhileItLasts() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QJsonObject answer = answerOf({"straggler-strikes", "--set", "stop.steps=90"});
         for (int i = 1; i < 5; ++i)
             QVERIFY(valueOf(answer, i).toDouble() > 1.5 * valueOf(answer, i - 1).toDouble());

@@ -5,6 +5,7 @@
 #include <QTest>
 
 #include "engine/training/checkpoint/checkpoint.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -78,6 +79,7 @@ class TestBadHour : public QObject {
     }
 
     void underNohup_theRunGoesOn() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QProcess run;
         run.start("nohup", QStringList{kCli} + kRun);
         QVERIFY2(prints(run, "step +20 "), qPrintable(errors_));

@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -17,7 +18,7 @@ using namespace rondo::test;
 class TestBench : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void initTestCase() { qputenv("RONDO_BRIEF_BENCH", "1"); }
+    void initTestCase() { qputenv("RONDO_BRIEF_BENCH", exhaustive() ? "1" : "smallest"); }
 
     void allReduceBench_measuresEachCollectiveBesideACopy() {
         const Outcome outcome = call({"bench", "allreduce", "--json"});
@@ -77,8 +78,8 @@ class TestBench : public QObject {
         const Outcome outcome = call({"bench", "zero", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonArray stages = outcome.json()["results"].toArray();
-        QCOMPARE(stages.size(), 4);
-        for (int stage = 1; stage < 4; ++stage) {
+        QCOMPARE(stages.size(), exhaustive() ? 4 : 2);
+        for (int stage = 1; stage < stages.size(); ++stage) {
             const auto saved = [&](const char* key) {
                 return stages[stage - 1][key].toDouble() - stages[stage][key].toDouble();
             };
@@ -127,7 +128,7 @@ class TestBench : public QObject {
             QVERIFY2(ratio > 0.5 * (input + weight) / whole && ratio < 2 * (input + weight) / whole,
                      qPrintable(outcome.out));
         }
-        QCOMPARE(models, (QStringList{"mlp", "cnn", "transformer", "resnet20"}));
+        QCOMPARE(models, sample(QStringList{"mlp", "cnn", "transformer", "resnet20"}, 4));
     }
 
     void coresBench_comparesRunsWithIdenticalWeights() {
@@ -147,7 +148,7 @@ class TestBench : public QObject {
         const Outcome outcome = call({"bench", "serving", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonArray results = outcome.json()["results"].toArray();
-        QVERIFY(results.size() >= 2);
+        QVERIFY(results.size() >= (exhaustive() ? 2 : 1));
         for (const QJsonValue entry : results)
             QVERIFY2(entry["answers_per_second"].toDouble() > 0 &&
                          entry["plain_answers_per_second"].toDouble() > 0 &&
@@ -185,8 +186,8 @@ class TestBench : public QObject {
         const Outcome outcome = call({"bench", "training", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonArray results = outcome.json()["results"].toArray();
-        QCOMPARE(results.size(), 10);
-        QCOMPARE(outcome.err.count(QRegularExpression("\n(lenet|mlp|cnn|resnet) +[124] ")), 10);
+        QCOMPARE(results.size(), exhaustive() ? 10 : 1);
+        QCOMPARE(outcome.err.count(QRegularExpression("\n(lenet|mlp|cnn|resnet) +[124] ")), results.size());
         const bool hasPeer = outcome.json()["peer"].toString().contains("DDP");
         for (const auto& entry : results) {
             const QJsonObject row = entry.toObject();
@@ -216,6 +217,7 @@ class TestBench : public QObject {
     void otherBenches_printTheirResult() {
         QFETCH(QString, arguments);
         QFETCH(QString, pattern);
+        if (arguments.contains("--transport")) SKIP_UNLESS_EXHAUSTIVE();
         const Outcome outcome = call(("bench " + arguments).split(' '));
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         QVERIFY2(outcome.out.contains(QRegularExpression(pattern.replace('#', "[0-9][0-9.]*"))),

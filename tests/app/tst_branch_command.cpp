@@ -2,6 +2,7 @@
 #include <QJsonArray>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -29,6 +30,7 @@ class TestBranchCommand : public QObject {
         for (const char* runOn : {"simulated", "processes"}) QTest::newRow(runOn) << runOn;
     }
     void branch_repeatsItsParent_orContinuesWithoutAWorker() {
+        SKIP_UNLESS_ROW("simulated");
         QFETCH(QString, runOn);
         const Outcome parent =
             call({"run", at("run.json"), "--set", "run_on=" + runOn, "--record", at("a.rondo"), "--json"});

@@ -7,6 +7,7 @@
 #include <QTest>
 
 #include "engine/training/checkpoint/checkpoint.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -91,6 +92,7 @@ class TestCheckpoints : public QObject {
             "--set", R"(optimizer={"kind":"adam"})"};
     }
     void killedRunOverProcesses_resumesFromItsLastCheckpoint() {
+        SKIP_UNLESS_ROW("1f1b, adam");
         QFETCH(QStringList, settings);
         const QString file = at("processes.safetensors");
         QFile::remove(file);
@@ -122,6 +124,7 @@ class TestCheckpoints : public QObject {
     }
 
     void killedStage_isReplacedFromTheLastCheckpoint() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString file = at("stage.safetensors");
         const QStringList stages{"--quiet",
                                  "--set",
@@ -149,6 +152,7 @@ class TestCheckpoints : public QObject {
     }
 
     void runOverGloo_resumesWhereItEnded() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString file = at("gloo.safetensors");
         const QStringList gloo{"--quiet", "--set", "run_on=gloo"};
         QCOMPARE(call(ring(20, gloo + QStringList{"--checkpoint", file})).code, 0);

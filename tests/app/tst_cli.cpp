@@ -9,6 +9,7 @@
 #include <QTest>
 #include <QtEndian>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -30,6 +31,7 @@ class TestCli : public QObject {
 
   private Q_SLOTS:
     void welcome_reachesNinetyPercent() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Outcome outcome =
             execute({"run", kRuns + "welcome.json", "--json", "--quiet", "--set", "stop.accuracy=0.9"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
@@ -39,6 +41,7 @@ class TestCli : public QObject {
     }
 
     void mnistFolder_reachesNinetyTwoPercent() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString mnist = sourcePath("../shared/data/mnist-10k");
         if (!QFileInfo::exists(mnist)) QSKIP("no ../shared/data/mnist-10k here");
         const Outcome outcome = call({"run", kRuns + "mnist-folder.json", "--json", "--quiet", "--set",
@@ -219,6 +222,7 @@ class TestCli : public QObject {
     }
 
     void reportFile_isWrittenAlsoWhenStandardOutputIsClosed() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString command =
             "'" + kCli + "' '" + quick({"--quiet", "--json", "--report"}).join("' '") + "' '";
         QCOMPARE(QProcess::execute("sh", {"-c", command + at("piped.json") + "' | true"}), 0);
@@ -302,6 +306,7 @@ class TestCli : public QObject {
     }
 
     void recordingOfAKilledRun_losesSecondsAtMost() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QProcess process;
         startCli(process, {"run", kRuns + "welcome.json", "--set", "stop.steps=1000000", "--record",
                            at("killed.rondo")});

@@ -4,6 +4,7 @@
 #include <QRegularExpression>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -123,6 +124,7 @@ class TestCliReference : public QObject {
     }
 
     void help_suggestsOnlyPresetsThatExist() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString features = execute({"--help"}).out.section("PRESET):\n", 1).section("\n\n", 0, 0);
         QVERIFY(features.count('\n') >= 9);
         for (const QString& line : features.split('\n'))

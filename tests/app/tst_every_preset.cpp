@@ -102,16 +102,16 @@ class TestEveryPreset : public QObject {
         for (const QString& file : QDir(kRuns).entryList({"*.json"})) {
             if (file == "presets.json") continue;
             const auto preset = loadRunSpec((kRuns + file).toStdString());
-            if (preset.ok() && serves(*preset)) continue;  // it learns nothing
             files.emplace(preset.ok() ? preset->workers : 0, file);
         }
         for (const auto& [workers, file] : files) QTest::newRow(qPrintable(file)) << file;
     }
     void preset_learnsTheSameWeightsInEveryWayOfRunningIt() {
-        SKIP_UNLESS_SAMPLED(2);
+        SKIP_UNLESS_ROW("phones.json", "pipeline-gpipe.json", "break-send-first.json");
         QFETCH(QString, file);
         const auto preset = loadRunSpec((kRuns + file).toStdString());
         QVERIFY2(preset.ok(), preset.ok() ? "" : preset.error().c_str());
+        if (serves(*preset)) QSKIP("It learns nothing.");
         const RunSpec small = shortened(*preset);
         const auto* allReduce = std::get_if<AllReduceAlgorithm>(&small.algorithm);
         const bool deadlock = allReduce && allReduce->collective == Collective::SendFirst;

@@ -5,6 +5,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/programs/chromium.h"
 #include "tests/support/programs/programs.h"
@@ -123,6 +124,7 @@ class TestExport : public QObject {
         QCOMPARE(bytes, report["traffic"]["payload_bytes"].toInteger());
     }
     void svg_isAPictureThatABrowserDraws() {
+        SKIP_UNLESS_EXHAUSTIVE();
         if (!canRead(false)) QSKIP("needs python3");
         QCOMPARE(exports({kWelcome, "--to", "svg", "--out", at("run.svg")}).code, 0);
         const QString texts = QJsonDocument(readAs("svg", at("run.svg"))["texts"].toArray()).toJson();

@@ -1,6 +1,7 @@
 // Trained models open in other programs, which compute the same (exported_model.py).
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/engine_program.h"
 #include "tests/support/test_main.h"
 
@@ -19,6 +20,12 @@ class TestExportModel final : public QObject {
         return outcomeOf(process);
     }
 
+    static bool hasReaders() {
+        return python({"-c",
+                       "import importlib.util as u; assert all(map(u.find_spec, ['cv2', 'onnx', 'torch']))"})
+                   .code == 0;
+    }
+
     /// A few steps with these settings, and the model in a file.
     static void train(const QStringList& settings, const QString& weights, const QStringList& more = {}) {
         QStringList run{"run", kRuns + "welcome.json", "--quiet", "--weights", weights};
@@ -31,8 +38,7 @@ class TestExportModel final : public QObject {
 
   private Q_SLOTS:
     void everyModel_computesTheSameInOtherPrograms() {
-        if (python({"-c", "import cv2, onnx, torch"}).code != 0)
-            QSKIP("needs python3-torch, python3-onnx and python3-opencv");
+        if (!hasReaders()) QSKIP("needs python3-torch, python3-onnx and python3-opencv");
         const Outcome data = python(
             {"-c",
              "import numpy, sys; r = numpy.random.default_rng(1); y = r.integers(0, 10, 240)\n"
@@ -60,7 +66,7 @@ class TestExportModel final : public QObject {
                                    "stride 2, add, sigmoid, avgpool 2, adaptive avgpool 1"},
             {"data.kind=sequences", "model.kind=transformer", "model.width=16"}};
         QStringList folders;
-        for (const QStringList& model : models) {
+        for (const QStringList& model : exhaustive() ? models : models.last(2)) {
             const QString folder = at(qPrintable(QString::number(folders.size()) + model.last().left(20)));
             QVERIFY(QDir().mkpath(folder));
             folders << folder;
@@ -72,17 +78,18 @@ class TestExportModel final : public QObject {
         QVERIFY2(same.code == 0, qPrintable(same.out + same.err.right(2000)));
     }
 
+    void schema_travelsWithTheModel_data() {
+        QTest::addColumn<QString>("name");
+        for (const char* name : {"ask_table", "raw_table", "images", "resume", "reordered_columns",
+                                 "private_ranges", "released", "avr"})
+            QTest::newRow(name) << name;
+    }
     void schema_travelsWithTheModel() {
-        if (python(
-                {"-c", "import importlib.util as u; assert all(map(u.find_spec, ['cv2', 'onnx', 'torch']))"})
-                .code != 0)
-            QSKIP("needs python3-opencv, python3-onnx and python3-torch");
-        const QStringList cases{"ask_table",         "raw_table",      "images",   "resume",
-                                "reordered_columns", "private_ranges", "released", "avr"};
-        for (const QString& name : cases) {
-            const Outcome checked = python({sourcePath("tests/app/saved_schema.py"), kCli, name});
-            QVERIFY2(checked.code == 0, qPrintable(name + ": " + checked.err.right(2000)));
-        }
+        SKIP_UNLESS_ROW("released");
+        if (!hasReaders()) QSKIP("needs python3-opencv, python3-onnx and python3-torch");
+        QFETCH(const QString, name);
+        const Outcome checked = python({sourcePath("tests/app/saved_schema.py"), kCli, name});
+        QVERIFY2(checked.code == 0, qPrintable(checked.err.right(2000)));
     }
 
     void export_writesWhatARunWrites() {

@@ -2,6 +2,7 @@
 #include <QFileInfo>
 #include <QJsonArray>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -25,6 +26,7 @@ class TestFinishedResume : public QObject {
                                                << "processes";
     }
     void resume_trainsNothing_andKeepsItsCheckpoint() {
+        SKIP_UNLESS_ROW("steps", "seconds", "accuracy");
         QFETCH(QString, stop);
         QFETCH(QString, runOn);
         const QTemporaryDir folder;

@@ -5,6 +5,7 @@
 
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/comm/gloo/store_server.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -62,6 +63,7 @@ class TestGlooRanks : public QObject {
     }
     void threeRanksStartedByHand_giveTheReportOfThreads_data() { algorithmRows(); }
     void threeRanksStartedByHand_giveTheReportOfThreads() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, algorithm);
         const QJsonObject threads =
             call(settings(3, algorithm) + QStringList{"--set", "run_on=threads"}).json();

@@ -1,4 +1,5 @@
 // `rondo-cli infer`, and the same questions to the training process of a window.
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/engine_program.h"
 #include "tests/support/test_main.h"
 
@@ -35,6 +36,7 @@ class TestInfer : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void pictures_areTurnedToLightOnDark() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QTemporaryDir folder;
         const QString model = folder.filePath("m.safetensors"), onWhite = folder.filePath("white.bmp"),
                       onBlack = folder.filePath("black.bmp");

@@ -1,6 +1,7 @@
 // rondo-cli jobs, and what the other commands do with a cluster's files.
 #include <signal.h>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -67,6 +68,7 @@ class TestJobsCommand : public QObject {
     }
 
     void clashingOutputs_areRefusedBeforeAnyWork() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString name = folder_.filePath("n");
         for (const auto& [weights, option] :
              {std::pair{name, "--report"}, {name + "/", "--record"}, {name + "/a/b", "--report"}}) {
@@ -110,6 +112,7 @@ class TestJobsCommand : public QObject {
             R"({"kind": "pipeline", "schedule": "pipedream", "micro_batches": 2})");
     }
     void anInterruptedJob_endsWithTheWeightsOfAnUndisturbedRun() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QByteArray, algorithm);
         const QString run = written(
             "run.json", R"({"run_on": "simulated", "workers": 2, "data": {"kind": "moons", "train": 500},

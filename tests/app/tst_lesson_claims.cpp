@@ -1,6 +1,5 @@
 // `rondo-cli lesson check --run`. tst_lesson_played checks the claims of its lessons on the runs that it
-// makes anyway, so all lessons are run here only with other seeds (tests/seeds) and in the exhaustive
-// variant.
+// makes anyway, so by default only one lesson is run here. tests/seeds runs all with other seeds.
 #include <QJsonArray>
 #include <QTemporaryDir>
 #include <QTest>
@@ -22,9 +21,7 @@ class TestLessonClaims final : public QObject {
     void everyClaim_holds_data() { addCourseRows(); }
     void everyClaim_holds() {
         QFETCH(QString, file);
-        const bool sampled =
-            file.endsWith("-ring.md") || file.endsWith("-device.md") || file.endsWith("-cluster.md");
-        if (!sampled && !chosenSeed() && !exhaustive()) QSKIP("Runs with RONDO_EXHAUSTIVE=1.");
+        SKIP_UNLESS_ROW("14-cluster.md");
         QStringList arguments{"lesson", "check", file, "--run", "--json"};
         if (chosenSeed()) arguments << "--seed" << QString::number(*chosenSeed());
         const Outcome outcome = call(arguments);

@@ -6,6 +6,7 @@
 #include "engine/events/recording.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/messages/control_commands.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -47,6 +48,7 @@ class TestLinkFaults : public QObject {
             << R"([{"kind":"cut_link","worker":1,"peer":2,"at_step":3,"for_seconds":0.4}])" << server;
     }
     void linkCutForAWhile_delaysTheRun_andChangesNoWeight() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, fault);
         QFETCH(QString, algorithm);
         const QTemporaryDir folder;
@@ -89,6 +91,7 @@ class TestLinkFaults : public QObject {
     }
 
     void degradedLink_slowsAShapedOne() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QStringList shaped{"--set", "cluster.shaped=true",      "--set", "cluster.link.latency_us=4000",
                                  "--set", "cluster.link.gbit_per_s=1"};
         const Outcome usual = call(run("[]", shaped));
@@ -96,8 +99,8 @@ class TestLinkFaults : public QObject {
             call(run(R"([{"kind":"degrade_link","worker":0,"peer":1,"at_step":0,"factor":8}])", shaped));
         QVERIFY2(usual.code == 0 && slow.code == 0, qPrintable(slow.err));
         QCOMPARE(slow.json()["weights_sha256"], usual.json()["weights_sha256"]);
-        // 8 steps of at least two messages one after the other, 28 ms longer each.
-        QVERIFY(slow.json()["seconds"].toDouble() >= usual.json()["seconds"].toDouble() + 0.3);
+        // Each of 8 steps has at least two messages in a row, of 32 ms instead of 4. Load only adds time.
+        QVERIFY(slow.json()["seconds"].toDouble() >= 0.95 * 8 * 2 * 0.032);
     }
 
     void faultThatARealLinkCantHave_isRefused_data() {

@@ -6,6 +6,7 @@
 #include <QProcess>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -70,6 +71,7 @@ class TestLocalWorkers : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void fortyWorkers_allTrain() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Outcome run = call(settings(40, 3));
         QVERIFY2(run.code == 0, qPrintable(run.err));
         const QJsonObject report = run.json();
@@ -111,6 +113,7 @@ class TestLocalWorkers : public QObject {
         QTest::newRow("as it gets its part") << "worker-2 is training";
     }
     void workerKilledWhileStarting_isLeftOut() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, after);
         Running run(settings(3, 40));
         if (!after.isEmpty()) QVERIFY2(run.prints(after), qPrintable(run.text));
@@ -128,6 +131,7 @@ class TestLocalWorkers : public QObject {
         QTest::newRow("gloo") << "gloo";
     }
     void localRun_listensOnLoopbackOnly_andHidesItsCode() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(QString, runOn);
         Running run(settings(2, 1'000'000) + QStringList{"--set", "run_on=" + runOn}, true);
         QVERIFY2(run.prints("step "), qPrintable(run.text));
@@ -164,6 +168,7 @@ class TestLocalWorkers : public QObject {
         QTest::newRow("killed") << SIGKILL;
     }
     void workers_endWithTheProcessThatStartedThem() {
+        SKIP_UNLESS_ROW("killed");
         QFETCH(int, signal);
         Running run(settings(3, 1'000'000));
         QVERIFY2(run.prints("step "), qPrintable(run.text));

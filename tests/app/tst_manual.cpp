@@ -2,6 +2,7 @@
 #include <QDirIterator>
 #include <QRegularExpression>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -24,6 +25,48 @@ QStringList anchorsOf(const QString& path) {
     return anchors;
 }
 
+/// A page's `sh` blocks, in order. Blocks that need other machines are `text`.
+QString scriptOf(const QString& path) {
+    QString script;
+    for (const auto& block : QRegularExpression("(?ms)^(`{3,})sh\n(.*?)^\\1$").globalMatch(textOf(path)))
+        script += block.captured(2);
+    return script;
+}
+
+/// Without the training runs that write no file for a later command.
+QString shortened(QString script) {
+    return script.remove(
+        QRegularExpression(R"((?m)^rondo-cli run (?!.*--(record|weights|checkpoint) )(.*\\\n)*.*\n)"));
+}
+
+QSet<QString> commandsIn(const QString& script) {
+    QSet<QString> commands;
+    for (const auto& call :
+         QRegularExpression(R"((?m)^rondo-cli ((exercise |lesson )?[a-z]+))").globalMatch(script))
+        commands << call.captured(1);
+    return commands;
+}
+
+/// The pages that run by default. Together they call every command of the manual.
+const QStringList kSampledPages{"benchmarks.md",
+                                "checkpoints-and-recordings.md",
+                                "course-in-a-browser.md",
+                                "exercises.md",
+                                "exports.md",
+                                "homework.md",
+                                "inference.md",
+                                "large-models.md",
+                                "memory.md",
+                                "model-parallelism.md",
+                                "mpi4py-scripts.md",
+                                "own-data-and-models.md",
+                                "profiler-traces.md",
+                                "robustness-and-privacy.md",
+                                "shared-cluster.md",
+                                "teaching.md",
+                                "training-on-phones.md",
+                                "watching-a-job.md"};
+
 class TestManual : public QObject {
     Q_OBJECT
   private Q_SLOTS:
@@ -34,13 +77,13 @@ class TestManual : public QObject {
                 QTest::newRow(qPrintable(page)) << kManual.filePath(page);
         QTest::newRow(".github/CONTRIBUTING.md") << QString(sourcePath(".github/CONTRIBUTING.md"));
     }
-    /// A page's `sh` blocks run in order in an empty folder. Blocks that need other machines are `text`.
+    /// Each page starts in an empty folder.
     void examples_run() {
         QFETCH(QString, path);
-        QString script;
-        for (const auto& block : QRegularExpression("(?ms)^(`{3,})sh\n(.*?)^\\1$").globalMatch(textOf(path)))
-            script += block.captured(2);
+        QString script = scriptOf(path);
         QVERIFY2(script.contains("rondo-cli "), "the page has no example");
+        if (!kSampledPages.contains(QTest::currentDataTag())) SKIP_UNLESS_EXHAUSTIVE();
+        if (!exhaustive()) script = shortened(script);
         const QTemporaryDir folder;
         auto environment = QProcessEnvironment::systemEnvironment();
         // Debian's Python is the one for which tests/run installs PyTorch.
@@ -51,6 +94,16 @@ class TestManual : public QObject {
         shell.start("bash", {"-e", "-o", "pipefail", "-x", "-c", script});
         const Outcome outcome = outcomeOf(shell);
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err.right(800)));
+    }
+
+    void sampledPages_callEveryCommand() {
+        QSet<QString> uncalled;
+        for (const QString& page : kManual.entryList({"*.md"}))
+            uncalled += commandsIn(scriptOf(kManual.filePath(page)));
+        QVERIFY(uncalled.size() > 15);
+        for (const QString& page : kSampledPages)
+            uncalled -= commandsIn(shortened(scriptOf(kManual.filePath(page))));
+        QCOMPARE(uncalled.values(), QStringList());
     }
 
     void links_leadToFilesAndHeadings() {

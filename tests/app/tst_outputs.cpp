@@ -7,6 +7,7 @@
 #include "engine/base/streamed_file.h"
 #include "engine/base/terminal.h"
 #include "engine/events/recording.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -99,6 +100,7 @@ class TestOutputs : public QObject {
         QCOMPARE(read("r.rondo"), before);
     }
     void fileSizeLimit_isReported_andOldFilesStay() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const QString option :
              {"--report", "--checkpoint", "--weights", "--record", "--sweep seed=1..30 --csv"}) {
             QVERIFY(write("old", "old"));
@@ -128,6 +130,7 @@ class TestOutputs : public QObject {
         }
     }
     void anExportToAFullDisk_isAFailureAndNotBadInput() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QCOMPARE(cli("run s.json --quiet --weights full.safetensors").code, 0);
         for (const QString source : {"r.rondo --to csv", "full.safetensors --to c",
                                      "full.safetensors --to onnx", "full.safetensors --to safetensors"}) {
@@ -164,6 +167,7 @@ class TestOutputs : public QObject {
         }
     }
     void class_survivesASuspendedHost() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QStringList settings{"--set", "workers=2",
                                    "--set", R"(data={"kind":"moons"})",
                                    "--set", "stop.steps=4000",

@@ -4,6 +4,7 @@
 
 #include "engine/data/dataset.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -20,13 +21,15 @@ class TestPhonesStory final : public QObject {
   private Q_SLOTS:
     void phones_trainTogetherAndAnswerAlone() {
         const QString preset = kRuns + "on-device-inference.json";
+        const int rounds = exhaustive() ? 24 : 4;
         const Outcome trained =
-            call({"run", preset, "--quiet", "--json", "--weights", at("phones.safetensors")});
+            call({"run", preset, "--quiet", "--json", "--weights", at("phones.safetensors"), "--set",
+                  "evaluate_every=0", "--set", QString("stop.rounds=%1").arg(rounds)});
         QVERIFY2(trained.code == 0, qPrintable(trained.err));
         const QJsonObject report = trained.json();
-        // Weights to and from 12 phones in each of 24 rounds: there is nothing else, so no sample.
+        // Weights to and from 12 phones in each round: there is nothing else, so no sample.
         QCOMPARE(report["traffic"].toObject()["payload_bytes"].toInt(),
-                 24 * 12 * 2 * 4 * report["parameters"].toInt());
+                 rounds * 12 * 2 * 4 * report["parameters"].toInt());
 
         const Outcome shrunk =
             execute({"export", at("phones.safetensors"), "--to", "c", "--out", at("phones.c"), "--json"});

@@ -6,6 +6,7 @@
 #include <QProcess>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -47,6 +48,7 @@ class TestProcesses : public QObject {
   private Q_SLOTS:
     void weightsAndTraffic_equalThoseOfThreads_data() { algorithmRows(); }
     void weightsAndTraffic_equalThoseOfThreads() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, algorithm);
         const QJsonObject threads = call(small(algorithm, "threads")).json();
         QCOMPARE(threads["status"].toString(), QString("finished"));
@@ -62,6 +64,7 @@ class TestProcesses : public QObject {
     }
 
     void asyncServer_finishesInEveryWayOfRunningIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const QString& mode : kModes) {
             const Outcome run = call(small(R"({"kind":"parameter_server","mode":"async"})", mode));
             QCOMPARE(run.code, 0);
@@ -85,6 +88,7 @@ class TestProcesses : public QObject {
                                                  << "gloo";
     }
     void processes_answerRequestsAsThreadsDo() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(QString, serving);
         QFETCH(QString, runOn);
         const auto served = [&](const QString& where) {
@@ -151,6 +155,7 @@ class TestProcesses : public QObject {
         QTest::newRow("wss") << true;
     }
     void restartedHost_isJoinedByWaitingWorkers() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(bool, secure);
         const QTemporaryDir state;
         qputenv("XDG_STATE_HOME", state.path().toUtf8());
@@ -252,6 +257,7 @@ class TestProcesses : public QObject {
     }
 
     void failedRun_savesItsLastCompleteModel_besideAnEarlierOne() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QTemporaryDir folder;
         const QStringList run = small(R"({"kind":"zero","stage":1})", "processes") +
                                 QStringList{"--set", R"(faults=[{"kind":"kill","worker":1,"at_step":3}])",

@@ -88,7 +88,7 @@ class TestQuantizeCommand final : public QObject {
                                                      "data.path=" + at("mnist-10k"), R"(stop={"steps":300})"};
     }
     void eightBits_keepAccuracyInAQuarterOfTheBytes() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_ROW("mlp");
         QFETCH(QStringList, settings);
         const QString mnist = sourcePath("../shared/data/mnist-10k");
         if (settings.contains("data.kind=idx") &&
@@ -161,6 +161,7 @@ class TestQuantizeCommand final : public QObject {
     }
 
     void halfPrecision_isAFileThatAnswersAsWell() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(train({"data.train=1000", "data.test=500", R"(stop={"steps":60})"}).contains("status"));
         const QStringList toHalf{"export", at("m.safetensors"), "--to", "safetensors"};
         const Outcome made = execute(toHalf + QStringList{"--bits", "16", "--out", at("half.safetensors")});

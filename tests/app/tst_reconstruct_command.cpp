@@ -1,4 +1,5 @@
 // `rondo-cli reconstruct`, and the same question to the training process of a window.
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/engine_program.h"
 #include "tests/support/test_main.h"
 
@@ -35,6 +36,7 @@ class TestReconstructCommand : public QObject {
     }
 
     void wrongClients_andRunsWithoutAny_areNamed() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Outcome wrong = call(oneImage({"--client", "10"}));
         QCOMPARE(wrong.code, 2);
         QVERIFY2(wrong.err.contains("client: 10, expected 0 to 9"), qPrintable(wrong.err));

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "engine/events/recording.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -59,6 +60,7 @@ class TestSecureRoom : public QObject {
         QTest::newRow("servers, encrypted and relayed") << kServers << true << true << 3 + 6;
     }
     void weightsAndTraffic_equalThoseOfThreads() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(QString, algorithm);
         QFETCH(bool, secure);
         QFETCH(bool, relay);

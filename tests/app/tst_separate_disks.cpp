@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "engine/base/random.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -82,6 +83,7 @@ class TestSeparateDisks : public QObject {
                                "requests.arrivals=file", "requests.path=" + kOwnDisk + "arrivals.txt"};
     }
     void workers_needNoFileOfTheHost() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QStringList, changes);
         const QString file = teacher_.filePath("report.json");
         HostProgram host(settings_ + assigning(changes), {"--report", file}, teacher_.path());

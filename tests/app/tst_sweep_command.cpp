@@ -6,6 +6,7 @@
 #include <QProcess>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -87,6 +88,7 @@ class TestSweepCommand : public QObject {
     }
 
     void failedRunOfASweep_isARowOfItsTable() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Outcome outcome =
             call(quick({"--json", "--set", "run_on=virtual", "--sweep", "cluster.times.message_ms=1e8,1"}));
         QCOMPARE(outcome.code, 1);
@@ -104,6 +106,7 @@ class TestSweepCommand : public QObject {
     }
 
     void ctrlCInASweep_printsTheRunsThatWereMade() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QProcess process;
         startCli(process, quick({"--sweep", "seed=1..9999", "--csv", at("ended.csv")}));
         QVERIFY(process.waitForStarted());

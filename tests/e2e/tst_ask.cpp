@@ -3,6 +3,7 @@
 #include <QTest>
 #include <cmath>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/views/inference/answer_bars.h"
@@ -100,10 +101,19 @@ class TestAsk final : public QObject {
     void cleanup() { window_.reset(); }
 
     void drawnDigits_areRecognised_andMistakesGoOntoThePad() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QTest::keyClick(window_.get(), Qt::Key_0, Qt::ControlModifier);
         auto& ask = *window_->findChild<AskPanel*>();
         std::int64_t asked = 0;
-        connect(&ask, &AskPanel::asked, this, [&asked](const AskModel& one) { asked = one.question; });
+        std::vector<double> sample;
+        connect(&ask, &AskPanel::asked, this, [&](const AskModel& one) {
+            asked = one.question;
+            sample = one.sample;
+        });
+        const auto isOfThePad = [&] {
+            return std::ranges::equal(sample, ask.findChild<Pad*>()->sample(), {}, {},
+                                      [](auto pixel) { return pixel / 255.0; });
+        };
         QVERIFY(ask.isVisible());
         QVERIFY2(ask.words().startsWith("Press Run"), qPrintable(ask.words()));
         draw(ask, 3);
@@ -118,7 +128,7 @@ class TestAsk final : public QObject {
         QString said;
         for (int which = 0; which < 10; ++which) {
             draw(ask, which);
-            QTest::qWait(60);  // for the last question
+            QTRY_VERIFY(isOfThePad());
             QTRY_VERIFY(!bars.answers().empty() && bars.answers().front().question == asked);
             const int answer = likeliest(bars.answers().front().shares);
             right += answer == which;

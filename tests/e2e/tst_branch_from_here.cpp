@@ -3,6 +3,7 @@
 #include <QComboBox>
 #include <QLabel>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/inspected_window.h"
 #include "tests/support/window/keep_picture.h"
@@ -122,6 +123,7 @@ class TestBranchFromHere final : public QObject {
     }
 
     void furtherBranches_coexist_andSurviveAComparisonFile() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QTest::keyClick(&window(), Qt::Key_B, Qt::ControlModifier);
         choose("branchKill", 3);
         QVERIFY2(outcome().startsWith("Branch: without worker 2. "), qPrintable(outcome()));
@@ -158,6 +160,7 @@ class TestBranchFromHere final : public QObject {
     }
 
     void pausedRun_branchesWithTheChangesInTheForm() {
+        SKIP_UNLESS_EXHAUSTIVE();
         startExperiment(ring());
         for (std::size_t steps = 1; steps <= 3; ++steps) {
             window().controller().step(lab_->spec());
@@ -178,6 +181,7 @@ class TestBranchFromHere final : public QObject {
     }
 
     void replayOfAPipeline_cannotLoseAWorker_butCanSlowOne() {
+        SKIP_UNLESS_EXHAUSTIVE();
         RunSpec spec = ring();
         spec.algorithm = PipelineAlgorithm{};
         spec.model = MlpModel{{8, 8, 8}};

@@ -5,6 +5,7 @@
 #include <QSignalSpy>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -60,6 +61,7 @@ class TestClass final : public QObject {
     }
 
     void wrongCode_isShownAsTheReason() {
+        SKIP_UNLESS_EXHAUSTIVE();
         HostProgram host(kShort, {"--quiet"});
         JoinProcess viewer(JoinProcess::Role::Viewer, kCli), worker(JoinProcess::Role::Worker, kCli);
         JoinPlace place = placeOf(host);
@@ -87,6 +89,7 @@ class TestClass final : public QObject {
     }
 
     void killedHost_isReportedAsLostConnection() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QTemporaryDir folder;
         HostProgram host(kLong, {"--quiet"});
         RunStore store;
@@ -151,6 +154,7 @@ class TestClass final : public QObject {
     }
 
     void windowJoinsTheClassOfItsCommandLine_andHidesItsCode() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QTemporaryDir folder;
         HostProgram host(kShort, {"--quiet"});
         QProcess rondo;

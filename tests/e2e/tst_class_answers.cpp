@@ -7,6 +7,7 @@
 #include <QPushButton>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/keep_picture.h"
@@ -109,6 +110,7 @@ class TestClassAnswers final : public QObject {
     void cleanup() { teacher_.reset(); }
 
     void trainingOnPhones_isRehearsed_attacked_andEnded() {
+        SKIP_UNLESS_EXHAUSTIVE();
         MainWindow& window = front();
         window.showPlace(Place::Class);
         QVERIFY(clickOn(window, "Train on phones"));
@@ -193,6 +195,7 @@ class TestClassAnswers final : public QObject {
     }
 
     void names_areShownOnlyIfEveryScreenSaidSoBefore() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Desk student;
         student.window->watch(place_);
         ask("choice: Slower\nright: Faster\n");
@@ -212,6 +215,7 @@ class TestClassAnswers final : public QObject {
     }
 
     void restartOfHostOrStudent_losesNoVoteAndAddsNone() {
+        SKIP_UNLESS_EXHAUSTIVE();
         Desk student;
         student.window->watch(place_);
         askNumber();
@@ -230,6 +234,7 @@ class TestClassAnswers final : public QObject {
     }
 
     void student_seesTheirRoleAndTheLiveRun_andEveryScreenTheNames() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Desk student;
         student.window->showPlace(Place::Home);
         student.window->join(place_);
@@ -269,6 +274,7 @@ class TestClassAnswers final : public QObject {
     }
 
     void order_isAnsweredInATerminal() {
+        SKIP_UNLESS_EXHAUSTIVE();
         Terminal student("answer", place_);
         ask("then: Tree\nthen: Line\nthen: Ring\n");
         QVERIFY(student.prints("3  Tree"));
@@ -284,6 +290,7 @@ class TestClassAnswers final : public QObject {
     }
 
     void curve_isDrawn_andTheRunOverIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Desk student;
         student.window->watch(place_);
         Terminal viewer("watch", place_);

@@ -6,6 +6,7 @@
 
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
@@ -95,6 +96,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void aChangeBeforeTheBaselineHasEnded_isStillComparedWithIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(window_->controller().busy());
         QVERIFY(choose("Few"));
         QTRY_COMPARE_WITH_TIMEOUT(verdict(),
@@ -102,6 +104,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void aChangeBeforeThePreviousExampleHasStopped_isComparedWithTheBaseline() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(settles());
         open("slow");
         QTRY_COMPARE_WITH_TIMEOUT(window_->controller().state(), RunController::State::Running, 60'000);
@@ -131,6 +134,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void repeats_runInTheBackground_withoutRecordings() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(settles() && choose("Run all"));
         const QStringList recordings = window_->controller().recordings().newestFirst();
         QVERIFY(choose("Repeat with 3 seeds"));
@@ -140,6 +144,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void aConclusionAndItsWhy_needTheirClaim() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(settles());
         folder_->write("saved.json",
                        prettyPrint(*loadDemoJson(sourcePath("resources/runs/pipeline-gpipe.json"))));
@@ -152,6 +157,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void switchingToAsync_sharesTheBudget() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(settles());
         SettingsDocument& document = window_->document();
         document.chooseAlgorithm(ParameterServerAlgorithm{});
@@ -173,6 +179,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void anotherControl_startsNewBars_besideThePreviousOnes() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(settles() && choose("Many") && choose("Two"));
         QCOMPARE(bars(), QStringList({notRun_, notRun_, "8"}));
         QCOMPARE(verdict(), QString("The run completes 8 steps with seed 2, the same as with seed 1."));
@@ -184,6 +191,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void resultsOfOtherSettings_areFadedAndLabelled() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->findChild<ExampleRunner*>()->setPatience(0);
         QVERIFY(settles() && choose("Many"));
         QCOMPARE(verdict(),
@@ -197,6 +205,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void inSlowMotion_theAnswerDoesNotWaitForThePicture() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(settles());
         open("slow");
         QTRY_COMPARE_WITH_TIMEOUT(bars(), QStringList({notRun_, "5", notRun_}), 60'000);
@@ -213,6 +222,7 @@ class TestExampleAnswers final : public QObject {
     }
 
     void onTheProjector_theQuestionStays() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->setTheme(Theme::projector());
         QVERIFY(settles() && window_->setup().questionPage().isVisible());
         QVERIFY(choose("Many") && explains());

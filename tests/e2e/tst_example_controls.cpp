@@ -1,6 +1,7 @@
-// Every example has a question, and each of its controls runs and changes a result on the screen. Most
-// examples try one alternative of each control. The exhaustive variant tries all, does not shorten the runs,
-// and logs each answer. If RONDO_SCREENSHOTS names a folder, each example is saved there after one change.
+// Every example has a question, and each alternative of its controls changes a result on the screen, in a
+// shortened run. By default, a few examples try one alternative of each control. If RONDO_SCREENSHOTS names a
+// folder, each example runs in full, and is saved there after one change.
+#include <QPushButton>
 #include <QTest>
 
 #include "engine/lessons/conclusions.h"
@@ -8,7 +9,7 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/example_input.h"
 #include "tests/support/window/keep_picture.h"
-#include "tests/support/window/test_part.h"
+#include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/course/player/lesson_list.h"
@@ -44,9 +45,7 @@ class TestExampleControls final : public QObject {
     void shorten() const {
         RunSpec spec = window_->document().validSpec();
         const bool changesLater = !spec.faults.empty() || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
-        if (test::exhaustive() || takesPictures_ || changesLater || serves(spec) ||
-            traitsOf(spec).represented)
-            return;
+        if (takesPictures_ || changesLater || serves(spec) || traitsOf(spec).represented) return;
         if (clientsOf(spec) && spec.stop.epochs) return;
         spec.stop = clientsOf(spec)         ? StopSpec{.rounds = 2, .accuracy = spec.stop.accuracy}
                     : spec.weights.modelled ? StopSpec{.steps = 1}
@@ -80,7 +79,7 @@ class TestExampleControls final : public QObject {
             if (!takesPictures_ && !theme->sparse) continue;
             if (takesPictures_) window_->setTheme(*theme);
             showWithheldExplanation(*theme);
-            for (int pass = 0; pass < 8; ++pass) QCoreApplication::processEvents();  // for nested layouts
+            test::settleLayouts();
             test::keepPicture(*window_, QString("answer-%1-%2").arg(theme->name, QTest::currentDataTag()));
             problems << test::textProblems(*window_);
             const QWidget* why = window_->findChild<QLabel*>("exampleWhy");
@@ -93,12 +92,11 @@ class TestExampleControls final : public QObject {
         return problems;
     }
     static std::vector<boost::json::value> alternativesToTry(const ExampleControl& control,
-                                                             const QString& own, std::size_t example) {
+                                                             const QString& own) {
         std::vector<boost::json::value> others;
         for (const boost::json::value& value : control.values)
             if (fieldText(value) != own) others.push_back(value);
-        constexpr std::size_t kStrideOfAll = 7;
-        if (!test::exhaustive() && example % kStrideOfAll != 0 && others.size() > 1) others.resize(1);
+        if (!test::exhaustive() && others.size() > 1) others.resize(1);
         return others;
     }
 
@@ -106,14 +104,11 @@ class TestExampleControls final : public QObject {
     std::unique_ptr<MainWindow> window_;
     const std::vector<Preset> examples_ = findPresets(test::sourcePath("resources/runs"));
 
-    const test::Part part_;
     const bool takesPictures_ = qEnvironmentVariableIsSet("RONDO_SCREENSHOTS");
-
-  public:
-    explicit TestExampleControls(test::Part part) : part_(part) {}
 
   private Q_SLOTS:
     void initTestCase() {
+        QApplication::setStyle(QStringLiteral("Fusion"));
         window_ = folder_.open(false);
         window_->setTheme(Theme::projector());
     }
@@ -134,13 +129,25 @@ class TestExampleControls final : public QObject {
         QCOMPARE(questions.size(), std::ssize(examples_));
     }
 
+    void unequalWorkers_haveAButtonThatChangesTheSplit() {
+        window_->openFirst(test::sourcePath("resources/runs/unequal-workers.json"));
+        window_->setup().showQuestion(false);
+        const auto buttons = window_->findChildren<QPushButton*>();
+        const auto button = std::ranges::find(buttons, QStringLiteral("Split equally"), &QPushButton::text);
+        QVERIFY(button != buttons.end() && (*button)->isVisibleTo(window_.get()));
+        QTest::mouseClick(*button, Qt::LeftButton);
+        QCOMPARE((*button)->text(), QStringLiteral("Split by speed"));
+        QCOMPARE(window_->document().validSpec().batchSplit, BatchSplit::Equal);
+    }
+
     void alternatives_runAndChangeAResult_data() {
         QTest::addColumn<std::size_t>("index");
-        for (auto i = static_cast<std::size_t>(part_.index); i < examples_.size();
-             i += static_cast<std::size_t>(part_.count))
+        for (std::size_t i = 0; i < examples_.size(); ++i)
             QTest::newRow(qPrintable(QFileInfo(examples_[i].file).baseName())) << i;
     }
     void alternatives_runAndChangeAResult() {
+        if (!takesPictures_)
+            SKIP_UNLESS_ROW("tree-or-ring", "pipeline-gpipe", "phones", "serve-model-parallel");
         QFETCH(std::size_t, index);
         const Preset& example = examples_[index];
         SettingsDocument& document = window_->document();
@@ -169,7 +176,7 @@ class TestExampleControls final : public QObject {
             const QString own = fieldText(stated.is_null() && row != rows.end() ? row->value : stated);
             QVERIFY2(control.values.empty() || std::ranges::count(control.values, own, fieldText) == 1,
                      control.path.c_str());
-            for (const boost::json::value& value : alternativesToTry(control, own, index)) {
+            for (const boost::json::value& value : alternativesToTry(control, own)) {
                 const QString what = QString::fromStdString(control.path) + '=' + fieldText(value);
                 QVERIFY2(test::chooseAlternative(window_->setup(), control, fieldText(value)),
                          qPrintable(what));
@@ -179,7 +186,7 @@ class TestExampleControls final : public QObject {
                     problems << what + ": " + window_->controller().failure();
                 if (shownResults() == before) problems << what + " changes nothing";
                 if (std::exchange(isFirstChange, false)) problems << problemsOfAnswer();
-                if (test::exhaustive() || takesPictures_) qInfo("%s", qUtf8Printable(verdict()));
+                if (takesPictures_) qInfo("%s", qUtf8Printable(verdict()));
                 if (takesPictures_) break;
                 // The way back must restore the example, which need not run again.
                 QVERIFY(test::chooseAlternative(window_->setup(), control, own));
@@ -194,9 +201,7 @@ class TestExampleControls final : public QObject {
     }
 };
 
-RONDO_TEST_MAIN(int argc, char** argv) {
-    return test::runPart<TestExampleControls>(argc, argv);
-}
+RONDO_TEST(TestExampleControls)
 
 }  // namespace tst_example_controls
 

@@ -4,6 +4,7 @@
 #include <QTest>
 #include <QToolButton>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/keep_picture.h"
@@ -78,6 +79,7 @@ class TestExamplePage final : public QObject {
     void cleanup() { window_.reset(); }
 
     void differentialPrivacy_hasFewControlsAndHighCurves() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("differential-privacy");
         QVERIFY(run());
         for (const bool compared : {false, true}) {
@@ -130,6 +132,7 @@ class TestExamplePage final : public QObject {
     }
 
     void anExampleAboutLearning_leadsWithItsAccuracy_notWithALink() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("break-same-shard");
         QVERIFY(run());
         QVERIFY2(verdict().contains(", test accuracy is"), qPrintable(verdict()));
@@ -148,6 +151,7 @@ class TestExamplePage final : public QObject {
                                    << "Use plain averaging";
     }
     void theButton_addressesWhatTheVerdictNames() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QString, lead);
         QFETCH(QString, remedy);
         open(QTest::currentDataTag());
@@ -173,6 +177,7 @@ class TestExamplePage final : public QObject {
     }
 
     void otherGlobalBatches_areComparedByThroughput() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("simulated-ring-8");
         window_->document().change("stop.steps", 10, false);
         QVERIFY(run());
@@ -183,6 +188,7 @@ class TestExamplePage final : public QObject {
     }
 
     void aChangeDuringARun_replacesIt_andKeepsTheFinishedOne() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("server-or-ring");
         QVERIFY(run());
         const RunSpec finished = window_->store().spec();
@@ -212,6 +218,7 @@ class TestExamplePage final : public QObject {
     }
 
     void anInterruptedBaseline_saysSoInTheLegend() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("server-or-ring");
         window_->document().change("stop.steps", 10, false);
         QVERIFY(clickOn(window_->topBar(), "Step"));
@@ -222,6 +229,7 @@ class TestExamplePage final : public QObject {
     }
 
     void afterASlowRun_aChangeWaitsForRun() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->findChild<ExampleRunner*>()->setPatience(0);
         open("server-or-ring");
         QVERIFY(run());
@@ -255,6 +263,7 @@ class TestExamplePage final : public QObject {
     }
 
     void aNewPipeline_hasOneStepTime() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->showPlace(Place::Home);
         QVERIFY(clickOn(*window_, "New experiment") && clickInForm(window_->setup(), "Pipeline"));
         window_->document().change("stop.steps", 10, false);
@@ -283,6 +292,7 @@ class TestExamplePage final : public QObject {
     }
 
     void aSweepOfALearningSetting_trains() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("federated");
         window_->document().change("stop.rounds", 3, false);
         window_->document().change("algorithm.local_epochs", 1, false);
@@ -299,6 +309,7 @@ class TestExamplePage final : public QObject {
     }
 
     void theLastStep_isReplayed_whileItIsVisibleAndNotPaused() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("two-racks");
         window_->document().change("cluster.link.sharing", "fifo", false);  // shared uplinks have no formula
         window_->document().change("stop.steps", 20, false);
@@ -317,6 +328,7 @@ class TestExamplePage final : public QObject {
     }
 
     void localTraining_isOneSpanWithItsSteps() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("federated");
         window_->document().change("stop.rounds", 2, false);
         QVERIFY(run());
@@ -336,6 +348,7 @@ class TestExamplePage final : public QObject {
     }
 
     void privacyNoise_isDrawnApartFromTheMeanThatItHides() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("differential-privacy");
         window_->document().change("stop.rounds", 1, false);
         std::vector<RoundUpdates> rounds;
@@ -351,6 +364,7 @@ class TestExamplePage final : public QObject {
     }
 
     void scaffold_isDrawnInARoundThatItChanges() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("federated");
         window_->document().change("stop.rounds", 6, false);
         for (const char* correction : {"none", "scaffold"}) {
@@ -372,6 +386,7 @@ class TestExamplePage final : public QObject {
         QTest::newRow("its opening is undone") << true;
     }
     void nothingOfAnExample_outlivesIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(bool, byUndo);
         open("server-or-ring");
         QVERIFY(run());

@@ -1,8 +1,9 @@
 // No text is elided, clipped or overlapping, and the banner, the metrics and the timeline agree: in every
 // example, before, during and after its run. One window shows them one after the other. Each is checked at
-// 1366×768 in the projector theme, which is the tightest, and every third one in one of the five other looks;
-// the exhaustive variant checks all in six. To look at the examples, set RONDO_SCREENSHOTS to a folder: each
-// then runs to its end, and the window is saved there in all looks.
+// 1366×768 in the projector theme, which is the tightest; `tests/run --all` adds five other looks, and the
+// tabs of the examples that are not featured. To look at
+// the examples, set RONDO_SCREENSHOTS to a folder: each then runs to its end, and the window is saved there
+// in all looks.
 #include <QDir>
 #include <QRegularExpression>
 #include <QTabWidget>
@@ -11,10 +12,8 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/on_screen.h"
-#include "tests/support/window/test_part.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
-#include "ui/kit/pending_layouts.h"
 #include "ui/pages/lab/lower_tabs.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/lab/run_starter.h"
@@ -31,19 +30,13 @@ using namespace rondo;
 using namespace rondo::ui;
 using State = RunController::State;
 
-using test::Part;
-
 class TestExamplesLegible final : public QObject {
     Q_OBJECT
     bool reaches(State state) const {
         return QTest::qWaitFor([&] { return window_->controller().state() == state; }, 250'000);
     }
-    static void settleLayouts() {
-        QCoreApplication::processEvents();
-        finishPendingLayouts();
-    }
     void audit(const QString& what) {
-        settleLayouts();
+        test::settleLayouts();
         for (const QString& problem : test::textProblems(*window_)) problems_ << what + ": " + problem;
     }
     /// Every view that states a figure states the same one.
@@ -84,7 +77,7 @@ class TestExamplesLegible final : public QObject {
             tabs.bringToFront(panel->widget);
             if (panel->name == std::string_view("mistakes") && window_->controller().canAsk())
                 QTRY_VERIFY_WITH_TIMEOUT(!window_->store().all<ModelExamined>().empty(), 60'000);
-            settleLayouts();
+            test::settleLayouts();
             for (const QString& problem : test::textProblems(tabs))
                 problems_ << what + ", tab " + panel->name + ": " + problem;
         }
@@ -94,11 +87,10 @@ class TestExamplesLegible final : public QObject {
     /// Calls `check` with the name of each theme and size, once the window has them.
     void inEveryLook(const std::function<void(const QString&)>& check) {
         const QSize large(1920, 1080), small(1366, 768);
-        int optionalLook = 0;
         for (const Theme* theme : {&Theme::dark(), &Theme::light(), &Theme::projector()}) {
             for (const QSize size : {large, small}) {
                 const bool tightest = size == small && theme == &Theme::projector();
-                if (!tightest && sampledLook_ && *sampledLook_ != optionalLook++) continue;
+                if (!tightest && !checksAllLooks_) continue;
                 if (std::exchange(theme_, theme) != theme) window_->setTheme(*theme);
                 window_->resize(size);
                 QCoreApplication::processEvents();
@@ -129,19 +121,16 @@ class TestExamplesLegible final : public QObject {
             QVERIFY(window_->grab().save(QDir(screenshots_).filePath(name + ".png")));
     }
 
-    const Part part_;
     const QString screenshots_ = qEnvironmentVariable("RONDO_SCREENSHOTS");
     const test::WindowFolder folder_{test::kEngine};
     std::unique_ptr<MainWindow> window_;
     const Theme* theme_ = nullptr;
     QStringList problems_;
-    std::optional<int> sampledLook_;  ///< which of the five other looks is checked, if any; all if empty
-
-  public:
-    explicit TestExamplesLegible(Part part) : part_(part) {}
+    bool checksAllLooks_ = true;
 
   private Q_SLOTS:
     void initTestCase() {
+        QApplication::setStyle(QStringLiteral("Fusion"));
         window_ = folder_.open(false);
         window_->show();
         QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
@@ -150,7 +139,6 @@ class TestExamplesLegible final : public QObject {
     void cleanupTestCase() { window_.reset(); }
 
     void places() {
-        if (part_.index != 0) QSKIP("The first part checks them.");
         const std::pair<Place, QString> places[]{{Place::Home, "home"},
                                                  {Place::Course, "course"},
                                                  {Place::Lab, "lab"},
@@ -168,18 +156,17 @@ class TestExamplesLegible final : public QObject {
 
     void examples_data() {
         QTest::addColumn<QString>("file");
-        QTest::addColumn<int>("otherLook");
+        QTest::addColumn<bool>("featured");
         const std::vector<Preset> presets = findPresets(test::sourcePath("resources/runs"));
         QVERIFY(presets.size() > 40);
-        for (int i = part_.index; i < std::ssize(presets); i += part_.count) {
-            const QString& file = presets[static_cast<std::size_t>(i)].file;
-            QTest::newRow(qPrintable(QFileInfo(file).baseName())) << file << (i % 3 == 0 ? i % 5 : kNone);
-        }
+        for (const Preset& preset : presets)
+            QTest::newRow(qPrintable(QFileInfo(preset.file).baseName()))
+                << preset.file << (preset.featured > 0);
     }
     void examples() {
         QFETCH(QString, file);
-        QFETCH(int, otherLook);
-        if (!test::exhaustive() && screenshots_.isEmpty()) sampledLook_ = otherLook;
+        QFETCH(const bool, featured);
+        checksAllLooks_ = test::exhaustive() || !screenshots_.isEmpty();
         window_->openFirst(file);
         window_->showPlace(Place::Lab);
         inEveryLook([&](const QString& look) { audit("before the run, " + look); });
@@ -188,7 +175,8 @@ class TestExamplesLegible final : public QObject {
         if (!std::holds_alternative<IdxData>(window_->document().readable().spec().data)) {
             RunController& controller = window_->controller();
             controller.setSpeed(0);
-            for (int step = 0; step < 3 && !window_->store().over(); ++step) {
+            const int steps = checksAllLooks_ || featured ? 3 : 1;
+            for (int step = 0; step < steps && !window_->store().over(); ++step) {
                 window_->findChild<RunStarter*>()->step();
                 QVERIFY(QTest::qWaitFor(
                     [&] { return controller.state() == State::Paused || !controller.busy(); }, 60'000));
@@ -209,16 +197,14 @@ class TestExamplesLegible final : public QObject {
             inEveryLook([&](const QString& look) {
                 audit("after the run, " + look);
                 save(QFileInfo(file).baseName() + "-" + look);
-                auditTabs(look);
+                if (checksAllLooks_ || featured) auditTabs(look);
             });
         }
         verifyNoProblems();
     }
 };
 
-RONDO_TEST_MAIN(int argc, char** argv) {
-    return test::runPart<TestExamplesLegible>(argc, argv);
-}
+RONDO_TEST(TestExamplesLegible)
 
 }  // namespace tst_examples_legible
 

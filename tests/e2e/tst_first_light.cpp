@@ -18,6 +18,7 @@
 #include <QWidget>
 #include <algorithm>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/kit/outcome_words.h"
@@ -86,6 +87,7 @@ class TestFirstLight final : public QObject {
     }
 
     void openedRecording_isRepeatedToTheSameWeights() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const auto weights = [this] {
             const auto report = QJsonDocument::fromJson(window_->store().report()).object();
             return report["weights_sha256"].toString();
@@ -109,6 +111,7 @@ class TestFirstLight final : public QObject {
     }
 
     void runSavedTwiceWhileItGoesOn_isCompleteInBothFiles() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->document().change("stop.steps", 100000, false);
         clickRun();
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().steps().size() > 5, 30'000);
@@ -135,6 +138,7 @@ class TestFirstLight final : public QObject {
     }
 
     void modelOfARun_isWhereTheNextBegins() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->document().change("stop.steps", 5, false);
         const auto run = [this] {
             clickRun();
@@ -158,6 +162,7 @@ class TestFirstLight final : public QObject {
     }
 
     void baselineRun_learnsTheSameOnOneWorker_andIsKept() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->document().change("run_on", "virtual", false);
         clickRun();
         QTRY_VERIFY_WITH_TIMEOUT(!window_->store().report().isEmpty() && !window_->controller().busy(),
@@ -203,6 +208,7 @@ class TestFirstLight final : public QObject {
     }
 
     void runPausedWhilePreparing_waitsBeforeTheFirstStep() {
+        SKIP_UNLESS_EXHAUSTIVE();
         using State = RunController::State;
         clickRun();
         QCOMPARE(window_->controller().state(), State::Preparing);
@@ -228,6 +234,7 @@ class TestFirstLight final : public QObject {
     }
 
     void spaceAfterStop_doesNothingUntilTheRunHasEnded() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->document().change("stop.steps", 100000, false);
         clickRun();
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().steps().size() > 5, 30'000);

@@ -4,6 +4,7 @@
 #include <QSlider>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/on_screen.h"
@@ -68,6 +69,7 @@ class TestFromHome final : public QObject {
     }
 
     void parameterServerWithASlowLink_takesAtMostSevenActions() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(test::clickOn(*window_, "New experiment"));
         QVERIFY(test::clickInForm(window_->setup(), "Param. server"));
         QVERIFY(test::clickSlider(window_->setup(), "workers", 6));
@@ -87,6 +89,7 @@ class TestFromHome final : public QObject {
     }
 
     void fiftyNonIidClients_takeAtMostSixActions() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(test::clickOn(*window_, "New experiment"));
         QVERIFY(test::clickInForm(window_->setup(), "Federated"));
         QVERIFY(test::clickInForm(window_->setup(), "Non-IID"));
@@ -98,6 +101,7 @@ class TestFromHome final : public QObject {
     }
 
     void recognisable1F1B_takesAtMostFourActions() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(test::clickOn(*window_, "New experiment"));
         QVERIFY(test::clickInForm(window_->setup(), "Pipeline"));
         QVERIFY(test::clickOn(window_->topBar(), "Run") && runs());
@@ -110,6 +114,7 @@ class TestFromHome final : public QObject {
     }
 
     void exampleChosenDuringASimulatedRun_replacesIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(test::clickOn(*window_, "Run a first example") && runs());
         window_->showPlace(Place::Home);
         QVERIFY(test::clickOn(*window_, "Gossip SGD"));
@@ -121,6 +126,7 @@ class TestFromHome final : public QObject {
     }
 
     void exampleChosenDuringARealRun_offersToStopIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->openFirst(test::sourcePath("resources/runs/welcome.json"));
         window_->document().change("stop.steps", 1'000'000, false);
         QVERIFY(test::clickOn(window_->topBar(), "Run") && runs());

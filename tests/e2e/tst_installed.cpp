@@ -9,6 +9,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -16,6 +17,18 @@
 namespace tst_installed {
 
 using namespace rondo::test;
+
+/// Finds the paths of a checkout's files and folders. The checkout's own path counts only if it is deep
+/// enough to be distinctive: "/rondo" also begins URLs and ends the paths of installed folders.
+QRegularExpression pathsInto(const QString& checkout) {
+    QStringList endings;
+    for (const QString& entry : QDir(sourcePath()).entryList(QDir::AllEntries | QDir::NoDotAndDotDot))
+        endings << '/' + QRegularExpression::escape(entry) + "\\b";
+    if (checkout.count('/') > 1) endings << "/?\\x00";
+    const QString bytes = QString::fromLatin1(checkout.toUtf8());
+    return QRegularExpression("(?<![\\w.])" + QRegularExpression::escape(bytes) + '(' + endings.join('|') +
+                              ')');
+}
 
 class TestInstalled final : public QObject {
     Q_OBJECT
@@ -45,16 +58,13 @@ class TestInstalled final : public QObject {
     }
 
     void tree_hasFourPrograms_andNothingPointsToTheSources() {
+        const QRegularExpression sources = pathsInto(sourcePath());
         QStringList programs;
         QDirIterator files(tree_, QDir::Files, QDirIterator::Subdirectories);
         while (files.hasNext()) {
             QFile file(files.next());
             if (files.fileInfo().isExecutable()) programs << QDir(tree_).relativeFilePath(file.fileName());
             QVERIFY(file.open(QIODevice::ReadOnly));
-            // A bare search would also find a clone in /rondo within "share/rondo" and the endpoint
-            // "/rondo/1".
-            const QRegularExpression sources(
-                "(?<![\\w.])" + QRegularExpression::escape(QString::fromLatin1(sourcePath())) + "(?!/1)");
             QVERIFY2(!QString::fromLatin1(file.readAll()).contains(sources), qPrintable(file.fileName()));
         }
         programs.sort();
@@ -62,6 +72,16 @@ class TestInstalled final : public QObject {
                                         "libexec/rondo/rondo-trainer"}));
         QCOMPARE(QDir(tree_).entryList(QDir::AllEntries | QDir::NoDotAndDotDot),
                  (QStringList{"bin", "libexec", "share"}));
+    }
+
+    void checkoutCalledRondo_isNotMistakenForTheProgramsOwnNames() {
+        const QRegularExpression sources = pathsInto("/rondo");
+        for (const char* program : {"/bin/rondo", "/libexec/rondo/rondo-trainer"}) {
+            QFile file(tree_ + program);
+            QVERIFY(file.open(QIODevice::ReadOnly));
+            QCOMPARE(sources.match(QString::fromLatin1(file.readAll())).captured(), QString());
+        }
+        QVERIFY(sources.match("at /rondo/build/deps/boost/usr/include/boost/json.hpp").hasMatch());
     }
 
     void preset_isFoundByName_andTrains() {
@@ -77,6 +97,7 @@ class TestInstalled final : public QObject {
         QTest::newRow("recording") << tree_ + "/share/rondo/recordings/welcome.rondo";
     }
     void window_opensPresetsAndRecordings() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(QString, file);
         const Outcome window =
             start("bin/rondo", {file, "--screenshot", folder_.filePath("pictures"), "--after", "0.2"});
@@ -84,6 +105,7 @@ class TestInstalled final : public QObject {
     }
 
     void benchmarks_areInstalledWithTheirPeers() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const Outcome bench = start("bin/rondo-cli", {"bench", "blas", "--json"});
         QVERIFY2(bench.code == 0, qPrintable(bench.err));
         QVERIFY(bench.json()["gflops"].toDouble() > 0);

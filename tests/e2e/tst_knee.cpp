@@ -3,6 +3,7 @@
 #include <QPushButton>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/views/charts/knee_view.h"
@@ -74,6 +75,7 @@ class TestKnee final : public QObject {
     }
 
     void oneClick_findsTheKnee() {
+        SKIP_UNLESS_EXHAUSTIVE();
         auto* panel = window_->findChild<ServingPanel*>();
         QTest::mouseClick(panel->findChild<QPushButton*>(), Qt::LeftButton);
         QVERIFY(window_->controller().busy());

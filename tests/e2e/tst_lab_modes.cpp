@@ -3,6 +3,7 @@
 #include <QTest>
 #include <random>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
@@ -141,7 +142,7 @@ class TestLabModes final : public QObject {
             Lab lab;
             lab.open(experiment);
             QTRY_VERIFY_WITH_TIMEOUT(lab.hasSettled(experiment), 60'000);
-            QTest::qWait(50);
+            test::settleLayouts();
             fresh_[experiment] = lab.look();
         }
     }
@@ -157,6 +158,7 @@ class TestLabModes final : public QObject {
         for (unsigned seed = first; seed < first + 2; ++seed) QTest::addRow("seed %u", seed) << seed;
     }
     void randomSequence_leavesNothingOfThePreviousExperiment() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(unsigned, seed);
         std::mt19937 random(seed);
         Lab lab;

@@ -1,6 +1,6 @@
 // Every lesson as a student who answers wrongly plays it: by mouse, with real runs, up to the last page. Its
-// claims must hold on those runs. All are played in the projector theme, which is the tightest, and every
-// third one again in the light theme. RONDO_SCREENSHOTS=FOLDER saves every page.
+// claims must hold on those runs. By default three are played, in the projector theme, which is the tightest.
+// `tests/run --all` plays all, and again in the light theme. RONDO_SCREENSHOTS=FOLDER saves every page.
 #include <QDir>
 #include <QScrollArea>
 #include <QTest>
@@ -9,7 +9,6 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/lesson_student.h"
-#include "tests/support/window/test_part.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/views/panels/message_bar.h"
@@ -24,7 +23,6 @@ class TestLessonPlayed final : public QObject {
     std::unique_ptr<test::WindowFolder> folder_;
     std::unique_ptr<MainWindow> window_;
     QStringList problems_;
-    const test::Part part_;
 
     void report(const QString& problem) {
         problems_ << QString("page %1: %2").arg(test::LessonStudent(*window_).page() + 1).arg(problem);
@@ -89,31 +87,30 @@ class TestLessonPlayed final : public QObject {
         }
     }
 
-  public:
-    explicit TestLessonPlayed(test::Part part) : part_(part) {}
-
-  private Q_SLOTS:
-    void init() {
+    void openWindow() {
         problems_.clear();
         folder_ = std::make_unique<test::WindowFolder>(test::kEngine);
         window_ = folder_->open(false);
         window_->show();
         QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
     }
+
+  private Q_SLOTS:
+    void initTestCase() { QApplication::setStyle(QStringLiteral("Fusion")); }
     void cleanup() { window_.reset(); }
 
     void lesson_isPlayedToItsEnd_data() {
         QTest::addColumn<QString>("file");
-        QTest::addColumn<bool>("again");
         QFileInfoList files = QDir(test::sourcePath("resources/lessons")).entryInfoList({"[0-9]*.md"});
         files.prepend(QFileInfo(test::sourcePath("tests/app/released/lesson.md")));
-        const bool allAgain = test::exhaustive() || !qEnvironmentVariableIsEmpty("RONDO_SCREENSHOTS");
-        for (int i = part_.index; i < files.size(); i += part_.count)
-            QTest::newRow(qPrintable(files[i].fileName())) << files[i].filePath() << (allAgain || i % 3 == 0);
+        for (const QFileInfo& file : files) QTest::newRow(qPrintable(file.fileName())) << file.filePath();
     }
     void lesson_isPlayedToItsEnd() {
+        const bool again = test::exhaustive() || !qEnvironmentVariableIsEmpty("RONDO_SCREENSHOTS");
+        if (!again) SKIP_UNLESS_ROW("03-ring.md", "05-pipeline.md", "14-cluster.md");
+        openWindow();
+        if (QTest::currentTestFailed()) return;
         QFETCH(QString, file);
-        QFETCH(bool, again);
         const RunSpec labSettings = window_->document().validSpec();
         window_->openLesson(file);
         QVERIFY2(window_->inLesson(), qPrintable(window_->messages().text()));
@@ -141,9 +138,7 @@ class TestLessonPlayed final : public QObject {
     }
 };
 
-RONDO_TEST_MAIN(int argc, char** argv) {
-    return test::runPart<TestLessonPlayed>(argc, argv);
-}
+RONDO_TEST(TestLessonPlayed)
 
 }  // namespace tst_lesson_played
 

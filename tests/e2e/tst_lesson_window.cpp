@@ -6,6 +6,7 @@
 #include <QTimer>
 #include <QToolTip>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/lesson_student.h"
 #include "tests/support/window/on_screen.h"
@@ -200,6 +201,7 @@ class TestLessonWindow final : public QObject {
     }
 
     void back_showsThePagesOwnRun_alsoAfterARestartThatIsUndone() {
+        SKIP_UNLESS_EXHAUSTIVE();
         playUpTo(1);
         QVERIFY(student().completePage());
         showWindow();
@@ -245,6 +247,7 @@ class TestLessonWindow final : public QObject {
     }
 
     void questionPage_revealsNothing_andRunsOnlyOnceItIsSettled() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(student().click("lessonSkip") && student().page() == 1);
         QVERIFY(student().clickMain() &&
                 student().waitForRuns());  // the skipped run, which the question needs
@@ -277,6 +280,7 @@ class TestLessonWindow final : public QObject {
     }
 
     void lastPage_copiesItsCode_andLeadsToTheNextLesson() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(student().goTo(4) && student().click("copyCode"));
         QCOMPARE(QGuiApplication::clipboard()->text(), "dist.all_reduce(grad)  # sums over <all> ranks\n");
         QVERIFY(savedWorksheet().contains("Ada") && student().player().progress().student == "Ada");
@@ -291,6 +295,7 @@ class TestLessonWindow final : public QObject {
     }
 
     void lessonOfFormat1_showsSettingsAndPanels_andTrainsALostModelAgain() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->openLesson(folder_->write("panels.md", kLessonOfFormat1));
         QVERIFY(student().player().step() == Step::Apply);
         QVERIFY(test::comesToShow(student().screen(), "Workers: "));

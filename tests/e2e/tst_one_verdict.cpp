@@ -2,6 +2,7 @@
 #include <QJsonArray>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/keep_picture.h"
@@ -102,6 +103,7 @@ class TestOneVerdict final : public QObject {
             folder_.write("sizes.py", start + "dist.all_reduce(torch.ones(1 + dist.get_rank()))\n"));
     }
     void everyKindOfRun() {
+        SKIP_UNLESS_ROW("attack", "deadlock", "trace");
         QFETCH(QStringList, command);
         QFETCH(QString, kind);
         QFETCH(QString, words);
@@ -133,6 +135,7 @@ class TestOneVerdict final : public QObject {
                                  << "speed";
     }
     void olderRecording_getsItsVerdictWhenItIsOpened() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(QString, file);
         QFETCH(QString, kind);
         const QString recording = sourcePath("tests/") + file;
@@ -142,6 +145,7 @@ class TestOneVerdict final : public QObject {
     }
 
     void prediction_isTheSameInTheTerminalAndTheWindow() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const char* example :
              {"byzantine-clients", "zero-does-not-fit", "top-k", "break-sum", "two-racks"}) {
             const QJsonObject verdict = execute({"predict", example, "--json"}).json()["verdict"].toObject();

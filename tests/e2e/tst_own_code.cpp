@@ -9,6 +9,7 @@
 #include <QToolButton>
 
 #include "engine/outside/exercise/exercise.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/keep_picture.h"
 #include "tests/support/window/on_screen.h"
@@ -97,6 +98,7 @@ class TestOwnCode final : public QObject {
     }
 
     void deadlock_isMarked_andItsRecordingCannotRun() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const auto settings = window_->document().json();
         runFile(writeScript("dist.send(x, (dist.get_rank() + 1) % 4)"));
         QVERIFY(showsResult());
@@ -119,6 +121,7 @@ class TestOwnCode final : public QObject {
     }
 
     void script_takesItsForm_andRunsBesideThePreviousRunWhenSaved() {
+        SKIP_UNLESS_EXHAUSTIVE();
         runFile(writeScript("dist.all_reduce(x); rondo.log(loss=2)"));
         QVERIFY(showsResult());
         QVERIFY(window_->panels().curves()->isVisible());
@@ -134,6 +137,7 @@ class TestOwnCode final : public QObject {
     }
 
     void endlessScript_isStopped() {
+        SKIP_UNLESS_EXHAUSTIVE();
         runFile(writeScript("print('looping')\nwhile True: pass"));
         QTRY_VERIFY_WITH_TIMEOUT(labelsOf(*window_).contains("looping"), 60'000);
         const auto* progress = window_->findChild<OutsideJob*>();
@@ -144,6 +148,7 @@ class TestOwnCode final : public QObject {
     }
 
     void anExercise_showsItsStatement_thenItsGrade_andIsTickedWhenSolved() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString file =
             QString::fromStdString(*startExercise(*findExercise("broadcast"), scripts_.path().toStdString()));
         window_->openFile(file);
@@ -179,6 +184,7 @@ class TestOwnCode final : public QObject {
     }
 
     void anEdit_isSavedAndRun_andReplacesNoNewerVersion() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString file = writeScript("dist.barrier()\n");
         runFile(file);
         QVERIFY(showsResult());
@@ -232,6 +238,7 @@ class TestOwnCode final : public QObject {
     }
 
     void tracesFromTheDialog_showTheirCpus_andOneStepTime() {
+        SKIP_UNLESS_EXHAUSTIVE();
         // Each GPU waits 4 ms for its CPU. Rank 0 also waits 6 ms for the profiler of rank 1.
         QString names;
         for (const int rank : {0, 1}) {
@@ -267,6 +274,7 @@ class TestOwnCode final : public QObject {
     }
 
     void severalDroppedTraces_openAsOneJob() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QList<QUrl> urls;
         for (const char* file :
              {"record.py", "slow-data-loader/rank1.json.gz", "slow-data-loader/rank2.json.gz"})
@@ -283,6 +291,7 @@ class TestOwnCode final : public QObject {
     }
 
     void aScriptOnThisPc_isShownLive_andThenSimulatedBesideIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         // It goes on until the window has shown it, which a simulated run does not wait for.
         runFile(writeScript(R"(import os, time
 model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(64, 64))
@@ -324,6 +333,7 @@ for step in range(12):
     }
 
     void aWatchedJob_showsItsStepTime_andWhoPaused() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString records = scripts_.filePath("paused");
         const char* const plant =
             "import random, sys, watch_records as w; w.plant_delay(sys.argv[1], random.Random(1), "

@@ -2,6 +2,7 @@
 #include <QTableView>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/window_folder.h"
@@ -112,6 +113,7 @@ class TestOwnDemo final : public QObject {
     }
 
     void anExperiment_keepsItsRuns_asLongAsTheirRecordings() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->openFile(write({}));
         for (const int workers : {2, 3, 4}) {
             window_->document().setWorkers(workers);
@@ -140,6 +142,7 @@ class TestOwnDemo final : public QObject {
     }
 
     void runsInTheBackground_areKeptToo_andRunsComparesThemAll() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString file = write(demo_);
         window_->openFile(file);
         QVERIFY(settles() && clickInForm(window_->setup(), "Run all") && settles());
@@ -159,6 +162,7 @@ class TestOwnDemo final : public QObject {
     }
 
     void anotherStrategy_isJudgedBySpeed_withBothStepsOnOneScale() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->openFile(write(R"(, "cluster": {"device_gflops": 0.001})"));
         QVERIFY(run());
         window_->document().chooseStrategy(Strategy::Zero);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
@@ -71,6 +72,7 @@ class tst_race_training : public QObject {
     }
 
     void twoSchedules_standSideBySide_evenIfEquallyFast() {
+        SKIP_UNLESS_EXHAUSTIVE();
         choose({ScheduleChoice::GPipe, ScheduleChoice::OneFOneB});
         QVERIFY(test::clickOn(panel(), "Train"));
         QVERIFY(test::comesToShow(*window_, "4 activations with 1F1B, and 8 with GPipe"));
@@ -79,6 +81,7 @@ class tst_race_training : public QObject {
     }
 
     void scheduleThatCantBeTrained_isNamed_andTheOthersTrain() {
+        SKIP_UNLESS_EXHAUSTIVE();
         // Only the order by hand has 3 micro-batches, into which 32 samples can't be divided.
         choose({ScheduleChoice::GPipe, ScheduleChoice::OneFOneB, ScheduleChoice::Hand},
                "F0 F1 F2 BW0 BW1 BW2\nF0 BW0 F1 BW1 F2 BW2");

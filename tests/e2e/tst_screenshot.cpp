@@ -6,6 +6,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -34,6 +35,7 @@ class TestScreenshot final : public QObject {
         QTest::newRow("second") << "after-0.2s.png";
     }
     void unwritablePicture_isExitCode1() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QString, name);
         QDir(folder_.path()).mkpath("pictures/" + name);  // a folder stands in its place
         QCOMPARE(rondo(), 1);
@@ -47,6 +49,7 @@ class TestScreenshot final : public QObject {
             QString(test::sourcePath("resources/recordings/welcome.rondo")));
     }
     void unsavedSettings_areKept_andDelayNothing() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QStringList, arguments);
         QDir(folder_.path()).mkpath("config/Rondo");
         const QString mine = folder_.filePath("mine.json"),
@@ -69,6 +72,7 @@ class TestScreenshot final : public QObject {
             << QByteArray("WAYLAND_DISPLAY=missing") << QByteArray("ayland");
     }
     void missingDisplay_isNamedWithWhatToDo() {
+        SKIP_UNLESS_ROW("X11 without a server", "Wayland without a server");
         QFETCH(QByteArray, variable);
         QFETCH(QByteArray, says);
         auto environment = test::headlessIn(folder_);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
@@ -92,6 +93,7 @@ class TestSideBySide final : public QObject {
     }
 
     void aRemedy_runsBesideThePresentRun() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("server-or-ring-straggler");
         window_->document().change("stop.steps", 40, false);
         QVERIFY(clickOn(*window_, "Run"));
@@ -114,6 +116,7 @@ class TestSideBySide final : public QObject {
     }
 
     void theTable_showsWhatDiffers_alsoAfterARestart() {
+        SKIP_UNLESS_EXHAUSTIVE();
         open("zero-does-not-fit");
         std::vector<RunSpec> stages;
         for (const auto& spec : window_->setup().questionPage().alternatives())
@@ -156,6 +159,7 @@ class TestSideBySide final : public QObject {
     }
 
     void sweepOfMicroBatches_followsTheBubblesFormula() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const ChartSpec chart = sweep("pipeline-gpipe", "Micro-batches");
         QCOMPARE(chart.y.title, QString("Bubble"));
         for (std::size_t i = 0; i < chart.xs.size(); ++i)
@@ -164,6 +168,7 @@ class TestSideBySide final : public QObject {
     }
 
     void sweepOfTheZeroStage_showsWhichStageFits() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const ChartSpec chart = sweep("zero-does-not-fit", "ZeRO stage");
         QCOMPARE(chart.y.title, QString("Memory"));
         for (std::size_t stage = 0; stage < 4; ++stage)

@@ -2,6 +2,7 @@
 #include <QProgressDialog>
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/lesson_student.h"
@@ -78,6 +79,7 @@ class TestWebExports final : public QObject {
     }
 
     void courseExport_showsItsProgress_andCancelWritesNothing() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const WindowFolder folder(kEngine);
         const auto window = folder.open(false);
         window->show();

@@ -1,6 +1,7 @@
 // Worksheets of lessons that were played in the window, with the pictures of real runs.
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/lesson_student.h"
 #include "tests/support/window/window_folder.h"
@@ -107,6 +108,7 @@ class TestWorksheetSaved final : public QObject {
     }
 
     void lessonOfFormat1_hasThePictureOfItsPanel() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const WindowFolder folder(kEngine);
         const auto window = folder.open(false);
         window->show();

@@ -3,6 +3,7 @@
 window_probe.cpp says what is on the screen. Any warning or error message fails the journey.
 """
 import contextlib
+import functools
 import json
 import os
 import re
@@ -17,6 +18,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 120
+
+parse_once = functools.lru_cache(maxsize=1)(json.loads)  # A frame is read many times.
 
 
 class Journey(unittest.TestCase):
@@ -52,7 +55,7 @@ class Journey(unittest.TestCase):
 
     def state(self):
         self.assertIsNone(self.rondo.poll(), "the window has ended")
-        state = json.loads(self.probe.read_text()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": []}
+        state = parse_once(self.probe.read_bytes()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": []}
         self.assertEqual([problem for problem in state["problems"] if problem not in self.expected_problems], [])
         return state
 

@@ -10,6 +10,14 @@ class Classroom(Journey):
         self.click(".*", path)
         self.xdotool("key", "ctrl+a", "type", "--", text)
 
+    def set_steps(self, steps):
+        def field_in_sight():
+            self.xdotool("mousemove", 30, 400, "click", "--repeat", 3, "--delay", 10, 5)
+            return [each for each in self.widgets(r"\d+") if each.get("accessibleName") == "Steps" and each["box"][3] > 20]
+        self.xdotool(*self.point(self.until(field_in_sight, "scrolling to Steps")[0]), "click", 1)
+        self.xdotool("key", "ctrl+a", "type", steps)
+        self.xdotool("key", "Return")
+
     def test_start_workers_train_and_keep_the_code(self):
         room = SshRoom(self)
         self.start()
@@ -40,6 +48,9 @@ class Classroom(Journey):
         self.click("Close", "StartWorkersDialog")
 
         self.click("Lab", "TopBar")
+        self.click("Optimiser", "SummaryRow")
+        self.set_steps(1_000_000)  # Only Stop can end this run.
+        self.click(".*", "formBack")
         self.click("Run", "TopBar")
         self.click(".*class.*", "QMessageBox.*QPushButton")
         self.click("Class", "TopBar")
@@ -47,9 +58,9 @@ class Classroom(Journey):
         self.find("relayed to pc3")
         self.find("at least .*bit/s")
         self.click("Lab", "TopBar")
-        # The run may have finished by now, which disables Stop.
-        self.find(r".*step [1-9]\d.*|Finished.*", "TopBar")
-        self.xdotool(*self.point(self.widgets("Stop", "TopBar")[0]), "click", 1)
+        self.find(r".*step [1-9]\d.*", "TopBar")
+        self.click("Stop", "TopBar")
+        self.find("Stopped.*", "TopBar")
         self.click("Simulate this class")
         self.find("The settings now simulate this class.* may be faster.*")
         self.assertTrue(self.find("Simulated")["checked"])

@@ -3,9 +3,11 @@ import json
 import re
 import unittest
 
+from depth import EXHAUSTIVE
 from journey import ROOT, Journey
 
 EXAMPLES = json.loads((ROOT / "resources/runs/presets.json").read_text())
+QUICK_EXAMPLES = "pipeline-gpipe.json", "serve-burst.json"
 
 
 class InTheLab(Journey):
@@ -91,7 +93,8 @@ class FeaturedExamples(InTheLab):
 
     def test_each_control_moves_during_a_run_and_after_it(self):
         self.start()
-        for example in sorted((each for each in EXAMPLES if "featured" in each), key=lambda each: each["featured"]):
+        featured = sorted((each for each in EXAMPLES if "featured" in each), key=lambda each: each["featured"])
+        for example in featured if EXHAUSTIVE else [each for each in featured if each["file"] in QUICK_EXAMPLES]:
             print(example["title"], flush=True)
             # The first control may choose a kind that the others do not apply to.
             labels = [control["label"] for control in reversed(example["controls"])]

@@ -9,6 +9,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from depth import exhaustive_only
 from journey import BUILD, PATIENCE
 from ssh_room import PASSWORD, SshRoom, free_port, wait_until
 
@@ -54,6 +55,7 @@ class OverSsh(Terminal):
         askpass.chmod(0o755)
         self.environment["SSH_ASKPASS"] = str(askpass)
 
+    @exhaustive_only
     def test_a_shared_home_gets_one_copy_which_later_classes_reuse(self):
         self.assertEqual(self.output(self.launch("bare@pc[1-2]\nbare@pc3 slots=2\n", 4)).count("copying, 0%"), 1)
         [copy] = (self.room.home("bare") / ".cache/rondo/workers").iterdir()
@@ -66,6 +68,7 @@ class OverSsh(Terminal):
         (copy / "glibc/loader").unlink()
         self.assertIn("does not run there (glibc 2.", self.output(self.launch("bare@pc1", 1), 1))
 
+    @exhaustive_only
     def test_bad_machines_get_a_reason_and_the_others_train(self):
         text = self.output(self.launch("off, changed, other@board, new1, wall@pc1, pc2", 6))
         for line in ("off: failed: .*refused", "changed: failed: its host key has changed", "board: failed: .*riscv64",
@@ -83,11 +86,13 @@ class OverSsh(Terminal):
         self.assertEqual((self.room.log().count("Failed password"), self.room.log().count("Accepted password")), (1, 3))
         self.assertNotIn(PASSWORD, text)
 
+    @exhaustive_only
     def test_a_declined_key_is_not_stored(self):
         self.answer("no")
         self.assertIn("you did not accept its host key", self.output(self.launch("new1", 1), 1))
         self.assertNotIn("new1", (self.room.folder / "known").read_text())
 
+    @exhaustive_only
     def test_a_killed_host_takes_its_workers_along(self):
         host = self.launch("pc1 slots=2", 3)
         wait_until(lambda: "2 of 3" in host.text())
@@ -110,6 +115,7 @@ class WithoutSsh(Terminal):
             self.assertNotIn("relayed", self.output(host))
         self.assertIsNone(worker.poll())
 
+    @exhaustive_only
     def test_a_worker_gives_up_on_a_silent_host(self):
         host = self.host(1, "--set", "stop.steps=100000000")
         invitation = wait_until(lambda: re.search("worker --join .*", host.text()))[0]

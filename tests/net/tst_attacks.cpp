@@ -313,7 +313,7 @@ class TestAttacks : public QObject {
     void slowHandshake_endsAtItsDeadline() {
         QFETCH(QByteArray, bytes);
         HostOptions options = quickHost();
-        options.handshake = 300ms;
+        options.handshake = 2s;  // The scene's own members must join within it.
         Scene scene(options);
         RawSocket eve = scene.stranger();
         if (QByteArray(QTest::currentDataTag()) == "pings, no hello") {

@@ -167,7 +167,7 @@ class TestBrowsers final : public QObject {
 
     void oversizedOrUnfinishedRequest_getsNothing() {
         HostOptions options = withBrowsers();
-        options.handshake = 100ms;
+        options.handshake = 2s;
         const Teacher teacher(options);
         for (const std::string& request :
              {get("/?" + std::string(9000, 'x')), std::string("GET / HTTP/1.1\r\n")})
@@ -284,7 +284,7 @@ class TestBrowsers final : public QObject {
 
     void silentBrowser_isDropped() {
         HostOptions options = withBrowsers();
-        options.browser.silence = 50ms;
+        options.browser.silence = 1s;
         Teacher teacher(options);
         QVERIFY(teacher.browser().readToEnd());
         QVERIFY(teacher.untilPresent(0));

@@ -18,7 +18,7 @@ struct PatientMember {
     PatientMember(const TestRoom& room, std::uint16_t port) {
         MemberOptions options{.url = {false, "127.0.0.1", port}, .code = room.place.code, .name = "ann"};
         options.heartbeat = 20ms;
-        options.silence = 400ms;
+        options.silence = 1s;
         MemberHandlers handlers;
         handlers.joined = [this](const Welcome&) { notes.note([&] { joined = true; }); };
         handlers.closed = [this](const MemberEnd& how) { notes.note([&] { end = how; }); };
@@ -41,12 +41,12 @@ class TestLiveness : public QObject {
   private Q_SLOTS:
     void silentMember_isLost() {
         HostOptions options = quickHost();
-        options.silence = 200ms;
+        options.silence = 1s;
         TestRoom room(options);
         FrozenMember ann(room, "ann");
         QVERIFY(ann.untilJoined());
         QVERIFY(room.untilState(1, MemberState::Lost));
-        QCOMPARE(room.latest(1).detail, std::string("nothing received for 200 ms"));
+        QCOMPARE(room.latest(1).detail, std::string("nothing received for 1 s"));
         QCOMPARE(room.notes.look([&] { return room.gone.size(); }), std::size_t{1});
     }
 

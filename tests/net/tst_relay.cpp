@@ -5,6 +5,7 @@
 #include "engine/comm/collectives/collectives.h"
 #include "net/membership/relay.h"
 #include "net/security/authentication.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/net/raw_socket.h"
 #include "tests/support/net/test_proxy.h"
 #include "tests/support/net/test_room.h"
@@ -161,6 +162,7 @@ class TestRelay : public QObject {
         QTest::newRow("encrypted") << false << true;
     }
     void oddEmptyAndLargeMessages_goThroughTheHost() {
+        SKIP_UNLESS_ROW("no address known");
         QFETCH(bool, hasAddress);
         QFETCH(bool, secure);
         const Exchange exchange(2, {}, secure);

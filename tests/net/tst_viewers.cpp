@@ -6,6 +6,7 @@
 #include "engine/events/event_blocks.h"
 #include "engine/events/recording.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/net/test_room.h"
 #include "tests/support/places.h"
 #include "tests/support/samples/made_events.h"
@@ -233,6 +234,7 @@ class TestViewers : public QObject {
     }
 
     void viewerThatDoesNotRead_takesBoundedMemory_andDelaysNoOther() {
+        SKIP_UNLESS_EXHAUSTIVE();
         HostOptions options = quickViewers();
         options.silence = 10s;
         TestRoom room(options);
@@ -339,11 +341,13 @@ class TestViewers : public QObject {
     }
 
     void twoHundredViewers_allGetEverything() {
+        SKIP_UNLESS_EXHAUSTIVE();
         TestRoom room(quickViewers());
         std::vector<std::unique_ptr<Watcher>> watchers;
         watchers.reserve(200);
-        for (int i = 0; i < 200; ++i) watchers.push_back(std::make_unique<Watcher>(room));
-        for (const auto& watcher : watchers) QVERIFY(watcher->untilJoined());
+        // One thread derives all keys, so a crowd would miss the handshake's deadline on a busy machine.
+        for (int i = 0; i < 200; ++i)
+            QVERIFY(watchers.emplace_back(std::make_unique<Watcher>(room))->untilJoined());
         const std::vector<Event> run = rondo::test::madeRun(5000);
         QElapsedTimer timer;
         timer.start();

@@ -51,6 +51,24 @@ const std::string kUpgrade =
 
 }  // namespace
 
+/// Two ranks try to connect until rank 0 has refused a call. Neither may have a connection by then.
+void connectUntilRefused(const auto& listeners, const std::function<void(net::WorldPlan&)>& change) {
+    const std::stop_source stop;
+    const auto connect = [&](int rank) {
+        auto plan = planOf(rank, listeners);
+        plan.stop = stop.get_token();
+        change(plan);
+        return errorIn([&] { net::connectWorld(*listeners[static_cast<std::size_t>(rank)], plan); }).kind();
+    };
+    auto first = std::async(std::launch::async, connect, 0),
+         second = std::async(std::launch::async, connect, 1);
+    const bool refused = QTest::qWaitFor([&] { return listeners[0]->counts().refused > 0; }, 60'000);
+    stop.request_stop();
+    QVERIFY(refused);
+    QCOMPARE(first.get(), CommError::Kind::Cancelled);
+    QCOMPARE(second.get(), CommError::Kind::Cancelled);
+}
+
 class TestWsNetwork : public CommunicatorConformance {
     Q_OBJECT
   public:
@@ -417,7 +435,7 @@ class TestWsNetwork : public CommunicatorConformance {
         auto listeners = listenersFor(2);
         auto plan = planOf(1, listeners);
         listeners[0].reset();
-        plan.deadline = std::chrono::milliseconds(300);
+        plan.deadline = std::chrono::seconds(2);
         const CommError error = errorIn([&] { net::connectWorld(*listeners[1], plan); });
         QCOMPARE(error.kind(), CommError::Kind::Deadline);
         QVERIFY2(QString(error.what()).contains("rank 0") && QString(error.what()).contains("refused"),
@@ -448,17 +466,9 @@ class TestWsNetwork : public CommunicatorConformance {
 
     void wrongKey_preventsTheConnection() {
         const auto listeners = listenersFor(2);
-        std::vector<CommError::Kind> kinds(2);
-        onEveryRank(2, [&](int rank) {
-            auto plan = planOf(rank, listeners);
-            plan.deadline = std::chrono::milliseconds(500);
-            if (rank == 1) plan.peers[0].key[5] = '!';
-            kinds[static_cast<std::size_t>(rank)] =
-                errorIn([&] { net::connectWorld(*listeners[static_cast<std::size_t>(rank)], plan); }).kind();
+        connectUntilRefused(listeners, [](net::WorldPlan& plan) {
+            if (plan.rank.value == 1) plan.peers[0].key[5] = '!';
         });
-        QCOMPARE(kinds[0], CommError::Kind::Deadline);
-        QCOMPARE(kinds[1], CommError::Kind::Deadline);
-        QVERIFY(listeners[0]->counts().refused > 0);
     }
 
     void proxy_readsNothingOfEncryptedRanks_data() {
@@ -499,19 +509,12 @@ class TestWsNetwork : public CommunicatorConformance {
     void manInTheMiddle_isNotTakenForAPeer() {
         const auto listeners = listenersFor(2, Wire::Encrypted);
         const net::test::TestProxy eve(listeners[0]->port(), net::test::TestProxy::Does::OpensTls);
-        std::vector<CommError::Kind> kinds(2);
-        onEveryRank(2, [&](int rank) {
-            auto plan = planOf(rank, listeners);
-            plan.deadline = std::chrono::milliseconds(700);
+        connectUntilRefused(listeners, [&](net::WorldPlan& plan) {
             plan.reverseAfter = std::chrono::hours(1);
-            if (rank == 1) plan.peers[0].port = eve.port();
-            kinds[static_cast<std::size_t>(rank)] =
-                errorIn([&] { net::connectWorld(*listeners[static_cast<std::size_t>(rank)], plan); }).kind();
+            if (plan.rank.value == 1) plan.peers[0].port = eve.port();
         });
-        QCOMPARE(kinds, (std::vector{CommError::Kind::Deadline, CommError::Kind::Deadline}));
         // The handshake reached the proof, which is bound to another certificate.
         QVERIFY(QString::fromStdString(eve.read()).contains("rondo.p1"));
-        QVERIFY(listeners[0]->counts().refused > 0);
     }
 
     void plainAndEncryptedRanks_dontConnect() {

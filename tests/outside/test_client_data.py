@@ -7,6 +7,7 @@ import unittest
 
 import torch
 from command_line import ROOT, CommandLineTest
+from depth import exhaustive_only
 from PIL import Image
 
 SIZES = {"east": 300, "north, 2": 200, "west": 60}
@@ -77,11 +78,13 @@ class ClientData(CommandLineTest):
         self.assertEqual(report["data"]["classes"], ["day", "night"])
         self.assertEqual(sum(client["test_samples"] for client in report["clients"]), 12)
 
+    @exhaustive_only
     def test_classes_deep_below_a_folder_beside_the_docs(self):
         self.images("set/raw/v2/day", "set/raw/v2/night")
         self.images("set/docs", count=2)
         self.assertEqual(self.json("run", "set", "--set=stop.steps=1")["data"]["classes"], ["day", "night"])
 
+    @exhaustive_only
     def test_totals_and_titles_change_nothing(self):
         def fingerprint(text):
             return self.json("run", self.write("one.csv", text), "--set=stop.steps=1")["data"]["fingerprint"]
@@ -107,12 +110,14 @@ class ClientData(CommandLineTest):
                                                "stop": {"steps": 4}, "data": {**data, "path": str(file)}, **more}))
             self.assertEqual(self.json("run", "run.json", "--resume", file.with_suffix(".ckpt"))["steps"], 4)
 
+    @exhaustive_only
     def test_a_resumed_run_cannot_add_the_row_of_totals(self):
         run = "run", ROOT / "tests/outside/released/readings/total.csv", "--set", "workers=1"
         self.cli(*run, "--set", 'stop={"steps":2}', "--checkpoint", "state.ckpt")
         self.cli(*run, "--set", 'stop={"steps":4}', "--set", "data.keep_totals=true", "--resume", "state.ckpt", code=2)
         self.assertIn("checkpoint", self.last.stderr)
 
+    @exhaustive_only
     def test_a_checkpoint_resumes_on_a_copy_after_its_data_has_gained_a_client(self):
         whole = self.json("run", "sites", "--set=stop.rounds=4")
         self.cli("run", "sites", "--set=stop.rounds=2", "--checkpoint", "state.ckpt")
@@ -137,6 +142,7 @@ class ClientData(CommandLineTest):
         self.write("sites/._west.csv", "\0")
         self.assertEqual(self.train()["weights_sha256"], expected)
 
+    @exhaustive_only
     def test_a_shuffled_split_has_no_client_feature_and_only_estimates(self):
         kept, shuffled = self.train(), self.train("split.kind=iid")
         self.assertEqual(shuffled["parameters"], kept["parameters"])
@@ -151,6 +157,7 @@ class ClientData(CommandLineTest):
         self.assertEqual([client["name"] for client in report["clients"]], ["EU", "NA"])
         self.assertEqual([column["name"] for column in report["data"]["columns"] if column["role"] == "feature"], ["a", "b"])
 
+    @exhaustive_only
     def test_an_error_names_the_clients_file(self):
         for text, message in (("a,label\n1,ill\n2,well\n", "west.csv: lacks b, a column of east.csv"),
                               ("a,b,label\n\n1,2,ill\n3,,well\n", "line 4 of west.csv")):

@@ -1,9 +1,10 @@
-"""Every exercise with two right solutions, a wasteful one, the laziest one, a wrong one and its starter. `-k NAME` tests one exercise."""
+"""Every exercise with a right and a wrong solution, and under --all with another right one, a wasteful one, the laziest and its starter."""
 import functools
 import unittest
 from pathlib import Path
 
 from command_line import CommandLineTest
+from depth import EXHAUSTIVE
 
 SOLUTIONS = Path(__file__).resolve().parent / "solutions"
 # The last target at the largest world size (in ns, or else in messages), the feedback on wasteful.py, and an edit that breaks right.py.
@@ -48,14 +49,16 @@ class Exercises(CommandLineTest):
         self.assertTrue(any(cost["workers"] % 2 for cost in costs))
         if name != "ring-attention":  # its targets leave room for temporary tensors and for a second message
             self.assertTrue(all(cost["measured"] > 0.999 * cost["target"] for cost in costs), costs)
+        wrong = self.write("wrong.py", (SOLUTIONS / name / "right.py").read_text().replace(*edit))
+        self.assertEqual(self.json("exercise", "check", name, wrong, code=1)["problem"]["kind"], "wrong_result")
+        if not EXHAUSTIVE and name != "broadcast":
+            return
 
         self.assertTrue(self.json("exercise", "check", name, SOLUTIONS / name / "also_right.py")["passed"])
         wasteful = self.json("exercise", "check", name, SOLUTIONS / name / "wasteful.py", code=1)
         self.assertTrue(wasteful["correct"], wasteful)
         self.assertIn(feedback, wasteful["feedback"])
         self.assertRegex(self.json("exercise", "check", name, SOLUTIONS / name / "lazy.py", code=1)["feedback"], LAZY[name])
-        wrong = self.write("wrong.py", (SOLUTIONS / name / "right.py").read_text().replace(*edit))
-        self.assertEqual(self.json("exercise", "check", name, wrong, code=1)["problem"]["kind"], "wrong_result")
 
         starter = self.json("exercise", "start", name, "new/folder")["file"]
         self.assertIn("NotImplementedError", self.json("exercise", "check", name, starter, code=1)["feedback"])

@@ -9,6 +9,7 @@ import zipfile
 from pathlib import Path
 
 from command_line import ROOT, CommandLineTest, manual_example
+from depth import exhaustive_only
 
 SHIFT = "w = d.isend(x + 0, (d.get_rank() + 1) % d.get_world_size()); d.recv(x); w.wait()"
 FEDAVG = """import torch, torch.distributed as d
@@ -124,6 +125,7 @@ class Grading(CommandLineTest):
         self.assertEqual(sorted((row["student_id"], row["points"]) for row in rows),
                          [("04417", "10"), ("Qw7Zr", "7.5"), ("Td5Ve", "0"), ("k3Xp9", "10")])
 
+    @exhaustive_only
     def test_values_must_not_depend_on_the_timing_or_on_lucky_sizes(self):
         self.checked("fedavg", FEDAVG, passes=True)  # It reuses a tensor before wait(), but after the replies.
         halving = (Path(__file__).with_name("solutions") / "halving-doubling/right.py").read_text()
@@ -152,6 +154,7 @@ class Grading(CommandLineTest):
         self.write("in/a.ipynb", notebook(*cells, solution()))
         self.assertEqual((row := self.grades()["a"])["passed"], "1", row)
 
+    @exhaustive_only
     def test_a_check_may_use_pytorchs_names_and_is_told_of_its_mistakes(self):
         check = manual_example("exercises.md", "Check(")
         swap = solution("d.all_to_all_single(x, x + 0, *[[1000 * (peer != d.get_rank()) for peer in range(2)]] * 2)")
@@ -164,6 +167,7 @@ class Grading(CommandLineTest):
                 self.own_exercise(check.replace('["send", "recv"]', allowed) + extra)
                 self.assertRegex(self.checked("./shift", code, passes)["feedback"], words)
 
+    @exhaustive_only
     def test_common_mistakes_are_named(self):
         solutions = ROOT / "tests/outside/solutions"
         for name, old, new, words in (
@@ -178,6 +182,7 @@ class Grading(CommandLineTest):
         to_itself = (solutions / "all-to-all/right.py").read_text().replace("range(1, size)", "range(size)")
         self.assertIn("its own rank, which makes Gloo", self.checked("all-to-all", to_itself, passes=True)["feedback"])
 
+    @exhaustive_only
     def test_a_faulty_check_gives_no_grade(self):
         start = "from rondo.exercise import Check\ncheck = Check()\nx = check.values(check.rank, 4)\n"
         self.write("in/right.py", solution())
@@ -213,6 +218,7 @@ class Grading(CommandLineTest):
         self.assertEqual(self.json("replay", stored / "script.rondo")["traffic"]["payload_bytes"], 2 * 2**20)
         self.assertEqual(self.json("replay", stored / "trace.rondo")["ranks"], [1])
 
+    @exhaustive_only
     def test_shortcuts_are_incorrect(self):
         through_files = ("torch.save(x, f'{d.get_rank()}.pt'); d.barrier(); "
                          "x.copy_(sum(torch.load(f'{rank}.pt') for rank in range(d.get_world_size())))")

@@ -15,6 +15,7 @@ from pathlib import Path
 import nbclient
 import nbformat
 from command_line import CLI, PYTHON, ROOT, CommandLineTest, manual_example
+from depth import exhaustive_only
 
 SOLUTIONS = ROOT / "tests/outside/solutions/broadcast"
 ENVIRONMENT = {"PATH": f"{Path(PYTHON).parent}:{os.defpath}", "PIP_NO_INDEX": "1", "PIP_NO_CACHE_DIR": "1", "LANG": "C.UTF-8"}
@@ -79,6 +80,7 @@ class Homework(CommandLineTest):
         outputs = notebook.cells[-1].outputs
         return "".join(each.get("text", "") for each in outputs), [each.data["image/svg+xml"] for each in outputs if "data" in each]
 
+    @exhaustive_only
     def test_a_notebook_shows_the_grade_that_it_gets_when_handed_in(self):
         file = self.export("broadcast", "notebook")
         right, pictures = self.execute(file, (SOLUTIONS / "right.py").read_text(), "class/right.ipynb")
@@ -93,6 +95,7 @@ class Homework(CommandLineTest):
         self.assertIn(grades[1]["feedback"].replace("wrong.ipynb", "broadcast.py"), wrong)
         self.assertIn("use the .ipynb file", grades[2]["feedback"])
 
+    @exhaustive_only
     def test_a_teachers_notebook_carries_its_check_but_no_solution(self):
         file = self.export(self.own_exercise(), "notebook")
         self.assertEqual(json.loads(self.last.stdout)["left_out"], ["grades.csv", "solution.py", "submissions"])
@@ -119,6 +122,7 @@ class Homework(CommandLineTest):
             self.assertEqual([sum(test[key] for test in results["tests"]) for key in ("score", "max_score")], [results["score"], 10])
         return results
 
+    @exhaustive_only
     def test_the_autograder_gives_every_submission_a_score_and_a_reason(self):
         archive = zipfile.ZipFile(self.export(self.own_exercise(), "gradescope", "--points", 10))
         for entry in archive.infolist():

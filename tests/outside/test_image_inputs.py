@@ -6,6 +6,7 @@ import unittest
 import numpy
 import torch
 from command_line import ROOT, CommandLineTest
+from depth import exhaustive_only
 from PIL import Image
 from torch import nn
 
@@ -43,6 +44,7 @@ class ImageInputs(CommandLineTest):
     def assert_tested_on(self, report, x):
         self.assertAlmostEqual(report["test_loss"], nn.functional.cross_entropy(self.model(x[80:]), self.y[80:]).item(), 5)
 
+    @exhaustive_only
     def test_given_and_computed_statistics(self):
         self.assert_tested_on(self.train(), self.stored / 255)
         self.assertIn("data.mean", self.last.stderr)
@@ -64,6 +66,7 @@ class ImageInputs(CommandLineTest):
             self.assertAlmostEqual(quantised["accuracy"], accuracy, delta=0.06)
         self.assert_tested_on(self.train("model.start_from=end.safetensors", weights="tuned.safetensors"), self.x)
 
+    @exhaustive_only
     def test_normalised_arrays_keep_their_values_unless_the_weights_were_trained_otherwise(self):
         self.save(self.x)
         self.assert_tested_on(self.train(), self.x)
@@ -71,6 +74,7 @@ class ImageInputs(CommandLineTest):
         self.assert_tested_on(self.train("data.keep_values=false"), levels)
         self.assert_tested_on(self.train("model.start_from=end.safetensors", weights="tuned.safetensors"), levels)
 
+    @exhaustive_only
     def test_augmented_images_are_crops_and_mirror_images(self):
         """With zero weights, a step on one image leaves that image in the weights."""
         self.save(self.stored[:1].expand(120, -1, -1, -1))
@@ -88,6 +92,7 @@ class ImageInputs(CommandLineTest):
             seen.add(which.item())
         self.assertTrue(len(seen) > 4 and min(seen) < 9 <= max(seen), seen)
 
+    @exhaustive_only
     def test_refusals(self):
         for words, *changes in (("2 values.*3 channels", "data.mean=[0.1,0.2]"), ("data.std.0", "data.std=[0]"),
                                 ("divide.*by 255", "data.mean=125"), ("less than the image size", "data.random_crop=8"),
@@ -95,6 +100,7 @@ class ImageInputs(CommandLineTest):
                                 ("only to images", 'model={"kind":"mlp"}', "data.read_as=table", "data.random_flip=true")):
             self.assertRegex(self.cli("run", "run.json", *(f"--set={change}" for change in changes), code=2).stderr, words)
 
+    @exhaustive_only
     def test_time_series_are_not_images(self):
         windows = torch.randn(120, 16, 16) * torch.tensor([0.01, 50] * 8) + self.y.view(-1, 1, 1) * 0.03
         for x in windows, windows.transpose(1, 2), windows[:, :, :3]:

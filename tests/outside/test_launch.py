@@ -4,6 +4,7 @@ import subprocess
 import unittest
 
 from command_line import CLUSTER, INIT, PYTHON, ROOT, CommandLineTest, manual_example
+from depth import exhaustive_only
 
 TRAINING = """
         import copy
@@ -97,12 +98,14 @@ class Launch(CommandLineTest):
         self.assertAlmostEqual(phases["backward_input"], 3 * 7 * product, delta=1e-7)
         self.assertGreater(phases["update"], 0)
 
+    @exhaustive_only
     def test_example_hides_transfers_and_names_a_straggler(self):
         report = self.json("launch", ROOT / "resources/scripts/ddp.py", "--workers", 2,
                            "--set", 'cluster.overrides=[{"worker": 1, "speed": 0.5}]')
         self.assertEqual((report["bottleneck"]["kind"], report["bottleneck"]["rank"], report["steps"]), ("worker", 1, 10))
         self.assertGreater(report["overlap"][1], 0.4)
 
+    @exhaustive_only
     def test_ddp_options_and_zero_optimiser(self):
         self.launch(TRAINING + """
         from torch.distributed.algorithms.ddp_comm_hooks.default_hooks import allreduce_hook
@@ -116,6 +119,7 @@ class Launch(CommandLineTest):
             compare(model.parameters())
         """)
 
+    @exhaustive_only
     def test_fsdp2_dtensor_and_pipelining(self):
         if subprocess.run([PYTHON, "-c", "from torch.distributed.fsdp import fully_shard"], capture_output=True).returncode:
             self.skipTest("needs PyTorch 2.6 or later")
@@ -239,6 +243,7 @@ class Launch(CommandLineTest):
         self.assertIn("['--json', '[a,b]', '--'] red\\u001b]0;title", printed)
         self.assertEqual((self.folder / "3.txt").read_text(), "kept")
 
+    @exhaustive_only
     def test_manual_example_also_runs_without_rondo_cli(self):
         script = self.write("train.py", manual_example("pytorch-scripts.md", "rondo.span"))
         self.assertEqual(self.json("launch", script)["steps"], 5)

@@ -10,6 +10,7 @@ import unittest
 import numpy
 import torch
 from command_line import CLI, ROOT, CommandLineTest, manual_example
+from depth import exhaustive_only, sample
 from torch import nn
 from torch.nn import functional
 
@@ -89,11 +90,11 @@ class Models(CommandLineTest):
         load_weights(result, self.folder / "end.safetensors")
         return result
 
-    def halves(self, settings):
+    def halves(self, settings, steps=STEPS):
         """Which samples shared their batch statistics in each step. One-hot samples write that into a running mean."""
         self.save("marks.npz", torch.eye(SAMPLES))
         halves, before = [], 0
-        for step in range(1, STEPS + 1):
+        for step in range(1, steps + 1):
             self.write("marks.json", json.dumps({
                 "run_on": "simulated", "workers": 2, "batch": SAMPLES // 2, "data": {"kind": "npy", "path": "marks.npz"},
                 "model": {"kind": "layers", "layers": ["norm batch"]}, "stop": {"steps": step}, **settings}))
@@ -120,10 +121,10 @@ class Models(CommandLineTest):
 
     def test_five_steps_equal_pytorchs(self):
         batches = self.halves({})
-        clients = self.halves({"algorithm": {"kind": "federated", "clients": 2, "fraction": 0.5}})[:1] * STEPS
-        for make in cnn, resnet:
+        clients = self.halves({"algorithm": {"kind": "federated", "clients": 2, "fraction": 0.5}}, steps=1) * STEPS
+        for make in sample((resnet, cnn), 2):
             model = make()
-            for name, settings in STRATEGIES.items():
+            for name, settings in sample(STRATEGIES.items(), 3):
                 with self.subTest(model=make.__name__, strategy=name):
                     statistics = {"federated": "mean", "pipeline": "in turn"}.get(settings["algorithm"]["kind"], "first")
                     expected = self.reference(model, clients if name == "fedavg" else batches, statistics)
@@ -133,6 +134,7 @@ class Models(CommandLineTest):
                     self.assertLess(error, moved / 100)
                     self.assertAlmostEqual(self.report["test_loss"], functional.cross_entropy(expected(self.x / 2), self.y).item(), 3)
 
+    @exhaustive_only
     def test_dropout_and_augmentation_do_not_depend_on_the_strategy(self):
         model, augmented = mlp(), ("--set=data.random_crop=2", "--set=data.random_flip=true")
         expected = floats(self.trained(model, *augmented, workers=1))
@@ -144,6 +146,7 @@ class Models(CommandLineTest):
             with self.subTest(name):
                 torch.testing.assert_close(floats(self.trained(model, *augmented, **settings)), expected)
 
+    @exhaustive_only
     def test_dropout_zeroes_its_fraction_and_scales_the_rest(self):
         """With zero weights, a step on one image of ones leaves the mask in the weights."""
         self.save("data.npz", torch.ones_like(self.x))
@@ -155,12 +158,14 @@ class Models(CommandLineTest):
             if unit == 1:
                 self.assertAlmostEqual((mask == 0).float().mean().item(), 0.25, delta=0.1)
 
+    @exhaustive_only
     def test_frozen_batch_norm_keeps_its_statistics_in_a_pipeline(self):
         model = resnet()
         trained = self.trained(model, "--set=model.frozen=2", **STRATEGIES["recomputation"])
         self.assertTrue(torch.equal(floats(trained[:4]), floats(model[:4])))
         torch.testing.assert_close(floats(trained), floats(self.trained(model, "--set=model.frozen=2", workers=1, accumulation=2)))
 
+    @exhaustive_only
     def test_resuming_is_exact(self):
         model = nn.Sequential(nn.Dropout2d(0.2), resnet())
         hybrid = {"workers": 4, "batch": 6, "algorithm": {"kind": "hybrid", "data": 2, "pipeline": 2, "tensor": 1, "micro_batches": 2},
@@ -172,6 +177,7 @@ class Models(CommandLineTest):
                 self.trained(model, *options, "--checkpoint=half.ckpt", **{**settings, "stop": {"steps": 2}})
                 self.assertTrue(torch.equal(floats(self.trained(model, *options, "--resume=half.ckpt", **settings)), floats(whole)))
 
+    @exhaustive_only
     def test_torchscript_gives_the_modules_outputs(self):
         for make in cnn, resnet, mlp:
             trained = self.trained(make())
@@ -214,6 +220,7 @@ class Models(CommandLineTest):
         files = convert(model_of("resnet"), torch.rand(1, 1, 28, 28), self.folder), ROOT / "resources/bench/resnet.json"
         self.assertEqual(*(json.loads(file.read_text())["model"]["layers"] for file in files))
 
+    @exhaustive_only
     def test_the_manuals_example(self):
         subprocess.run([sys.executable, "-B", "-c", manual_example("pytorch-models.md", "load_weights")], cwd=self.folder, check=True,
                        env={**os.environ, "PYTHONPATH": sys.path[0], "PATH": f"{os.path.dirname(CLI)}:{os.environ['PATH']}"})

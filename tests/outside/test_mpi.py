@@ -3,6 +3,7 @@ import pickle
 import unittest
 
 from command_line import ROOT, CommandLineTest
+from depth import exhaustive_only
 
 INIT = "import numpy as np; from mpi4py import MPI; comm = MPI.COMM_WORLD; rank, n = comm.rank, comm.size; x = np.ones(1000)\n"
 
@@ -32,6 +33,7 @@ class Mpi(CommandLineTest):
         elements = 6 * 1000 + 1000 + 800 + 600 + 3 * 1000 + 3 * 1000
         self.assertEqual(report["traffic"]["payload_bytes"], 8 * elements + 3 * len(pickle.dumps("x" * 500, 5)))
 
+    @exhaustive_only
     def test_mistakes_are_explained_in_the_words_of_mpi(self):
         for body, kind, facts in [
                 ("comm.Send(x, 1 - rank); comm.Recv(x)", "deadlock", ["in Send()", "Sendrecv()"]),

@@ -10,6 +10,7 @@ import unittest
 
 import numpy
 from command_line import CLI, CommandLineTest
+from depth import exhaustive_only
 from PIL import Image
 
 CODE = "K7M-Q2X"
@@ -99,6 +100,7 @@ class PrivateData(CommandLineTest):
         correct = sum(row["name"] == patient[2] for row, patient in zip(predictions, patients(2, 30, 90), strict=True))
         self.assertAlmostEqual(float(shown[1]), correct / 3, delta=0.51)
 
+    @exhaustive_only
     def test_a_mismatch_is_explained_only_on_the_machine(self):
         for table, words in (("age,sex,label\n40,f,secretary\n", 'class "secretary"'), ("secret,sex,label\n40,f,adult\n", "column age"),
                              ("age,sex,label\n40,f,adult\nsecret,m,adult\n", "line 3.*secret"), ("age,sex\n40,f\n", "no column label")):
@@ -107,6 +109,7 @@ class PrivateData(CommandLineTest):
                 self.assertRegex(self.join("secret.csv"), words)
                 self.assertTrue(self.has_refused)
 
+    @exhaustive_only
     def test_images_and_arrays(self):
         draw = numpy.random.default_rng(3)
         for folder, side, names in ("teacher", 8, ["dark", "light"]), ("secret", 16, ["dark", "Light"]):
@@ -121,6 +124,7 @@ class PrivateData(CommandLineTest):
             self.assertIn("100% accuracy", self.join(own, data))
             self.assertEqual(self.accuracy(), 1)
 
+    @exhaustive_only
     def test_a_run_without_clients_says_that_it_ignores_the_data(self):
         self.assertIn("ignores this machine's own data (--data)", self.join("teacher.csv", algorithm={"kind": "all_reduce"}))
 

@@ -7,6 +7,7 @@ import os
 import unittest
 
 from command_line import CLI, PYTHON, CommandLineTest
+from depth import exhaustive_only, sample
 
 MISTAKES = [  # script from line 3, kind, (rank, line) pairs, part of the explanation
     ("dist.send(x, 1 - rank)\ndist.recv(x, 1 - rank)", "deadlock", [(0, 3), (1, 3)], "isend()"),
@@ -31,7 +32,7 @@ MISTAKES = [  # script from line 3, kind, (rank, line) pairs, part of the explan
 
 class Mistakes(CommandLineTest):
     def test_each_has_its_ranks_and_lines(self):
-        for script, kind, places, words in MISTAKES:
+        for script, kind, places, words in sample(MISTAKES, 3):
             with self.subTest(script):
                 report = self.launch(script, code=1)
                 problem = report["problem"]
@@ -40,6 +41,7 @@ class Mistakes(CommandLineTest):
                 self.assertEqual(problem["ranks"][0]["file"], str(self.folder / "script.py"))
                 self.assertIn(words, problem["text"] + problem["advice"])
 
+    @exhaustive_only
     def test_no_process_outlives_a_signal(self):
         script = self.script("""
         import subprocess

@@ -3,6 +3,7 @@ import json
 import unittest
 
 from command_line import CommandLineTest
+from depth import exhaustive_only
 
 SETTINGS = {"run_on": "simulated", "workers": 4, "batch": 10, "data": {"kind": "moons", "train": 430},
             "model": {"kind": "mlp", "hidden": [32]}, "stop": {"steps": 52},
@@ -20,18 +21,22 @@ class SharedBudget(CommandLineTest):
         # The speeds add up to 3.25, whereas equal shares take as long as four workers at 0.25.
         self.assertAlmostEqual(own["seconds"] / shared["seconds"], 3.25, delta=0.25)
         self.assertIn("finishes alone", own["verdict"]["text"])
+        self.assertNotIn("alone", self.train("algorithm.shared_budget=false", 'stop={"seconds":1}')["verdict"]["text"])
         self.assertNotIn("alone", shared["verdict"]["text"])
 
+    @exhaustive_only
     def test_the_stragglers_cost_is_what_a_run_without_it_saves(self):
         slow, equal = self.train("workers=2", "stop.steps=200"), self.train("workers=2", "stop.steps=200", "cluster.overrides=[]")
         self.assertAlmostEqual(slow["bottleneck"]["fraction"], 1 - equal["seconds"] / slow["seconds"], delta=0.03)
 
+    @exhaustive_only
     def test_every_runtime_spends_the_whole_budget(self):
         for runtime in "simulated", "threads", "processes":
             with self.subTest(runtime):
                 report = self.train(f"run_on={runtime}", 'stop={"epochs":3}')
                 self.assertEqual((report["status"], sum(report["staleness"]["histogram"])), ("finished", 4 * 3 * 11))
 
+    @exhaustive_only
     def test_a_resumed_run_equals_an_uninterrupted_one(self):
         for unit, first, whole in ("steps", 20, 22), ("epochs", 4, 5), ("steps", 20, 20):
             with self.subTest(unit=unit, whole=whole):

@@ -1,12 +1,12 @@
 """Verdicts and what-ifs on played jobs. The truth comes from playing the job again without its cause."""
 import json
-import os
 import random
 import shutil
 import unittest
 from dataclasses import replace
 
 from command_line import CommandLineTest
+from depth import EXHAUSTIVE
 from played_job import Plan, play
 
 CAUSES = ("none", "slow gpu", "slow host", "slow loader", "stall", "link", "data", "cpu", "bubble")
@@ -45,7 +45,7 @@ class Causes(CommandLineTest):
 
     def test_planted_causes_are_found_and_no_other(self):
         in_lockstep = (1271, 1469)  # unnamed groups whose calls end together by chance
-        seeds, found = range(2250) if os.environ.get("RONDO_EXHAUSTIVE") else (*range(225), *in_lockstep), 0
+        seeds, found = range(2250) if EXHAUSTIVE else (*range(40), *in_lockstep), 0
         for seed in seeds:
             plan, sound, kind = random_job(seed)
             traces, step = play(plan)

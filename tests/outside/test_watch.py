@@ -14,6 +14,7 @@ from pathlib import Path
 from unittest import mock
 
 from command_line import CLI, PYTHON, ROOT, CommandLineTest, manual_example
+from depth import exhaustive_only
 from watch_records import watch  # It also puts the package rondo on the path.
 from rondo import real_launch
 
@@ -84,6 +85,7 @@ class Unchanged(WatchTest):
         self.assertAlmostEqual(report["train_loss"], sum(losses) / len(losses), places=5)
         return report, int(plain[0][1])
 
+    @exhaustive_only
     def test_ddp(self):
         report, _ = self.compare("ddp", 3)
         parameters = 64 * 256 + 256 + 256 * 256 + 256 + 256 * 64 + 64
@@ -112,6 +114,7 @@ class Unchanged(WatchTest):
         done = self.run_job([*WATCH, PYTHON, "-c", "import torch; print(torch.__version__)"])
         self.assertEqual((done.stdout, "runs unwatched" in done.stderr), ("99\n", True))
 
+    @exhaustive_only
     def test_a_blocked_folder_does_not_hold_the_job_up(self):
         self.write("alone.py", textwrap.dedent("""
             import os, sys, torch
@@ -144,6 +147,7 @@ class Loops(WatchTest):
     def place(self, comment):
         return f"mostly at {self.SCRIPT.name}:{len(self.SCRIPT.read_text().partition('# ' + comment)[0].splitlines())}"
 
+    @exhaustive_only
     def test_no_healthy_loop_gets_an_alarm(self):
         names = "early_fetch gan plain accumulation validation unequal_lengths rollouts two_loaders closure recomputation".split()
         reports = self.reports(*names)
@@ -155,6 +159,7 @@ class Loops(WatchTest):
         for report in reports[:2]:
             self.assertIn(self.place("forward"), report["verdict"]["text"])
 
+    @exhaustive_only
     def test_skipped_steps_and_time_outside_steps_are_reported(self):
         script, scaler, outside = self.reports("skipped_by_the_script", "skipped_by_the_scaler", "outside_steps")
         for report, words in (script, "75 backward passes"), (scaler, "skipped 75 of 100 steps"):
@@ -162,6 +167,7 @@ class Loops(WatchTest):
             self.assertRegex(" ".join(report["notices"]), "step 25.*" + words)
         self.assertRegex(" ".join(outside["notices"]), f"20.4 s, {self.place('before')}.* 30 s .*{self.place('after')}")
 
+    @exhaustive_only
     def test_ranks_that_share_only_their_loss_are_unsynchronised_but_local_sgd_is_not(self):
         for shared in "loss", "model.module.weight":
             report = self.real(f"""
@@ -173,6 +179,7 @@ class Loops(WatchTest):
 
 
 class Explained(WatchTest):
+    @exhaustive_only
     def test_the_manual_names_its_slow_loader(self):
         self.write("slow_loader.py", manual_example("first-diagnosis.md", "class Samples"))
         report = self.json("launch", "slow_loader.py", "--real", "--workers", 2, "--record", "real.rondo")
@@ -190,25 +197,30 @@ class Explained(WatchTest):
             train(1)""", code=1)["problem"]
         self.assertEqual(problem["text"], "Mismatch: rank 0 calls barrier() at train.py:7, but rank 1 calls all_reduce() at train.py:5.")
 
+    @exhaustive_only
     def test_a_cycle_of_sends_is_a_deadlock(self):
         problem = self.real("dist.send(x, 1 - rank)", code=1)["problem"]
         self.assertEqual((problem["kind"], [(one["line"], one["waits_for"]) for one in problem["ranks"]]),
                          ("deadlock", [(6, [1]), (6, [0])]))
 
+    @exhaustive_only
     def test_a_rank_that_leaves_early_is_blamed_for_the_exception_of_another(self):
         self.assertRegex(self.real("train(3 if rank else 5)", code=1)["error"],
                          r"rank 0 waits in all_reduce\(\) at train.py:5, but rank 1 has already exited")
 
+    @exhaustive_only
     def test_an_exception_that_ends_in_an_exit_code_is_named(self):
         error = self.real("""
             try: train(2 + 1 // (1 - rank))
             except ZeroDivisionError: sys.exit(1)""", code=1)["error"]
         self.assertRegex(error, "^At train.py:6, rank 1 raises ZeroDivisionError")
 
+    @exhaustive_only
     def test_a_rank_that_gloo_aborts_keeps_its_last_call(self):
         problem = self.real("train(2); dist.all_reduce(torch.ones(100 if rank else 100_000))", code=1)["problem"]
         self.assertEqual((problem["kind"], [one["line"] for one in problem["ranks"]]), ("mismatch", [6, 6]))
 
+    @exhaustive_only
     def test_the_first_rank_to_die_is_named(self):
         report = self.real("""
             train(3); dist.barrier()
@@ -218,6 +230,7 @@ class Explained(WatchTest):
         # The launcher may collect the status first.
         self.assertRegex(report["error"], r"^Rank 1 on \S+ was the first to end: it was (killed by SIGKILL|ended without an exception)")
 
+    @exhaustive_only
     def test_an_exception_in_a_loader_is_the_cause_whatever_its_words_and_the_excepthook(self):
         error = self.real("""
             sys.excepthook = lambda *_: None
@@ -227,6 +240,7 @@ class Explained(WatchTest):
                           code=1)["error"]
         self.assertRegex(error, "^At train.py:8, rank 1 raises RuntimeError.*while reading shard 7")
 
+    @exhaustive_only
     def test_a_loader_that_imports_an_unguarded_script_is_no_new_start_of_the_job(self):
         script = self.training("""
             train(2)
@@ -241,6 +255,7 @@ class Explained(WatchTest):
             follow.terminate()
         self.assertRegex(verdict, r"No progress .* rank 1 is loading data")
 
+    @exhaustive_only
     def test_another_thread_trains_in_parts_with_the_single_file(self):
         script = self.training("""
             import rondo, threading
@@ -267,6 +282,7 @@ class Explained(WatchTest):
                 job.send_signal(signal.SIGUSR2)
                 self.assertEqual(job.stdout.read(), "")
 
+    @exhaustive_only
     def test_a_closure_is_evaluated_as_a_forward_pass_and_a_sending_thread_is_no_deadlock(self):
         report = self.real("""
             import threading
@@ -281,6 +297,7 @@ class Explained(WatchTest):
         self.assertAlmostEqual(report["train_loss"], float((self.folder / "train.py.loss").read_text()), places=6)
         self.assertRegex(report["bottleneck"]["text"], "^Rank 1 is a straggler: its forward pass")
 
+    @exhaustive_only
     def test_a_pause_is_withdrawn_and_a_restart_is_followed(self):
         script = self.training("""
             train(4)
@@ -302,6 +319,7 @@ class Explained(WatchTest):
         self.assertRegex(pause, r"No progress for \d+ s: rank 1 is running at train.py:7, and rank 0 waits in all_reduce\(\) at train.py:5")
         self.assertEqual((job.wait(), report["status"], report["steps"], "problem" in report), (0, "finished", 12, False))
 
+    @exhaustive_only
     def test_stopping_or_killing_the_command_leaves_no_process(self):
         script = self.training("""
             import signal, subprocess; signal.signal(signal.SIGTERM, signal.SIG_IGN)

@@ -8,6 +8,7 @@ import sys
 import unittest
 
 from command_line import CLI, ROOT, CommandLineTest
+from depth import EXHAUSTIVE
 from played_job import Plan, play
 from watch_records import PHASES, SECOND, Cause, Job, call, plant, plant_delay, watch, write_week
 
@@ -118,7 +119,7 @@ class Steps(RecordsTest):
 
 class WholeRun(RecordsTest):
     def test_planted_causes_are_found_and_none_is_invented(self):
-        cases, found, draw = 400 if os.environ.get("RONDO_EXHAUSTIVE") else 80, 0, random.Random(int(os.environ.get("RONDO_SEED", 1)))
+        cases, found, draw = 400 if EXHAUSTIVE else 20, 0, random.Random(int(os.environ.get("RONDO_SEED", 1)))
         for number in range(cases):
             self.setUp()
             cause = plant(self.folder / "job", draw)

@@ -7,6 +7,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/serving_run/serving_run.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -186,11 +187,15 @@ class TestRunsInARoom : public QObject {
         WorldLog sink;
         RoomOfWorkers all(kWorkers, sink);
         std::uint32_t run = 0;
+        std::set<std::size_t> algorithms;
         for (const QFileInfo& file : QDir(sourcePath("resources/runs")).entryInfoList({"*.json"})) {
             if (file.baseName() == "presets") continue;
             const auto preset = loadRunSpec(file.filePath().toStdString());
             QVERIFY2(preset.ok(), qPrintable(file.baseName()));
             if (serves(*preset)) continue;
+            // By default, the first preset of each algorithm stands for the others.
+            const bool isFirst = algorithms.insert(preset->algorithm.index()).second;
+            if (!isFirst && !rondo::test::exhaustive() && !refusals.contains(file.baseName())) continue;
             QString refused;
             try {
                 const RunSpec spec = onMachines(shortened(*preset)).spec;
@@ -206,7 +211,7 @@ class TestRunsInARoom : public QObject {
             QVERIFY2(refused.isEmpty() == expected.isEmpty() && refused.contains(expected),
                      qPrintable(file.baseName() + ": " + refused));
         }
-        QVERIFY(run > 25);
+        QVERIFY(run > (rondo::test::exhaustive() ? 25U : 8U));
         // No member was removed, and time was real.
         for (const net::MemberInfo& member : all.room.host().roster()) QVERIFY(member.present());
         const std::lock_guard lock(sink.mutex);

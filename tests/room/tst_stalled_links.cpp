@@ -4,6 +4,7 @@
 #include "app/room/room.h"
 #include "app/room/worker_session.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/net/test_proxy.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/test_main.h"
@@ -81,6 +82,7 @@ class TestStalledLinks : public QObject {
                                 << "elm and server 0";
     }
     void run_namesThePair_andReachesTheSameWeights() {
+        SKIP_UNLESS_ROW("ring");
         QFETCH(QString, algorithm);
         QFETCH(QString, pair);
         RunSpec spec = runOf(AllReduceAlgorithm{}, 2);

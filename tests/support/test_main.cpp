@@ -39,6 +39,7 @@ int main(int argc, char** argv) {
         std::filesystem::current_path(std::filesystem::read_symlink("/proc/self/exe").parent_path());
         std::copy(argv + 2, argv + argc + 1, argv + 1);
         --argc;
+        if (argc > 1 && argv[1][0] != '-') qputenv("RONDO_EXHAUSTIVE", "1");  // A named slot runs in full.
     }
     qputenv(kVariable, name.c_str());
     // Qt Test would give all rows of a slot five minutes together. ctest has a limit for each test.

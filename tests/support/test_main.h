@@ -7,6 +7,14 @@
 #include <QApplication>
 #endif
 
+// Qt Test gives a condition 5 s, which a busy machine can exceed.
+#undef QTRY_VERIFY
+#undef QTRY_VERIFY2
+#undef QTRY_COMPARE
+#define QTRY_VERIFY(condition) QTRY_VERIFY_WITH_TIMEOUT(condition, 60'000)
+#define QTRY_VERIFY2(condition, message) QTRY_VERIFY2_WITH_TIMEOUT(condition, message, 60'000)
+#define QTRY_COMPARE(actual, expected) QTRY_COMPARE_WITH_TIMEOUT(actual, expected, 60'000)
+
 namespace rondo::test {
 
 /// A program holds all tests of a folder; ctest starts it once for each, by the name of its source:

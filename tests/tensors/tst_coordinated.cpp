@@ -5,6 +5,7 @@
 #include <future>
 
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/reference_solutions.h"
 #include "tests/support/test_main.h"
@@ -87,6 +88,7 @@ class TestCoordinated : public QObject {
             QTest::newRow(inLockStep()[i].name) << static_cast<int>(i);
     }
     void coordinatedRun_equalsTheRunOnThreads() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(int, choice);
         const Choice& chosen = inLockStep()[static_cast<std::size_t>(choice)];
         RunSpec spec = runOf(chosen.algorithm, chosen.workers);

@@ -12,6 +12,7 @@
 #include "engine/training/ranks/torch_clients.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -127,6 +128,7 @@ class TestFederated : public QObject {
             QTest::newRow(change) << QString(change);
     }
     void numberOfWorkers_changesNoWeight() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(QString, change);
         const auto changed =
             withAssignment(toJson(clientsSpec(averaging(), RunOn::Threads, 1)), change.toStdString());

@@ -6,6 +6,7 @@
 #include "engine/training/gradient_inversion/inversion_service.h"
 #include "engine/training/gradient_inversion/invert_update.h"
 #include "engine/training/tensors/machine.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -106,6 +107,7 @@ class TestGradientInversion : public QObject {
     }
 
     void lenet_isRecognisable() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const PictureGuessed guess = guessOf(oneImage(LenetModel{}));
         qInfo("distance %.4f", guess.distance);
         QVERIFY(guess.distance < kRecognisable);

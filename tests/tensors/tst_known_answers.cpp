@@ -8,6 +8,7 @@
 #include "engine/data/client_split.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/reference_solutions.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -291,6 +292,7 @@ class TestKnownAnswers : public QObject {
             QTest::newRow(kReachTheOptimum[i].name) << static_cast<int>(i) << last;
     }
     void variantsThatShouldReachTheOptimum_do() {
+        SKIP_UNLESS_SAMPLED(10);
         QFETCH(int, which);
         QFETCH(int, split);
         RunSpec spec = squares(
@@ -309,6 +311,7 @@ class TestKnownAnswers : public QObject {
     // A client with more samples makes more steps and draws the mean to its own optimum. FedNova corrects
     // this; its distance to the common optimum shrinks with the length of the steps.
     void nova_approachesTheOptimumWithShorterSteps_andAveragingDoesNot() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const auto far = [](ClientCorrection correction, double length) {
             RunSpec spec = squares(corrected(correction), {.clients = 5, .fraction = 1});
             kSplits.back().second(spec);

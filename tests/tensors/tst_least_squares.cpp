@@ -4,6 +4,7 @@
 
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/reference_solutions.h"
 #include "tests/support/test_main.h"
 
@@ -102,6 +103,7 @@ class TestLeastSquares : public QObject {
             << R"({"kind": "hybrid", "data": 4, "pipeline": 1, "tensor": 1, "micro_batches": 3})";
     }
     void everyAlgorithm_reachesTheLeastSquaresOptimum() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(QString, algorithm);
         RunSpec spec = smallSpec(RunOn::Virtual, 4, 3);
         spec.data = DigitsData{12, 10};
@@ -137,6 +139,7 @@ class TestLeastSquares : public QObject {
                 QTest::addRow("%s %s", split, algorithm) << QString(split) << QString(algorithm);
     }
     void dividedData_hasTheSameOptimum() {
+        SKIP_UNLESS_SAMPLED(9);
         QFETCH(QString, split);
         QFETCH(QString, algorithm);
         RunSpec spec = smallSpec(RunOn::Virtual, 4, 60);  // all samples in every step

@@ -10,6 +10,7 @@
 #include "engine/training/checkpoint/weights_file.h"
 #include "engine/training/live/live_inference.h"
 #include "engine/training/tensors/inference.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -147,6 +148,7 @@ class TestLiveInference : public QObject {
                     << static_cast<int>(way) << isVirtual;
     }
     void answersDuringARun_areThoseOfItsWeights_andChangeNothing() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(int, way);
         QFETCH(bool, isVirtual);
         RunSpec spec = smallSpec(isVirtual ? RunOn::Virtual : RunOn::Threads, 2, 16);
@@ -359,6 +361,7 @@ class TestLiveInference : public QObject {
     }
 
     void textsAndSequences_goOnAsTheirDataIsWritten() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QTemporaryDir folder;
         const QString file = folder.filePath("text.txt");
         std::ofstream(file.toStdString()) << [] {

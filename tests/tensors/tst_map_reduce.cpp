@@ -3,6 +3,7 @@
 
 #include "engine/estimate/predict.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -107,6 +108,7 @@ class TestMapReduce : public QObject {
                             << isVirtual << star << logistic << workers;
     }
     void manyWorkers_equalOneWithTheWholeBatch() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(bool, isVirtual);
         QFETCH(bool, star);
         QFETCH(bool, logistic);
@@ -167,6 +169,7 @@ class TestMapReduce : public QObject {
         QTest::addRow("logistic") << true;
     }
     void acceleratedDescent_needsFewerSteps() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(bool, logistic);
         const auto report = [&](OptimizerSpec optimizer) {
             RunSpec spec = descentSpec(4, std::move(optimizer), 150);

@@ -5,6 +5,7 @@
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/evaluator.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_models.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -216,6 +217,7 @@ class TestModels : public QObject {
     }
 
     void resnet20_learnsDigits() {
+        SKIP_UNLESS_EXHAUSTIVE();
         RunSpec spec = smallSpec(RunOn::Threads, 1, 32);
         spec.algorithm = SingleAlgorithm{};
         spec.seed = 1;

@@ -10,6 +10,7 @@
 #include "engine/training/tensors/layers.h"
 #include "engine/training/tensors/optimizer.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
@@ -112,6 +113,7 @@ class TestNorm : public QObject {
     }
 
     void clients_averageTheirStatistics_onAnyNumberOfWorkers() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const FederatedAlgorithm algorithm{.clients = kAllTen};
         const RunSpec one = normed(Norm::Batch, algorithm, 1);
         const TrainingResult a = train(one), b = train(normed(Norm::Batch, algorithm, 3));

@@ -18,6 +18,7 @@
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"
@@ -207,6 +208,7 @@ class TestOptimizerSettings : public QObject {
     }
 
     void otherStrategies_useEverySetting() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const std::string& strategy : kOthers) {
             const RunSpec spec = specWith(strategy);
             const std::vector<float> weights = train(spec).weights;
@@ -237,6 +239,7 @@ class TestOptimizerSettings : public QObject {
     }
 
     void resumedRuns_continueTheScheduleToTheBit() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const auto* strategies : {&kSynchronous, &kOthers})
             for (const std::string& strategy : *strategies) {
                 const RunSpec spec = specWith(strategy);

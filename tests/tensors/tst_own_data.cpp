@@ -5,6 +5,7 @@
 #include "engine/algorithms/federated/round.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/reference_solutions.h"
 #include "tests/support/runs/small_runs.h"
@@ -99,6 +100,7 @@ class TestOwnData : public QObject {
         QTest::newRow("one goes") << true;
     }
     void scaffold_reachesTheOptimumOfAllMachinesSamples() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(bool, oneGoes);
         RunSpec spec = clientsSpec(FederatedAlgorithm{.clients = {.clients = 6, .fraction = 0.5},
                                                       .localEpochs = 3,

@@ -5,6 +5,7 @@
 #include "engine/data/batch_plan.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -96,6 +97,7 @@ class TestPartsTogether : public QObject {
         row("interleaved", ScheduleChoice::Interleaved, 2, 2, 1, 3, false);
     }
     void weights_equalThoseOfPlainLoops() {
+        SKIP_UNLESS_ROW("1f1b 1x2x2 frozen=3", "interleaved 2x2x1 frozen=3");
         QFETCH(ScheduleChoice, schedule);
         QFETCH(std::int64_t, data);
         QFETCH(std::int64_t, pipeline);
@@ -120,6 +122,7 @@ class TestPartsTogether : public QObject {
     }
 
     void modelledWeights_sendTheSame_alsoWithFrozenLayers() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const std::int64_t frozen : {0, 2, 3}) {
             RunSpec parts = spec(RunOn::Virtual, ScheduleChoice::ZbH1, 2, 2, 2, frozen, true);
             const Report real = train(parts).report;

@@ -6,6 +6,7 @@
 #include "engine/data/batch_plan.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -92,6 +93,7 @@ class TestPipeDream : public QObject {
                             << int(schedule) << int(runOn) << m;
     }
     void weights_equalThoseOfPlainLoopsWithStaleGradients() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(int, schedule);
         QFETCH(int, runOn);
         QFETCH(std::int64_t, microBatches);
@@ -138,6 +140,7 @@ class TestPipeDream : public QObject {
     }
 
     void longRun_isPredictedFromTheStepsInItsMiddle() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const auto schedule : {ScheduleChoice::PipeDream, ScheduleChoice::PipeDream2bw}) {
             RunSpec spec = pipelineSpec(RunOn::Virtual, schedule);
             spec.data = DigitsData{320, 100};
@@ -153,6 +156,7 @@ class TestPipeDream : public QObject {
     }
 
     void staleGradients_learnToo() {
+        SKIP_UNLESS_EXHAUSTIVE();
         RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::PipeDream);
         spec.data = DigitsData{2000, 500};
         spec.model = MlpModel{{64, 64, 64}};

@@ -5,6 +5,7 @@
 #include "engine/events/recording.h"
 #include "engine/results/recorded_run.h"
 #include "engine/training/coordinator/branch_run.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -143,6 +144,7 @@ class TestBranches : public QObject {
             << QStringList{"algorithm.kind=map_reduce", "algorithm.task_failure=0.3"};
     }
     void withoutChanges_endsWithTheParentsWeights() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QStringList, settings);
         const Made parent = record(parentWith(settings)), child = branch(parent, kFork);
         compareEnds(child, parent);
@@ -189,6 +191,7 @@ class TestBranches : public QObject {
         row("kill with own data", {"split.kind=shards"}, {}, 1);
     }
     void changes_leaveThePast_andChangeTheFuture() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QStringList, settings);
         QFETCH(QStringList, changes);
         QFETCH(int, killed);

@@ -139,7 +139,7 @@ class TestByzantineClients : public QObject {
         row(4, "trimmed_mean");
     }
     void flippedSigns_breakTheMean_notTheDefences() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QString, defence);
         QFETCH(int, liars);
         const double share = liars / 10.0;
@@ -168,7 +168,7 @@ class TestByzantineClients : public QObject {
             QTest::newRow(defence) << QString(defence);
     }
     void attackersBeyondTheBound_breakEachDefence() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QString, defence);
         const RunSpec mean = attacked(SignFlipAttack{1}, 0.6);
         RunSpec defended =
@@ -202,6 +202,7 @@ class TestByzantineClients : public QObject {
 
     // Each client has one digit only, and all are honest.
     void krum_rejectsHonestNonIidClients() {
+        SKIP_UNLESS_EXHAUSTIVE();
         RunSpec spec = tenClients();
         spec.split = LabelsSplit{1};
         const double mean = accuracyOf(spec);
@@ -212,6 +213,7 @@ class TestByzantineClients : public QObject {
     }
 
     void backdoor_worksWhileTheAccuracyStays_andADefenceStopsIt() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const double honest = accuracyOf(tenClients());
         RunSpec spec = attacked(BackdoorAttack{}, 0.2);
         spec.evaluateEvery = 5;

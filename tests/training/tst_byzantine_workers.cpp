@@ -71,7 +71,7 @@ class TestByzantineWorkers : public QObject {
         QTest::addRow("median, two servers") << AlgorithmSpec(kTwoServers) << DefenceSpec(MedianDefence{});
     }
     void twoOfTenFlipSigns_theMeanDiverges_defencesHold() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(AlgorithmSpec, algorithm);
         QFETCH(DefenceSpec, defence);
         const RunSpec honest = tenWorkers(algorithm);
@@ -92,7 +92,7 @@ class TestByzantineWorkers : public QObject {
         QTest::addRow("trimmed mean") << DefenceSpec(TrimmedMeanDefence{});
     }
     void twoOfTenFlipSigns_inGossip_defencesCostALittle() {
-        SKIP_UNLESS_SAMPLED(2);
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(DefenceSpec, defence);
         const RunSpec honest = tenWorkers(kFull);
         const double reached = *trainOnce(honest).report.testAccuracy;
@@ -135,6 +135,7 @@ class TestByzantineWorkers : public QObject {
         row("gossip, scale, none", kTorus, ScaleAttack{1.5}, NoDefence{});
     }
     void everyWayToRun_hasTheSameOutcome() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(AlgorithmSpec, algorithm);
         QFETCH(AttackSpec, attack);
         QFETCH(DefenceSpec, defence);

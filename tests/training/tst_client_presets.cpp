@@ -1,6 +1,7 @@
 // The figures of McMahan et al. on MNIST's real digits.
 #include <QTest>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -43,6 +44,7 @@ class TestClientPresets : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void mnist_isLearnedFromClientsAlike_andWorseFromShards() {
+        SKIP_UNLESS_EXHAUSTIVE();
         NEEDS_MNIST();
         const double mixed = *alike().testAccuracy;
         QVERIFY2(mixed >= 0.93, qPrintable(QString::number(mixed)));
@@ -63,6 +65,7 @@ class TestClientPresets : public QObject {
     }
 
     void localWork_savesRounds() {
+        SKIP_UNLESS_EXHAUSTIVE();
         NEEDS_MNIST();
         const auto& history = alike().history;
         const auto reached = std::find_if(history.begin(), history.end(), [](const HistoryEntry& entry) {

@@ -4,6 +4,7 @@
 
 #include "engine/estimate/predict.h"
 #include "engine/settings/validate.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -72,6 +73,7 @@ class TestCompression : public QObject {
   private Q_SLOTS:
     void everyKind_trainsToTheSameBitsOnThreadsAndInVirtualTime_data() { addKinds(); }
     void everyKind_trainsToTheSameBitsOnThreadsAndInVirtualTime() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(int, which);
         for (const bool overlap : {false, true}) {
             RunSpec spec = compressedSpec(RunOn::Threads, which);
@@ -206,6 +208,7 @@ class TestCompression : public QObject {
                     << which << servers;
     }
     void servers_addCompressedGradients() {
+        SKIP_UNLESS_SAMPLED(7);
         QFETCH(int, which);
         QFETCH(int, servers);
         RunSpec spec = compressedSpec(RunOn::Virtual, which);

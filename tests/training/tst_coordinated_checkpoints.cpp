@@ -150,6 +150,7 @@ class TestCoordinatedCheckpoints : public QObject {
   private Q_SLOTS:
     void resumedRun_equalsTheRunThatNeverStopped_data() { addChoices(); }
     void resumedRun_equalsTheRunThatNeverStopped() {
+        SKIP_UNLESS_SAMPLED(5);
         const std::string file = at("stopped.safetensors");
         const TrainingResult first = trainElsewhere(upTo(spec(), 17), {.checkpoints = {file}});
         QCOMPARE(QString::fromStdString(first.report.error), QString());
@@ -164,7 +165,7 @@ class TestCoordinatedCheckpoints : public QObject {
 
     void checkpointOfThreads_resumesOnOtherMachines_data() { addChoices(); }
     void checkpointOfThreads_resumesOnOtherMachines() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_SAMPLED(9);
         const std::string file = at("threads.safetensors");
         trainHere(upTo(spec(), 13), {.checkpoints = {file}});
         const auto checkpoint = readFrom(file);
@@ -174,7 +175,7 @@ class TestCoordinatedCheckpoints : public QObject {
 
     void runSavedOnTheWay_equalsTheRunThatWasNot_data() { addChoices(); }
     void runSavedOnTheWay_equalsTheRunThatWasNot() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_SAMPLED(9);
         const std::string file = at("passing.safetensors");
         Coordinated elsewhere(spec());
         elsewhere.sink.onStep = [&](std::int32_t step) {
@@ -335,6 +336,7 @@ class TestCoordinatedCheckpoints : public QObject {
                     << choice << resumed;
     }
     void lostStage_isReplacedFromTheLastCheckpoint() {
+        SKIP_UNLESS_SAMPLED(8);
         QFETCH(bool, resumed);
         const std::string file = at("stages.safetensors");
         TrainingOptions options{.checkpoints = {file, 4}};

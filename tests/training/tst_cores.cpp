@@ -7,6 +7,7 @@
 #include "engine/base/platform/cores.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/live/live_model.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -124,6 +125,7 @@ class TestCores : public QObject {
             rounds + QStringList{"attack.kind=label_flip", "attack.fraction=0.3"});
     }
     void run_isTheSameOnAnyNumberOfCores() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(QStringList, changes);
         const RunSpec spec = specWith(changes);
         const Outputs one(spec, 1);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/training/checkpoint/weights_file.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/every_algorithm.h"
 #include "tests/support/test_main.h"
@@ -68,6 +69,7 @@ class TestDistill final : public QObject {
             QTest::newRow(choices()[i].name) << static_cast<int>(i);
     }
     void everyAlgorithm_learnsTheSameInEveryWayOfRunning() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(int, choice);
         RunSpec spec = smooth(specOf(choices()[static_cast<std::size_t>(choice)]));
         const TrainingResult alone = train(spec);

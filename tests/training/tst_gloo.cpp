@@ -14,6 +14,7 @@
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/comm/local/local_runtime.h"
 #include "tests/support/conformance/communicator_conformance.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
 namespace tst_gloo {
@@ -379,6 +380,7 @@ class TestGloo : public test::CommunicatorConformance {
 
     void sumOverAll_matchesSerialSum_data() { worlds(); }
     void sumOverAll_matchesSerialSum() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(int, world);
         for (const int elements : {0, 1, 2, 5, 1000, 65'537, 1'000'001}) {
             std::vector<std::vector<float>> results(static_cast<std::size_t>(world));

@@ -3,6 +3,7 @@
 
 #include "engine/data/data_files.h"
 #include "engine/estimate/stage_traffic.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -58,6 +59,7 @@ class TestHybrid : public QObject {
                         << transformer << int(runOn) << ranks;
     }
     void tensorRanks_endWithTheUnsplitWeights() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(bool, transformer);
         QFETCH(int, runOn);
         QFETCH(std::int64_t, ranks);
@@ -100,6 +102,7 @@ class TestHybrid : public QObject {
         }
     }
     void hybrid_endsWithTheUnsplitWeights() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(int, runOn);
         QFETCH(int, schedule);
         QFETCH(std::int64_t, data);

@@ -16,6 +16,7 @@
 #include "engine/results/step_preview.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -123,6 +124,7 @@ class TestLargeModel : public QObject {
     }
 
     void simulatedStep_isWithinFivePercentOfThePlan() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const RunSpec base = gpt2();
         Random random(37);
         double worst = 0;

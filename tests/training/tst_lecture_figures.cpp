@@ -6,6 +6,7 @@
 #include "engine/data/batch_plan.h"
 #include "engine/estimate/predict.h"
 #include "engine/model/bucket_plan.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -18,6 +19,7 @@ class TestLectureFigures : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void oneOfFiftyTasksFails_moreThanOnceInThreeSteps() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(std::abs(probabilityOfAny(50, 0.01) - 0.395) < 0.0005);
         QCOMPARE(probabilityOfAny(50, 0), 0.0);
         RunSpec spec = smallSpec(RunOn::Virtual, 50, 1);

@@ -209,6 +209,7 @@ class TestOverlappingCheckpoints : public QObject {
   private Q_SLOTS:
     void shorterRun_resumesAsTheLongerOne_andKeepsItsOwnModel_data() { addRuns(); }
     void shorterRun_resumesAsTheLongerOne_andKeepsItsOwnModel() {
+        SKIP_UNLESS_SAMPLED(7);
         for (const std::int64_t steps : {1, 9, 10, 24}) {
             const TrainingResult shorter = trainWith(upTo(spec(), steps), {.checkpoints = {file()}});
             const Saved saved = read();
@@ -221,6 +222,7 @@ class TestOverlappingCheckpoints : public QObject {
 
     void checkpointOnTheWay_changesNothing_andResumesExactly_data() { addRuns(); }
     void checkpointOnTheWay_changesNothing_andResumesExactly() {
+        SKIP_UNLESS_SAMPLED(3);
         compareExactly(trainWith(spec(), {.checkpoints = {file(), 1}}), trainOnce(spec()));
         compareExactly(savedOnTheWay(spec(), 6), trainOnce(spec()));
         const Saved saved = read();
@@ -233,7 +235,7 @@ class TestOverlappingCheckpoints : public QObject {
 
     void runStoppedAgainAndAgain_equalsTheUninterruptedOne_data() { addRuns(); }
     void runStoppedAgainAndAgain_equalsTheUninterruptedOne() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_SAMPLED(7);
         Saved saved;
         for (const std::int32_t at : {-1, 2, -1, 13}) {  // -1: before its first step
             RunControl control(static_cast<int>(spec().workers), true);
@@ -284,6 +286,7 @@ class TestOverlappingCheckpoints : public QObject {
 
     void otherCluster_restartsFromTheWeights_andThenResumesExactly_data() { addRuns(); }
     void otherCluster_restartsFromTheWeights_andThenResumesExactly() {
+        SKIP_UNLESS_SAMPLED(7);
         RunSpec changed = spec();
         changed.cluster.link.latencyUs += 25;
         const Saved saved = savedAfter(spec(), 8);
@@ -328,6 +331,7 @@ class TestOverlappingCheckpoints : public QObject {
         addRealRuns({"async", "async, two servers, top-k", "backup"});
     }
     void inRealTime_noUpdateIsLostOrRepeated() {
+        SKIP_UNLESS_SAMPLED(6);
         RunSpec run = upTo(realSpec(), 120);
         run.evaluateEvery = 50;
         run.faults = {{.kind = FaultKind::Pause, .worker = 2, .atStep = 3, .forSeconds = 0.02}};
@@ -355,6 +359,7 @@ class TestOverlappingCheckpoints : public QObject {
 
     void inRealTime_pipeDreamResumesToTheSameWeights_data() { addRealRuns({"pipedream", "hybrid, dgc"}); }
     void inRealTime_pipeDreamResumesToTheSameWeights() {
+        SKIP_UNLESS_SAMPLED(4);
         const RunSpec run = realSpec();
         const std::string whole = trainOnce(spec()).report.weightsSha256;
         QCOMPARE(trainWith(run, {.checkpoints = {file(), 1}}).report.weightsSha256, whole);

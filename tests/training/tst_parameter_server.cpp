@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "engine/estimate/predict.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -45,6 +46,7 @@ class TestParameterServer : public QObject {
                         << isVirtual << workers << servers;
     }
     void sync_equalsOneWorkerWithTheWholeBatch() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(bool, isVirtual);
         QFETCH(int, workers);
         QFETCH(int, servers);
@@ -181,6 +183,7 @@ class TestParameterServer : public QObject {
 
     // At a learning rate that suits synchronous updates.
     void gradientsOfSixteenWorkers_areTooOld_unlessDivided() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const auto lossOf = [](const ParameterServerAlgorithm& server) {
             RunSpec spec = serverSpec(RunOn::Virtual, 16, 8, server);
             spec.data = DigitsData{1280, 300};

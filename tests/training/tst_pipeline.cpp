@@ -63,6 +63,7 @@ class TestPipeline : public QObject {
                         << schedule << runOn << recompute;
     }
     void everyFlushingSchedule_endsWithTheWeightsOfTheWholeModel() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(ScheduleChoice, schedule);
         QFETCH(RunOn, runOn);
         QFETCH(bool, recompute);
@@ -119,6 +120,7 @@ class TestPipeline : public QObject {
     }
 
     void vSchedules_trainWithReplicasTensorRanksOrOneStage() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const ScheduleChoice schedule : {ScheduleChoice::ZbV, ScheduleChoice::DualPipeV}) {
             RunSpec spec = pipelineSpec(RunOn::Virtual, schedule, 1);
             const TrainingResult alone = trainSmooth(spec);
@@ -133,6 +135,7 @@ class TestPipeline : public QObject {
     }
 
     void vSchedules_freezeLayersOnEitherSideOfTheTurn() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const std::int64_t frozen : {3, 4, 6}) {
             RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::OneFOneB, 2);
             stagesIn(spec).cut = CutBy::Layers;
@@ -157,6 +160,7 @@ class TestPipeline : public QObject {
                 QTest::addRow("%s steps=%d", nameOf(schedule), int(steps)) << schedule << steps;
     }
     void bubble_equalsThatOfTheSchedule() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(ScheduleChoice, schedule);
         QFETCH(std::int64_t, steps);
         const Report report = train(typedIn(schedule, 8, 24, steps, 0.527)).report;
@@ -212,6 +216,7 @@ class TestPipeline : public QObject {
                 QTest::addRow("%s cut=%d", nameOf(schedule), int(cut)) << schedule << cut;
     }
     void seconds_areAsPredicted() {
+        SKIP_UNLESS_SAMPLED(7);
         QFETCH(ScheduleChoice, schedule);
         QFETCH(CutBy, cut);
         RunSpec spec = pipelineSpec(RunOn::Virtual, schedule);
@@ -276,6 +281,7 @@ class TestPipeline : public QObject {
     }
 
     void modelledWeights_takeTheSameTimeAndBytes() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const ScheduleChoice schedule : kFlushing) {
             RunSpec spec = pipelineSpec(RunOn::Virtual, schedule);
             spec.evaluateEvery = 0;

@@ -7,6 +7,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/data/client_split.h"
 #include "engine/training/checkpoint/federated_state.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/test_main.h"
 
@@ -139,6 +140,7 @@ class TestRecovery : public QObject {
                  "SCAFFOLD", "clients with top-k"});
     }
     void outageAtAnyMessage_changesNothing() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, name);
         const std::string expected = undisturbed(runs().at(name));
         for (const int message : {2, 6, 12}) {
@@ -288,6 +290,7 @@ class TestRecovery : public QObject {
 
     void runThatLosesAllWorkers_writesACheckpointThatResumes_data() { addRuns(runNames()); }
     void runThatLosesAllWorkers_writesACheckpointThatResumes() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, name);
         const QTemporaryDir folder;
         const std::string file = folder.filePath("state.safetensors").toStdString();

@@ -293,6 +293,7 @@ class TestResumedRuns : public QObject {
   private Q_SLOTS:
     void resumedRun_equalsTheRunThatNeverStopped_data() { addCases(); }
     void resumedRun_equalsTheRunThatNeverStopped() {
+        SKIP_UNLESS_SAMPLED(7);
         const RunSpec spec = thisCase();
         const std::string file = at("stopped.safetensors").toStdString();
         const TrainingResult first = trainWith(upTo(spec, kBorder), {.checkpoints = {file}});
@@ -305,7 +306,7 @@ class TestResumedRuns : public QObject {
 
     void runSavedOnTheWay_equalsTheRunThatWasNot_data() { addCases(); }
     void runSavedOnTheWay_equalsTheRunThatWasNot() {
-        SKIP_UNLESS_SAMPLED(3);
+        SKIP_UNLESS_SAMPLED(17);
         const RunSpec spec = thisCase();
         SaveAtStep sink;
         RunControl control(static_cast<int>(spec.workers), spec.runOn == RunOn::Virtual);

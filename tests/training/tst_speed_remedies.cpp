@@ -9,6 +9,7 @@
 #include "engine/results/step_preview.h"
 #include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -66,6 +67,7 @@ class TestSpeedRemedies : public QObject {
         QTest::newRow("Make all workers alike") << "unequal-workers" << hardware;
     }
     void remedy_gainsWhatItPromised() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, settings);
         QFETCH(QString, ending);
         const RunSpec spec = shortRun(settings);
@@ -140,6 +142,7 @@ class TestSpeedRemedies : public QObject {
         QTest::newRow("the workers set the pace") << 100.0 << true;
     }
     void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(double, gbitPerS);
         QFETCH(bool, stragglerMatters);
         RunSpec spec = shortRun("server-async");

@@ -5,6 +5,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/model/model_plan.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/every_algorithm.h"
 #include "tests/support/test_main.h"
@@ -58,6 +59,7 @@ class TestStartFrom final : public QObject {
   private Q_SLOTS:
     void everyAlgorithm_beginsWithTheFilesWeights_data() { addChoices(); }
     void everyAlgorithm_beginsWithTheFilesWeights() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(int, choice);
         RunSpec spec = specOf(choices()[static_cast<std::size_t>(choice)]);
         const std::vector<float> start = startIn(at("start.safetensors"), spec.model);

@@ -11,6 +11,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/layer_words.h"
 #include "engine/training/coordinator/training_run.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -46,6 +47,7 @@ class TestTraining : public QObject {
         add(false, 4);  // how many threads there are is the collectives' own test
     }
     void manyWorkers_equalOneWithTheWholeBatch() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(bool, isVirtual);
         QFETCH(int, workers);
         QFETCH(bool, overlap);
@@ -135,6 +137,7 @@ class TestTraining : public QObject {
                     QTest::addRow("%s, %s", model, way) << model << way;
     }
     void modelInWords_trainsAsByItsName() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, model);
         QFETCH(QString, way);
         RunSpec spec = smallSpec(way == "threads" ? RunOn::Threads : RunOn::Virtual, 2, 8);

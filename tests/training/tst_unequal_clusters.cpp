@@ -2,6 +2,7 @@
 #include <QTest>
 
 #include "engine/estimate/predict.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/random_runs.h"
 #include "tests/support/test_main.h"
 
@@ -70,6 +71,7 @@ class TestUnequalClusters final : public QObject {
   private Q_SLOTS:
     void secondsAndBytes_arePredicted_data() { addSeeds(120); }
     void secondsAndBytes_arePredicted() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(int, seed);
         RandomRuns random(seed);
         RunSpec spec = random.run(seed);
@@ -89,6 +91,7 @@ class TestUnequalClusters final : public QObject {
 
     void largeRings_arePredicted_data() { addSeeds(4); }
     void largeRings_arePredicted() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(int, seed);
         RandomRuns random(seed);
         RunSpec spec = smallSpec(RunOn::Virtual, 70, 4);
@@ -120,6 +123,7 @@ class TestUnequalClusters final : public QObject {
 
     void plantedCause_isTheBottleneck_data() { addSeeds(20); }
     void plantedCause_isTheBottleneck() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(int, seed);
         const RunSpec equal = computeBound(seed);
         expect(equal, BottleneckKind::None, std::nullopt);

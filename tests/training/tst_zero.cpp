@@ -12,6 +12,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/results/step_preview.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"
@@ -151,6 +152,7 @@ class TestZero : public QObject {
             QTest::newRow(name) << name;
     }
     void weights_equalPlainDataParallelism() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, name);
         RunSpec spec = oddSpec(AllReduceAlgorithm{});
         if (name == "nesterov") spec.optimizer = NesterovOptimizer{};

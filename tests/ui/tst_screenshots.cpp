@@ -19,6 +19,7 @@
 #include <numeric>
 
 #include "engine/data/data_files.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/samples/made_answers.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/ring_run.h"
@@ -200,7 +201,8 @@ void tst_screenshots::shoot(const RunStore& run, const QString& name, QSize size
 
 void tst_screenshots::everyPanel_data() {
     QTest::addColumn<QString>("theme");
-    for (const char* name : {"light", "dark", "projector"}) QTest::newRow(name) << QString::fromLatin1(name);
+    for (const QString& name : test::sample(QStringList{"projector", "light", "dark"}, 3))
+        QTest::newRow(qPrintable(name)) << name;
 }
 
 /// Every panel of the window's table, with a run that has ended.

@@ -1,17 +1,19 @@
 """The built-in lessons as web pages, played to their ends and graded: test_course.py BUILD [unittest's arguments]
 
-It exports three lessons of different kinds, or all with RONDO_EXHAUSTIVE=1. RONDO_COURSE names a folder that is already exported.
+It exports one lesson, or all with RONDO_EXHAUSTIVE=1. RONDO_LESSON names a lesson's file instead, and RONDO_COURSE a folder that is
+already exported.
 """
 import json
 import os
 import re
 from pathlib import Path
 
+from depth import EXHAUSTIVE
 from exported import ROOT, SIZES, ExportTest, gradebook, main, run, unpacked
 from teacher import wait_for
 
-ALL = [re.sub(r"^\d+-", "", file.stem) for file in sorted(ROOT.glob("resources/lessons/[0-9]*.md"))]
-LESSONS = ALL if os.environ.get("RONDO_EXHAUSTIVE") else ["server", "gossip", "cluster"]
+FILES = os.environ.get("RONDO_LESSON") or ("[0-9]*.md" if EXHAUSTIVE else "*-cluster.md")
+LESSONS = [re.sub(r"^\d+-", "", file.stem) for file in sorted((ROOT / "resources/lessons").glob(FILES))]
 
 
 class Course(ExportTest):
@@ -110,8 +112,8 @@ class Course(ExportTest):
             tab.sees("The runs were recorded")
             self.assertEqual((tab.count(".lessons a img"), tab.flaws()), (len(LESSONS), []))
             self.keep_screenshot(tab, f"{size}-index")
-            tab.click(".lessons a", 1)
-            tab.loaded(self.site / f"{LESSONS[1]}.html")
+            tab.click(".lessons a", len(LESSONS) - 1)
+            tab.loaded(self.site / f"{LESSONS[-1]}.html")
 
 
 if __name__ == "__main__":

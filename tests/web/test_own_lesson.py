@@ -6,6 +6,7 @@ import re
 import signal
 import subprocess
 
+from depth import exhaustive_only
 from exported import BUILD, ROOT, ExportTest, Reader, gradebook, main, run
 from teacher import wait_for
 
@@ -61,6 +62,7 @@ class OwnLesson(ExportTest):
         self.assertIn("1.2×", tab.text_of(".picture text"))
         self.assertEqual(tab.count(".editor"), 0)
 
+    @exhaustive_only
     def test_each_answer_gets_its_own_reply(self):
         for answer, reply in (("1,2", "It barely <i>grows</i>."), ("1.06", "It does grow."), ("1.27", "It grows far less."),
                               ("2.05", "There are also more links."), ("4", "It grows far less.")):
@@ -77,6 +79,7 @@ class OwnLesson(ExportTest):
         tab.choose("Tiny")
         self.assertIn("Your run", tab.text_of(".picture text"))
 
+    @exhaustive_only
     def test_answers_survive_a_reload_also_where_storage_is_blocked(self):
         for blocked in (False, True):
             tab = self.reader("phone")
@@ -89,6 +92,7 @@ class OwnLesson(ExportTest):
             self.reload(tab)
             tab.sees("Your prediction: 3×")
 
+    @exhaustive_only
     def test_a_second_tab_cannot_change_a_prediction(self):
         first = self.at_question()
         second = Reader(self.browser, first.context, 1366, 768)
@@ -98,6 +102,7 @@ class OwnLesson(ExportTest):
         self.predict(first, "1.2")
         first.sees("Your prediction: 3×")
 
+    @exhaustive_only
     def test_the_keyboard_alone_plays_the_lesson_and_hands_it_in(self):
         tab = self.reader()
 
@@ -140,6 +145,7 @@ class OwnLesson(ExportTest):
         for part in ("Name: =Ada", "It barely <i>grows</i>.", "The traffic barely grows.", "Why does the traffic barely grow?"):
             self.assertIn(part, tab.text())
 
+    @exhaustive_only
     def test_a_viewer_without_scripts_gets_the_text_and_the_first_picture_but_no_answer(self):
         tab = self.reader("phone")
         tab.call("Emulation.setScriptExecutionDisabled", value=True)
@@ -151,6 +157,7 @@ class OwnLesson(ExportTest):
         self.keep_screenshot(tab, "own-no-scripts")
         self.assertEqual(self.at_question().count("#preview"), 0)
 
+    @exhaustive_only
     def test_a_frame_that_blocks_downloads_and_dialogs_can_hand_in_and_restart(self):
         tab = self.at_question(self.reader("phone"))
         tab.sees("skipping makes the lesson incomplete")
@@ -173,6 +180,7 @@ class OwnLesson(ExportTest):
             tab.choose(label)
             self.assertEqual((tab.text_of("h1"), tab.count("dialog[open]")), (title, 0))
 
+    @exhaustive_only
     def test_terms_and_values_reach_safari_and_screen_readers(self):
         self.assertNotRegex(self.page.read_text(), r"text-decoration: *\w+ ")  # Safari ignores this shorthand with several values
         tab = self.at_question()
@@ -182,6 +190,7 @@ class OwnLesson(ExportTest):
         for value in values:
             self.assertIn(value, tab.evaluate("document.querySelector('.picture').getAttribute('aria-label')"))
 
+    @exhaustive_only
     def test_a_lesson_of_format_1_has_its_panels_and_its_fault(self):
         run("rondo", "--export-course", self.folder / "released", "--lesson", ROOT / "tests/app/released/lesson.md")
         tab = self.reader()
@@ -190,6 +199,7 @@ class OwnLesson(ExportTest):
             self.assertEqual((tab.count(".picture svg"), tab.flaws()), (1, []))
             tab.choose("Skip") if tab.count(".editor") else tab.click(".primary")
 
+    @exhaustive_only
     def test_an_export_replaces_no_foreign_file_and_writes_nothing_if_it_is_cancelled(self):
         site = self.folder / "homepage"
         site.mkdir()

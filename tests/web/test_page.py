@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 
 from browser import HOST, Browser, Tab
+from depth import exhaustive_only
 from teacher import CODE, Teacher, wait_for
 
 BUILD = Path(sys.argv.pop(1)).resolve()
@@ -78,6 +79,7 @@ class Page(unittest.TestCase):
         self.assertNotIn("Change vote", self.tab.text())
         self.look(name)
 
+    @exhaustive_only
     def test_a_wrong_code_shows_nothing_and_the_right_one_can_be_typed(self):
         self.teacher.ask(CHOICE)
         self.tab.open(f"{self.origin}/#AAAAAA")
@@ -107,6 +109,7 @@ class Page(unittest.TestCase):
         self.tab.sees("Not quite. The result is: Ring all-reduce")
         self.assertRegex(self.tab.text(), r"A parameter server\s+You\s+7\s+Ring all-reduce\s+Result\s+14")
 
+    @exhaustive_only
     def test_a_number_is_dragged_or_typed_and_has_no_default(self):
         self.scan(NUMBER)
         self.assertFalse(self.can_send())
@@ -122,6 +125,7 @@ class Page(unittest.TestCase):
         self.reveal("number-reveal", [[value] for value in (1, 2, 2, 2.5, 3, 4, 4, 4, 4, 5)], outcome=[2.5], theory=2.4)
         self.assertRegex(self.tab.text(), r"Result\s+2.5×\s+You\s+3.5×\s+Theory\s+2.4×\s+Class median\s+3.5×")
 
+    @exhaustive_only
     def test_an_order_counts_only_when_it_is_complete(self):
         self.scan(ORDER)
         for option in (0, 1, 0, 2):
@@ -133,6 +137,7 @@ class Page(unittest.TestCase):
         self.reveal("order-reveal", [[1, 2, 0]] * 5 + [[0, 1, 2]] * 3 + [[2, 1, 0]], outcome=[1, 2, 0])
         self.tab.sees("Your prediction was correct")
 
+    @exhaustive_only
     def test_a_curve_is_drawn_to_the_last_step_or_typed(self):
         self.scan(CURVE)
         self.tab.drag(".sketch", (0.1, 0.85), (0.3, 0.4), (0.5, 0.25))
@@ -149,6 +154,7 @@ class Page(unittest.TestCase):
         rising = [[(60 + 3 * k) * (1 - (0.6 + 0.03 * k) ** i) for i in range(24)] for k in range(12)]
         self.reveal("curve-reveal", rising, outcome=[95 - 85 * 0.7 ** i for i in range(24)])
 
+    @exhaustive_only
     def test_a_reload_or_second_tab_neither_loses_nor_doubles_a_vote(self):
         self.scan(CHOICE)
         self.tab.tap(".option", 2)
@@ -169,6 +175,7 @@ class Page(unittest.TestCase):
         self.send()
         self.assertNotEqual(self.teacher.votes[-1]["voter"], voter)
 
+    @exhaustive_only
     def test_a_reload_keeps_the_vote_when_storage_is_blocked(self):
         self.tab.call("Page.addScriptToEvaluateOnNewDocument",
                       source="Object.defineProperty(window, 'localStorage', {get() { throw new Error('blocked'); }})")
@@ -210,6 +217,7 @@ class Page(unittest.TestCase):
         self.teacher.reveal()
         self.tab.sees("Test accuracy")
 
+    @exhaustive_only
     def test_a_remembered_code_does_not_hide_the_form_and_expires(self):
         self.scan()
         self.tab.call("Page.addScriptToEvaluateOnNewDocument", source="WebSocket.prototype.send = () => {}")
@@ -232,6 +240,7 @@ class Page(unittest.TestCase):
         self.teacher.reveal()
         self.tab.sees("0 votes. Your vote was not counted")
 
+    @exhaustive_only
     def test_a_vote_cast_while_the_host_restarts_arrives(self):
         self.scan(CHOICE)
         old = self.teacher
@@ -245,6 +254,7 @@ class Page(unittest.TestCase):
         self.tab.sees(COUNTED)
         self.assertEqual(wait_for(self.teacher.ballots, "the vote"), [{"answer": [1]}])
 
+    @exhaustive_only
     def test_the_teacher_can_turn_the_page_off_and_on(self):
         self.scan(CHOICE)
         self.teacher.send("browsers", allowed=False)
@@ -253,6 +263,7 @@ class Page(unittest.TestCase):
         self.teacher.send("browsers", allowed=True)
         self.tab.sees(CHOICE["ask"])
 
+    @exhaustive_only
     def test_a_phone_that_slept_learns_that_browsers_are_off(self):
         self.scan(CHOICE)
         self.tab.evaluate("host.disconnect()")
@@ -262,6 +273,7 @@ class Page(unittest.TestCase):
         self.tab.evaluate("host.connect()")
         self.tab.sees("turned off voting from browsers")
 
+    @exhaustive_only
     def test_an_encrypted_class_works_after_the_certificate_warning(self):
         self.teacher = Teacher(BUILD, secure=True)
         self.addCleanup(self.teacher.kill)

@@ -12,6 +12,7 @@ from pathlib import Path
 import torch
 
 from browser import HOST, Browser, Tab
+from depth import exhaustive_only
 from teacher import CODE, Teacher, wait_for
 
 BUILD = Path(sys.argv.pop(1)).resolve()
@@ -114,6 +115,7 @@ class PhonePage(unittest.TestCase):
         updates = [base64.b64decode(frame["payloadData"]) for frame in frames if frame["opcode"] == 2]
         self.assertEqual({(len(update), struct.unpack_from("<I4xI", update)) for update in updates}, {(20 + 26_536, (3, 15))})
 
+    @exhaustive_only
     def test_a_wake_lock_is_held_while_the_phone_is_invited(self):
         self.tab.evaluate("""{
             window.locks = [];
@@ -149,6 +151,7 @@ class PhonePage(unittest.TestCase):
             print(f"{widths}: the largest difference is {difference:.1e}", file=sys.stderr)
             self.assertLess(difference, 1e-5)
 
+    @exhaustive_only
     def test_a_drawing_is_cropped_and_centred_wherever_it_is_on_the_pad(self):
         def image(scale, left, top):
             stroke = [[left + scale * x, top + scale * y] for x, y in STROKES[2]]

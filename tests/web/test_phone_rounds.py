@@ -10,6 +10,7 @@ from pathlib import Path
 
 import numpy
 
+from depth import exhaustive_only
 from phones import Host, Phone
 from teacher import Teacher, wait_for
 from voters import join
@@ -98,14 +99,17 @@ class FromTheCommandLine(unittest.IsolatedAsyncioTestCase):
         self.assertGreaterEqual(accuracies(report)[30], minimum)
         return [client["counted"] for client in report["clients"]]
 
+    @exhaustive_only
     async def test_thirty_phones_learn_mnist(self):
         self.assertEqual(await self.learn_mnist(()), [30] * 30)
 
+    @exhaustive_only
     async def test_thirty_phones_learn_mnist_while_a_third_leave_and_return(self):
         counted = sorted(await self.learn_mnist(range(10)))
         self.assertEqual(counted[10:], [30] * 20)
         self.assertTrue(all(7 < rounds < 20 for rounds in counted[:10]), counted)
 
+    @exhaustive_only
     async def test_handwriting_carries_over_to_the_built_in_digits(self):
         await self.learn_mnist((), minimum=0.65, test_set="the built-in digits")
 
@@ -131,6 +135,7 @@ class FromTheCommandLine(unittest.IsolatedAsyncioTestCase):
         await good.answer(await good.asked(), ones / 64)
         numpy.testing.assert_allclose((await bad.asked())["weights"], first["weights"] + 6 / 64, atol=1e-6)
 
+    @exhaustive_only
     async def test_an_oversized_update_ends_only_its_own_connection(self):
         good, bad = await self.start(2, *PATIENT, stop={"rounds": 2})
         await bad.answer(await bad.asked(), numpy.zeros(70_000))
@@ -140,6 +145,7 @@ class FromTheCommandLine(unittest.IsolatedAsyncioTestCase):
             await good.answer(model, 0 * model["weights"])
         self.assertEqual((await self.host.report())["status"], "finished")
 
+    @exhaustive_only
     async def test_a_phone_cannot_outweigh_another_by_claiming_samples(self):
         modest, boastful = await self.start(2, *PATIENT, **PLAIN_AVERAGE)
         before = await modest.asked()
@@ -154,6 +160,7 @@ class FromTheCommandLine(unittest.IsolatedAsyncioTestCase):
             await phone.answer(before, 0 * before["weights"] + value)
         numpy.testing.assert_allclose((await phones[0].asked())["weights"], before["weights"] + 0.25, atol=1e-6)
 
+    @exhaustive_only
     async def test_a_silent_phone_misses_its_rounds_and_a_late_one_joins(self):
         awake, _ = await self.start(2, "--deadline-seconds", "0.5", stop={"rounds": 100_000})
         late = Phone(2)
@@ -164,6 +171,7 @@ class FromTheCommandLine(unittest.IsolatedAsyncioTestCase):
         self.assertGreaterEqual((await late.asked())["round"], 5)
         self.assertEqual((late.invitation["digits"], late.task["widths"]), ([0, 1, 2], [196, 32, 10]))
 
+    @exhaustive_only
     async def test_a_rehearsal_with_noise_reports_no_epsilon(self):
         privacy = {"kind": "dp", "clipping_norm": 1, "noise_multiplier": 1}
         await self.start(0, "--fill", stop={"rounds": 2}, privacy=privacy)
@@ -171,6 +179,7 @@ class FromTheCommandLine(unittest.IsolatedAsyncioTestCase):
         self.assertIsNone(report["privacy"].get("epsilon"))
         self.assertIn("no (ε, δ) guarantee", report["privacy"]["trust"])
 
+    @exhaustive_only
     def test_settings_that_a_phone_cannot_follow_are_refused(self):
         for setting, why in (("optimizer.kind=adam", "plain SGD"), ("model.kind=lenet", "only linear layers"),
                              ("privacy.kind=secure_aggregation", "would protect nothing"), ("model.layers=linear 500, relu", "at most")):
@@ -200,6 +209,7 @@ class FromTheWindow(unittest.IsolatedAsyncioTestCase):
         await phone.socket.wait_closed()
         self.assertIn(phone.socket.close_code, (1003, 1009))
 
+    @exhaustive_only
     async def test_the_model_collapses_under_attack_and_learns_under_the_defence(self):
         """One phone holds each round open until the teacher's settings have arrived."""
         self.invite(simulated=True)
@@ -230,6 +240,7 @@ class FromTheWindow(unittest.IsolatedAsyncioTestCase):
         self.assertTrue(wait_for(lambda: "never reconstructs" in "".join(self.teacher.latest_blocks.copy()), "the refusal"))
         await phone.socket.close()
 
+    @exhaustive_only
     async def test_only_as_many_volunteers_attack_as_are_invited(self):
         self.invite(attackers=1)
         phones = [await Phone(number).connect(self.teacher.port, volunteers=number > 0, needs_digits=True) for number in range(3)]

@@ -2,6 +2,7 @@
 import json
 import sys
 
+from depth import exhaustive_only
 from exported import ROOT, SIZES, ExportTest, main, run, unpacked
 from teacher import wait_for
 
@@ -33,6 +34,7 @@ class RunPage(ExportTest):
         self.keep_screenshot(tab, f"{size}-run-{page.stem}")
         return tab
 
+    @exhaustive_only
     def test_a_ring_of_eight_is_small_and_plays(self):
         recording, report = self.recorded("ring", "run", "simulated-ring-8")
         page = self.exported(recording)
@@ -69,6 +71,7 @@ class RunPage(ExportTest):
         self.assertEqual(recording.read_bytes(), before)
         self.assertIn("--record", run("rondo", "welcome", "--export-html", self.folder / "x.html", code=2).stderr)
 
+    @exhaustive_only
     def test_a_script_has_its_source_only_on_request(self):
         (self.folder / "stuck.py").write_text(SCRIPT)
         recording, _ = self.recorded("script", "launch", self.folder / "stuck.py", "--workers", "2", code=1)
@@ -78,6 +81,7 @@ class RunPage(ExportTest):
         self.assertIn("deadlock", self.opened(page, "phone").text_of(".verdict").lower())
         self.assertEqual(self.opened(self.exported(recording, "--with-source")).text_of("pre"), SCRIPT)
 
+    @exhaustive_only
     def test_a_trace_has_its_verdict_and_no_curves(self):
         recording, report = self.recorded("trace", "trace", ROOT / "resources/traces/slow-data-loader")
         page = self.exported(recording)

@@ -5,6 +5,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from depth import exhaustive_only
 from exported import run
 from PIL import Image, ImageChops, ImageSequence, ImageStat
 
@@ -49,6 +50,7 @@ class Slides(unittest.TestCase):
         self.assertEqual(min(errors), errors[-1])
         self.assertLess(errors[-1], 5)
 
+    @exhaustive_only
     def test_a_server_counts_like_its_picture_when_workers_are_staggered(self):
         said = self.narration("server-or-ring", options=("--step", 4))
         self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said)),
@@ -59,6 +61,7 @@ class Slides(unittest.TestCase):
         for count, picture in counts:
             self.assertIn(count, picture)
 
+    @exhaustive_only
     def test_only_an_asynchronous_server_applies_a_gradient_alone(self):
         for changes, expected in ((["algorithm.mode=async"], "applies this gradient alone"),
                                   (["algorithm.mode=stale", "algorithm.staleness=2"], "at most 2 steps ahead"),
@@ -73,18 +76,21 @@ class Slides(unittest.TestCase):
         self.assertEqual(len(said), 2 * (2 + 4 - 1) + 1)
         self.assertEqual(said[2], "Stages 1 and 2 run the forward passes of micro-batches 1 and 0; stages 0 and 3 are idle")
 
+    @exhaustive_only
     def test_a_round_aggregates_only_at_its_end(self):
         said = self.narration("federated")
         self.assertEqual([line.split(":")[0] for line in said[:-1]], ["Selection", "Broadcast", "Local training", "Upload"])
         self.assertIn("aggregated 10 updates", said[-1])
         self.assertEqual(["updates aggregated" in picture for picture in self.pictures], [False] * 4 + [True])
 
+    @exhaustive_only
     def test_zero_gathers_before_computing_only_in_stage_3(self):
         for stage, order in ((3, ["All-gather", "Forward", "Backward", "Reduce-scatter", "Every"]),
                              (1, ["Forward", "Backward", "Reduce-scatter", "Update:", "All-gather", "Every"])):
             said = self.narration("zero-does-not-fit", f"algorithm.stage={stage}")
             self.assertEqual(list(dict.fromkeys(line.split()[0] for line in said)), order)
 
+    @exhaustive_only
     def test_a_refused_export_leaves_the_file_alone(self):
         run("rondo-cli", "run", "serve-queue", "--record", self.recording)
         self.pdf.write_text("mine")

@@ -9,6 +9,7 @@
 #include "engine/algorithms/compression/compressor.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/samples/made_gradients.h"
 #include "tests/support/test_main.h"
 
@@ -210,6 +211,7 @@ class TestCompressedSum : public QObject {
 
     void virtualSeconds_areTheFormulas_data() { addCodecs({2, 4, 8}); }
     void virtualSeconds_areTheFormulas() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(int, which);
         QFETCH(int, ranks);
         for (const std::int64_t elements : {400, 4'000, 320'000}) {
@@ -222,6 +224,7 @@ class TestCompressedSum : public QObject {
     }
 
     void chunksOfManyRanks_areSentInPortions_andTakeNoLonger() {
+        SKIP_UNLESS_EXHAUSTIVE();
         constexpr int kRanks = 600;
         const std::vector buckets{bucketOf(kRanks * 1000)};
         RunSpec spec;

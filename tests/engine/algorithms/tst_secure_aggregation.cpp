@@ -8,6 +8,7 @@
 #include "engine/algorithms/privacy/secret_sharing.h"
 #include "engine/algorithms/privacy/secure_sum.h"
 #include "engine/base/random.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
 namespace tst_secure_aggregation {
@@ -96,6 +97,7 @@ class TestSecureAggregation : public QObject {
             QTest::addRow("clients=%d dropped=%d", size, dropped) << size << dropped;
     }
     void sumOfMaskedUpdates_isExact() {
+        SKIP_UNLESS_ROW("clients=3 dropped=1", "clients=10 dropped=4");
         QFETCH(int, size);
         QFETCH(int, dropped);
         std::set<std::int64_t> lost;

@@ -9,6 +9,7 @@
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/comm/virtual_time/network_model.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
 namespace tst_virtual_time {
@@ -72,6 +73,7 @@ class TestVirtualTime : public QObject {
     }
 
     void thousandRanks_fitIntoOneRing() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QElapsedTimer timer;
         timer.start();
         const Outcome outcome = runRing(1024, 2048, cluster(5, 10));

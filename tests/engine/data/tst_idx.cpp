@@ -12,6 +12,7 @@
 #include "engine/data/dataset.h"
 #include "engine/data/idx.h"
 #include "engine/settings/validate.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
@@ -221,6 +222,7 @@ class TestIdx : public QObject {
         refuses([&] { readIdxFile(file, 3); }, file, "damaged gzip data");
     }
     void gzipBomb_isInflatedNoFurtherThanItsHeaderSays() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const std::string file = putPacked("bomb.gz", idx({1, 1, 1}, std::string(200u << 20, '\0')));
         refuses([&] { readIdxFile(file, 3); }, file, "is longer than the 1×1×1 values");
     }

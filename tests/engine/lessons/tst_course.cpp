@@ -14,11 +14,12 @@ using namespace rondo;
 
 const std::string kPresets = test::sourcePath("resources/runs");
 
+/// Reading a lesson checks its settings, so each is read only once.
 Lesson lessonOfRow() {
+    static QMap<QString, Lesson> lessons;
     QFETCH(QString, file);
-    const auto lesson = readLesson(file.toStdString(), kPresets);
-    if (!lesson) throw std::runtime_error(lesson.error());
-    return *lesson;
+    if (!lessons.contains(file)) lessons[file] = valueOrThrow(readLesson(file.toStdString(), kPresets));
+    return lessons[file];
 }
 
 std::ptrdiff_t pagesWith(const Lesson& lesson, const std::function<bool(const LessonPage&)>& has) {

@@ -16,6 +16,7 @@
 #include "engine/planner/plan_text.h"
 #include "engine/planner/recommendations.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
 namespace tst_planner {
@@ -301,6 +302,7 @@ class TestPlanner : public QObject {
     }
 
     void aSearchOfBillionsOfPasses_isAnswered() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const auto list =
             planTraining({.model = gpt(960, 15'360, 120), .devices = 15'360, .batch = 15'360}, kNames);
         QVERIFY(list && !list->plans.empty());

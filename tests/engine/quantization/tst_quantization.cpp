@@ -9,6 +9,7 @@
 
 #include "engine/base/random.h"
 #include "engine/quantization/c_export.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
 namespace tst_quantization {
@@ -185,6 +186,7 @@ class TestQuantization final : public QObject {
 
     void cFile_givesExactlyTheScoresOfTheIntegers_data() { modelRows(); }
     void cFile_givesExactlyTheScoresOfTheIntegers() {
+        SKIP_UNLESS_SAMPLED(5);
         QFETCH(QString, model);
         QFETCH(int, bits);
         const auto& [spec, shape] = models_.at(model);
@@ -307,6 +309,7 @@ class TestQuantization final : public QObject {
         QTest::newRow("umlauts") << QByteArray("Ziffern für Käthe");
     }
     void names_stayWithinTheirComment() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QByteArray, name);
         const Made made = make(LogisticModel{}, kPoints);
         const std::string text = cFileOf(quantized(made, Precision::Int8),

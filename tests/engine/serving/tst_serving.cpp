@@ -12,6 +12,7 @@
 #include "engine/serving/virtual_replicas.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"
 
@@ -106,6 +107,7 @@ class TestServing : public QObject {
         for (const double load : {0.5, 0.8, 0.9}) QTest::addRow("load=%g", load) << load;
     }
     void oneWorker_waitsAsTheFormulaSays() {
+        SKIP_UNLESS_ROW("load=0.8");
         QFETCH(double, load);
         const RunSpec spec = servingSpec(1, 10, load * 100);
         const double expected = load * 10 / (2 * (1 - load));
@@ -123,6 +125,7 @@ class TestServing : public QObject {
                 QTest::addRow("c=%d load=%g", workers, load) << workers << load;
     }
     void severalWorkers_waitAsCrommelinSays() {
+        SKIP_UNLESS_ROW("c=2 load=0.9");
         QFETCH(int, workers);
         QFETCH(double, load);
         const RunSpec spec = servingSpec(workers, 10, load * workers * 100);
@@ -218,6 +221,7 @@ class TestServing : public QObject {
     }
 
     void thousandsOfReplicas_waitLeastInOneQueue() {
+        SKIP_UNLESS_EXHAUSTIVE();
         RunSpec spec = servingSpec(4096, 100, 0.9 * 40'960, 100'000);
         const auto wait = [&](Queues queues) {
             spec.serving = ReplicaServing{.queues = queues};

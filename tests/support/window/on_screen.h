@@ -8,6 +8,12 @@
 
 namespace rondo::test {
 
+/// Handles the events that are due and those that they post, and finishes nested layouts.
+inline void settleLayouts() {
+    for (int pass = 0; pass < 8; ++pass) QCoreApplication::processEvents();
+    ui::finishPendingLayouts();
+}
+
 /// The texts of all visible labels, a line each.
 inline QString labelsOf(const QWidget& widget) {
     QStringList all;

@@ -27,6 +27,7 @@ class WindowFolder {
         const bool first = session().firstLaunch();
         auto window = openAsInstalled(recording);
         window->findChild<ui::ExampleRunner*>()->setRunsBaselines(false);
+        window->findChild<ui::ExampleRunner*>()->setPatience(1e9);  // A busy machine makes any run slow.
         if (first) window->document().replace(*loadRunSpec(sourcePath("resources/runs/welcome.json")), {});
         return window;
     }

@@ -19,6 +19,7 @@
 #include <QWidget>
 #include <algorithm>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/ring_run.h"
@@ -280,6 +281,7 @@ class TestMainWindow final : public QObject {
         QTest::newRow("empty recording") << "e.rondo" << QByteArray() << "e.rondo";
     }
     void badFiles_areMessages() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, name);
         QFETCH(QByteArray, bytes);
         QFETCH(QString, says);
@@ -392,6 +394,7 @@ class TestMainWindow final : public QObject {
         for (const char* name : {"timeline", "data", "compare"}) QTest::newRow(name) << name;
     }
     void tab_goesRoundEveryStopOnceAndBack() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, page);
         auto window = make();
         QVERIFY(QTest::qWaitForWindowActive(window.get()));

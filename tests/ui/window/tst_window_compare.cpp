@@ -7,6 +7,7 @@
 #include <QTest>
 
 #include "engine/data/data_files.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
 #include "tests/support/window/window_folder.h"
@@ -136,6 +137,7 @@ class TestWindowCompare final : public QObject {
         for (const char* theme : {"light", "dark", "projector"}) QTest::newRow(theme) << QString(theme);
     }
     void thirtyKeptRuns_fitEveryTheme() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         const QSize before = window_->size();
         window_->setTheme(Theme::byName(theme));

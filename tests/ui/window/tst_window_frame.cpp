@@ -10,6 +10,7 @@
 #include <QTest>
 #include <QToolButton>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/on_screen.h"
@@ -151,6 +152,7 @@ class TestWindowFrame final : public QObject {
     }
 
     void tabKey_staysInTheVisiblePlace() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const Place place : kPlaces) {
             window_->showPlace(place);
             const QList<QWidget*> stops = tabRound();
@@ -361,6 +363,7 @@ class TestWindowFrame final : public QObject {
         for (const char* theme : {"light", "projector"}) QTest::newRow(theme) << QString(theme);
     }
     void frameText_isNeverElidedOrClipped() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         window_->setTheme(Theme::byName(theme));
         for (const char* example : {"Local epochs", "Parameter server vs. ring"}) {

@@ -17,6 +17,7 @@
 #include <QWidget>
 #include <boost/json/array.hpp>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/samples/served_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
@@ -173,6 +174,7 @@ class TestWindowKeys final : public QObject {
             QTest::newRow(where) << where;
     }
     void spaceKey_startsARun_whereItHasNoOtherUse() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, where);
         window_->controller().clear();
         const QString settings = window_->document().text();

@@ -8,8 +8,10 @@
 #include <QTest>
 #include <QWidget>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
+#include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/run/settings/presets.h"
 #include "ui/run/settings/setup_form.h"
@@ -41,6 +43,7 @@ class tst_window_place final : public QObject {
         }
     }
     void anyTheme_fitsSmallScreens() {
+        SKIP_UNLESS_ROW("projector 1024x768");
         QFETCH(QString, theme);
         QFETCH(QSize, room);
         auto window = folder_->open(false);
@@ -66,6 +69,7 @@ class tst_window_place final : public QObject {
         for (const char* theme : {"light", "projector"}) QTest::newRow(theme) << QString(theme);
     }
     void lessons_fitTheScreenOfAProjector() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         auto window = folder_->open(false);
         window->setTheme(Theme::byName(theme));
@@ -111,13 +115,14 @@ class tst_window_place final : public QObject {
         for (const char* what : {"hint", "message", "problem", "room"}) QTest::newRow(what) << QString(what);
     }
     void form_staysUnderTheMouse() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(QString, grows);
         auto window = folder_->open(false);
         window->show();
         QVERIFY(QTest::qWaitForWindowExposed(window.get()));
         window->openFile(folder_->write("run.rondo", test::streamOf(test::madeRun(12))));
         QTRY_VERIFY(!window->store().report().isEmpty());
-        QTest::qWait(20);  // the form shows the settings of the run from their beginning
+        test::settleLayouts();  // the form shows the settings of the run from their beginning
         QWidget* field = window->setup().editor("workers")->field();
         const QPoint place = field->mapToGlobal(field->rect().center());
         QCursor::setPos(place);
@@ -133,12 +138,13 @@ class tst_window_place final : public QObject {
         } else {
             window->document().change("run_on", "lab", false);
         }
-        QTest::qWait(20);  // the layout is computed when earlier events have been handled
+        test::settleLayouts();
         field = window->setup().editor("workers")->field();
         QCOMPARE(field->mapToGlobal(field->rect().center()), place);
     }
 
     void settingThatAHintNames_isInTheForm() {
+        SKIP_UNLESS_EXHAUSTIVE();
         auto window = folder_->open(false);
         window->show();
         QVERIFY(QTest::qWaitForWindowActive(window.get()));

@@ -13,6 +13,7 @@
 #include <QTimer>
 
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/run/settings/setup_form.h"
@@ -82,6 +83,7 @@ class TestWindowSession final : public QObject {
         QTest::newRow("not a recording") << QByteArray("hello");
     }
     void recordingThatCantBeShown_isReportedOnce() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QByteArray, bytes);
         folder_->session().keepRecording(folder_->write("last.rondo", bytes.toStdString()));
         {
@@ -111,6 +113,7 @@ class TestWindowSession final : public QObject {
         QTest::newRow("started") << true;
     }
     void fileGivenAtTheStart_setsUnsavedSettingsAsideWithoutAsking() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(bool, start);
         leaveWith("mine.json", 8, 16);
         const QString other = folder_->write("other.json", settingsWithBatch(64));
@@ -137,6 +140,7 @@ class TestWindowSession final : public QObject {
         QTest::newRow("after a changed preset") << false;
     }
     void presetGivenAtTheStart_opensAsFromTheMenu_withoutAsking() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(bool, file);
         leaveWith("mine.json", 8, 16);
         auto window = folder_->open(false);

@@ -20,6 +20,7 @@ class SettingsDocument;
 /// last run was slow; the caption below the controls then says so. Thread: GUI only.
 class ExampleRunner final : public QObject {
     Q_OBJECT
+    Q_PROPERTY(double patience MEMBER patience_)  // set by the journeys, whose runs share the cores
   public:
     struct Parts {
         QuestionPage& page;

@@ -7,6 +7,7 @@
 
 #include "engine/lessons/lesson.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
@@ -180,6 +181,7 @@ class TestHomePage final : public QObject {
             QTest::newRow(term) << title;
     }
     void standardTerms_findTheirExamples() {
+        SKIP_UNLESS_SAMPLED(6);
         QFETCH(QString, title);
         home_->setSearch(QTest::currentDataTag());
         QVERIFY2(titles().mid(0, 10).contains(title), qPrintable(titles().join(", ")));
@@ -248,6 +250,7 @@ class TestHomePage final : public QObject {
     }
 
     void noText_isElidedOrClipped() {
+        SKIP_UNLESS_EXHAUSTIVE();
         progress_["workers"].finished = true;
         progress_["server"].page = 3;
         CoursePage course(kResources, progressOf());

@@ -7,6 +7,7 @@
 #include <QToolButton>
 #include <QWidget>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
@@ -102,6 +103,7 @@ class tst_lower_tabs : public QObject {
         for (const char* name : {"light", "dark", "projector"}) QTest::newRow(name) << QString(name);
     }
     void window_fitsASmallScreenInEveryTheme() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         window_->setTheme(Theme::byName(theme));
         for (const Qt::Key key : {Qt::Key_3, Qt::Key_4, Qt::Key_5, Qt::Key_7}) {

@@ -176,7 +176,7 @@ class TestViewPicture final : public QObject {
         QTest::newRow("column none") << 2 << "none";
     }
     void everyPanel_isALightPictureInEachFormat() {
-        SKIP_UNLESS_SAMPLED(2);
+        SKIP_UNLESS_ROW("column none");
         QFETCH(int, use);
         QFETCH(QString, run);
         if (run == "ring") window_->store().apply(test::RingRun{}.all());
@@ -245,6 +245,7 @@ class TestViewPicture final : public QObject {
     }
 
     void millionsOfSpans_stayASmallFile() {
+        SKIP_UNLESS_EXHAUSTIVE();
         test::RingRun run{.workers = 8, .steps = 4000};
         window_->store().apply(run.all());
         const Panel& timeline = panelNamed("timeline");
@@ -315,6 +316,7 @@ class TestViewPicture final : public QObject {
     }
 
     void typedSuffix_decidesTheFormat() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->store().apply(test::RingRun{}.all());
         save(folder_->path("typed.pdf"), PictureFormat::Svg);
         QVERIFY(folder_->read("typed.pdf").startsWith("%PDF-"));
@@ -328,6 +330,7 @@ class TestViewPicture final : public QObject {
         QTest::newRow("name without suffix") << "a";
     }
     void chosenKind_isTheSuffixOfTheName() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(QString, typed);
         QTimer::singleShot(0, window_.get(), [&] {
             auto* where = qobject_cast<QFileDialog*>(QApplication::activeModalWidget());
@@ -374,6 +377,7 @@ class TestViewPicture final : public QObject {
     }
 
     void chromium_showsTheSameAsThePicture() {
+        SKIP_UNLESS_EXHAUSTIVE();
         const QString chromium = QStandardPaths::findExecutable("chromium");
         if (chromium.isEmpty()) QSKIP("needs chromium");
         window_->store().apply(test::RingRun{}.all());

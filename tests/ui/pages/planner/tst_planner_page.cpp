@@ -11,6 +11,7 @@
 
 #include "engine/model/named_models.h"
 #include "engine/planner/plan_advice.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/cluster_window.h"
 #include "tests/support/window/keep_picture.h"
@@ -132,6 +133,7 @@ class TestPlannerPage final : public QObject {
     }
 
     void aMixtureWithLongContext_isPlanned_asOnTheCommandLine() {
+        SKIP_UNLESS_EXHAUSTIVE();
         choose("Model", "Mixtral 8x7B");
         type("devices", "64");
         type("batch", "8");
@@ -155,6 +157,7 @@ class TestPlannerPage final : public QObject {
     }
 
     void theWaysToSaveMemory_areChosenWithoutScrolling() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const Theme& theme : {Theme::projector(), Theme::light()}) {
             window_->setTheme(theme);
             QCOMPARE(audit("form-" + theme.name), QStringList());
@@ -233,6 +236,7 @@ class TestPlannerPage final : public QObject {
                                << "32";
     }
     void wrongInput_isExplainedAtItsControl_andTheResultIsOutdated() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QByteArray, flag);
         QFETCH(QString, wrong);
         QFETCH(QString, explanation);
@@ -376,6 +380,7 @@ class TestPlannerPage final : public QObject {
     }
 
     void topBar_hasRoomForAllPlaces() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_->openLesson(test::sourcePath("resources/lessons/04-straggler.md"));
         for (const Theme& theme : {Theme::light(), Theme::projector()}) {
             window_->setTheme(theme);
@@ -397,6 +402,7 @@ class TestPlannerPage final : public QObject {
         QTest::newRow("projector") << "projector" << QSize(1366, 768);
     }
     void noText_isCutOrOverlaps() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         QFETCH(QSize, size);
         window_->setTheme(Theme::byName(theme));

@@ -16,8 +16,10 @@
 #include <QTimer>
 
 #include "engine/events/recording.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
+#include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -159,7 +161,8 @@ class TestRunList final : public QObject {
         QCOMPARE(window_->document().validSpec().workers, 3);
         QVERIFY(window_->store().hasRun());
         window_->controller().replay();  // the same recording, but not chosen as one to repeat
-        QTest::qWait(50);
+        QTRY_VERIFY(window_->store().over());
+        test::settleLayouts();
         QCOMPARE(window_->document().validSpec().workers, 3);
     }
 
@@ -287,6 +290,7 @@ class TestRunList final : public QObject {
         for (const char* theme : {"light", "dark", "projector"}) QTest::newRow(theme) << QString(theme);
     }
     void list_fitsEveryTheme() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         const std::int64_t workers[] = {4, 8, 8, 16, 2};
         for (int i = 0; i < 24; ++i)

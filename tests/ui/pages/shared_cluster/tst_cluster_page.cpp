@@ -12,6 +12,7 @@
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/simulation/simulate_jobs.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/cluster_window.h"
 #include "tests/support/window/keep_picture.h"
@@ -303,6 +304,7 @@ class TestClusterPage final : public QObject {
     }
 
     void training_canBeStopped_andEndsWithTheUndisturbedWeights() {
+        SKIP_UNLESS_EXHAUSTIVE();
         window_.reset();
         folder_ = std::make_unique<test::WindowFolder>(test::kEngine);
         window_ = test::activeWindow(*folder_, true);
@@ -320,6 +322,7 @@ class TestClusterPage final : public QObject {
     }
 
     void everyExample_isLegible() {
+        SKIP_UNLESS_EXHAUSTIVE();
         QStringList problems;
         for (const Theme* theme : {&Theme::light(), &Theme::dark(), &Theme::projector()}) {
             window_->setTheme(*theme);

@@ -4,6 +4,7 @@
 #include <QTest>
 #include <boost/json/parse.hpp>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/kit/save_file.h"
@@ -68,7 +69,7 @@ class TestDemoEdits : public QObject {
     }
 
     void everyExample_savedAtAnyAlternative_leadsBackToItself() {
-        for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
+        for (const Preset& preset : test::sample(findPresets(test::sourcePath("resources/runs")), 16)) {
             SettingsDocument document, student;
             QVERIFY(document.open(preset.file, true));
             const ExampleQuestion question = document.example().question;

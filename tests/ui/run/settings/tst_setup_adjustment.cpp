@@ -7,6 +7,7 @@
 #include "engine/algorithms/unused_settings.h"
 #include "engine/model/named_models.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/presets.h"
@@ -55,7 +56,7 @@ class TestSetupAdjustment final : public QObject {
 
     void everyPairOfMainChoices_isValid_andKeepsTheLastChoice() {
         QStringList wrong;
-        for (const Choice& first : mainChoices()) {
+        for (const Choice& first : test::sample(mainChoices(), 9)) {
             document_->startNew();
             document_->change(first.path, json::value(first.value), false);
             const json::value start = document_->json();
@@ -75,7 +76,7 @@ class TestSetupAdjustment final : public QObject {
 
     void everyPreset_acceptsEveryStrategyAndSize() {
         QStringList wrong;
-        for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
+        for (const Preset& preset : test::sample(findPresets(test::sourcePath("resources/runs")), 16)) {
             const RunSpec start = *loadRunSpec(preset.file.toStdString());
             const auto attempt = [&](const QString& what, const auto& edit) {
                 document_->replace(start, {});

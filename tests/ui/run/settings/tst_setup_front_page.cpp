@@ -7,6 +7,7 @@
 #include <QTest>
 
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
@@ -142,6 +143,7 @@ class TestSetupFrontPage final : public QObject {
     }
 
     void everyPage_canBeRead() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const Theme* theme : {&Theme::light(), &Theme::projector()}) {
             setTheme(*theme);
             form_->resize(form_->width(), 6000);  // all rows at once

@@ -9,6 +9,7 @@
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/topologies.h"
@@ -69,6 +70,7 @@ class TestTopologies final : public QObject {
         for (const auto& [name, text] : starts) QTest::newRow(name) << QString::fromLatin1(text);
     }
     void modelInParts_getsWhatItNeedsToRun() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(QString, settings);
         boost::json::object json = boost::json::parse(settings.toStdString()).as_object();
         json["stop"] = {{"steps", 10}};

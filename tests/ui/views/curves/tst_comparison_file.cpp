@@ -9,6 +9,7 @@
 #include <QTest>
 #include <QUrl>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
@@ -158,6 +159,7 @@ class TestComparisonFile final : public QObject {
         QTest::newRow("length beyond the file") << with(19, '\x7f') << "run 1 can't be read: the file is cut";
     }
     void damagedFile_isRefusedAsAWhole() {
+        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QByteArray, bytes);
         QFETCH(QString, why);
         folder_->write("runs.rondocmp", bytes.toStdString());

@@ -4,6 +4,7 @@
 #include <QTest>
 #include <QWidget>
 
+#include "tests/support/exhaustive.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
@@ -125,6 +126,7 @@ class tst_next_run : public QObject {
         QTest::newRow("no run") << Events();
     }
     void panels_showNothingOfTheRunBefore() {
+        SKIP_UNLESS_ROW("everything");
         QFETCH(Events, next);
         const auto apply = [&next](RunStore& store) { next.empty() ? store.clear() : store.apply(next); };
         Shown fresh;

@@ -45,6 +45,10 @@ class tst_ask_panel : public QObject {
         QTest::mouseRelease(pad(), Qt::LeftButton, {}, {90, 160});
     }
     Pad* pad() const { return ask_->findChild<Pad*>(); }
+    bool hasAskedAboutTheDrawing() const {
+        return !questions_.empty() && std::ranges::equal(questions_.back().sample, pad()->sample(), {}, {},
+                                                         [](auto pixel) { return pixel / 255.0; });
+    }
     AnswerBars* bars() const { return ask_->findChild<AnswerBars*>(); }
     bool says(const QString& what) const { return ask_->words().contains(what); }
 
@@ -83,14 +87,11 @@ class tst_ask_panel : public QObject {
             QTest::qWait(1);
         }
         QTest::mouseRelease(pad(), Qt::LeftButton, {}, {60, 140});
-        QTest::qWait(100);
+        QTRY_VERIFY(hasAskedAboutTheDrawing());
         const double seconds = static_cast<double>(clock.elapsed()) / 1000;
         QVERIFY2(questions_.size() > 3 && static_cast<double>(questions_.size()) <= 30 * seconds + 2,
                  qPrintable(QStringLiteral("%1 in %2 s").arg(questions_.size()).arg(seconds)));
-        // The last one has all that was drawn.
         QCOMPARE(questions_.back().sample.size(), std::size_t{784});
-        for (std::size_t i = 0; i < 784; ++i)
-            QCOMPARE(questions_.back().sample[i], pad()->sample()[i] / 255.0);
         for (std::size_t i = 1; i < questions_.size(); ++i)
             QVERIFY(questions_[i].question > questions_[i - 1].question);
     }
@@ -123,7 +124,7 @@ class tst_ask_panel : public QObject {
     void step_asksAgain() {
         begin();
         drawLine();
-        QTest::qWait(60);
+        QTRY_VERIFY(hasAskedAboutTheDrawing());
         const std::size_t before = questions_.size();
         store_->apply(test::RingRun{}.step(1));
         QTRY_VERIFY(questions_.size() > before);
@@ -133,7 +134,7 @@ class tst_ask_panel : public QObject {
     void hiddenPanel_andAMissingModel_askNothing() {
         begin();
         drawLine();
-        QTest::qWait(60);
+        QTRY_VERIFY(hasAskedAboutTheDrawing());
         ask_->setAbsence("This is a recording.");
         QVERIFY(says("This is a recording."));
         questions_.clear();

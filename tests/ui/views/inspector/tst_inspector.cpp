@@ -1,6 +1,7 @@
 // Editing on the picture before a run: the popover, gossip edges, stage boundaries and the context menu.
 #include "engine/algorithms/unused_settings.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/inspected_window.h"
 #include "tests/support/window/text_audit.h"
@@ -237,6 +238,7 @@ class TestInspector final : public QObject {
     }
 
     void popover_staysInThePicture_offItsSubject_andLegible() {
+        SKIP_UNLESS_EXHAUSTIVE();
         for (const Theme* theme : {&Theme::projector(), &Theme::light()}) {
             lab_->window->setTheme(*theme);
             for (const char* name :

@@ -12,6 +12,7 @@
 #include <QTest>
 
 #include "engine/data/data_files.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "ui/kit/replay_bar.h"
 #include "ui/kit/theme.h"
@@ -230,6 +231,7 @@ class tst_race_panel : public QObject {
         for (const char* name : {"light", "dark", "projector"}) QTest::newRow(name) << QString(name);
     }
     void pictures() {
+        SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         const Theme& colours = Theme::byName(theme);
         qApp->setStyle(QStringLiteral("Fusion"));

@@ -7,6 +7,7 @@
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/data/data_files.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/served_run.h"
@@ -380,6 +381,7 @@ class TestStrategyDiagrams final : public QObject {
         QTest::newRow("mesh") << specOf(HybridAlgorithm{.data = 32, .pipeline = 16, .tensor = 8}, 4096);
     }
     void everySize_isLegible() {
+        SKIP_UNLESS_SAMPLED(4);
         QFETCH(RunSpec, spec);
         preview(spec);
         for (const Theme& theme : {Theme::light(), Theme::projector()}) {
