@@ -175,8 +175,8 @@ class TestExamplesLegible final : public QObject {
         if (!std::holds_alternative<IdxData>(window_->document().readable().spec().data)) {
             RunController& controller = window_->controller();
             controller.setSpeed(0);
-            const int steps = checksAllLooks_ || featured ? 3 : 1;
-            for (int step = 0; step < steps && !window_->store().over(); ++step) {
+            for (int step = 0; step < 3 && !window_->store().over(); ++step) {
+                if (!checksAllLooks_ && !featured && !window_->store().steps().empty()) break;
                 window_->findChild<RunStarter*>()->step();
                 QVERIFY(QTest::qWaitFor(
                     [&] { return controller.state() == State::Paused || !controller.busy(); }, 60'000));
