@@ -49,6 +49,9 @@ extern const Measurement measurement;
 namespace masks_bench {
 extern const Measurement measurement;
 }
+namespace paced_bench {
+extern const Measurement measurement;
+}
 namespace serving_bench {
 extern const Measurement measurement;
 }

@@ -32,6 +32,7 @@ constexpr std::array kMeasurements{
     NamedMeasurement{"jobs", "", &jobs_bench::measurement},
     NamedMeasurement{"join", "", &join_bench::measurement},
     NamedMeasurement{"secure-aggregation", "", &masks_bench::measurement},
+    NamedMeasurement{"paced", "", &paced_bench::measurement},
     NamedMeasurement{"serving", "", &serving_bench::measurement},
     NamedMeasurement{"stream", "", &stream_bench::measurement},
     NamedMeasurement{"trace", "", &trace_bench::measurement},

@@ -13,6 +13,7 @@
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_delay.h"
+#include "engine/estimate/predict_rounds.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/results/step_preview.h"
@@ -76,8 +77,11 @@ struct PredictedOutcome {
 
 Bottleneck predictBottleneck(const ResolvedRun& run, Prediction prediction,
                              std::span<const std::int64_t> amounts) {
-    if (const auto samples = run.data().trainSamples; samples && run.spec().runOn == RunOn::Virtual)
-        prediction.delay = predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps);
+    if (const auto samples = run.data().trainSamples; samples && hasModelledTimes(run.spec())) {
+        prediction.machines = clientTitles(run.spec(), run.data().clientNames);
+        prediction.delay =
+            predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps, {prediction.machines});
+    }
     return previewVerdict(run, prediction).bottleneck;
 }
 
@@ -152,7 +156,7 @@ int predictCommand(const PredictOptions& options) {
     if (const auto privacy = p.steps ? summarisePrivacy(spec, *p.steps) : std::nullopt)
         text += privacy->text();
     text += schemaText(schema, true);
-    if (spec.runOn != RunOn::Virtual)
+    if (!hasModelledTimes(spec))
         text += "Times are predicted only for a simulated cluster; add --set run_on=simulated to see them.\n";
     std::fputs(text.c_str(), stdout);
     return kDone;

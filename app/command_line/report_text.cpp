@@ -24,6 +24,7 @@
 #include "engine/results/large_model_report.h"
 #include "engine/results/metrics.h"
 #include "engine/results/verdict.h"
+#include "engine/settings/setting_words.h"
 
 namespace rondo::cli {
 
@@ -319,6 +320,8 @@ std::string reportText(const Report& report) {
         text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;
     text += row(simulated ? "simulated time" : "time", timeText(report, predicted));
+    if (const std::string slowed = slowdownLabel(report.spec); !slowed.empty())
+        text += row("measured on", slowed);
     if (simulated) text += row("wall-clock time", printed("%.2f s", report.wallSeconds));
     if (!report.serving && report.samplesPerSecond > 0)
         text += row("throughput", withUnit(report.samplesPerSecond, " samples/s", 3));

@@ -15,6 +15,7 @@
 #include <set>
 #include <stdexcept>
 #include <thread>
+#include <utility>
 
 #include "app/room/worker_session.h"
 #include "engine/base/platform/descriptors.h"
@@ -151,6 +152,10 @@ constexpr int kMostMilliseconds = 120'000;
     throw std::runtime_error("cannot start local worker processes: " + what);
 }
 
+std::string localWorkerName(std::size_t number) {
+    return "worker-" + std::to_string(number);
+}
+
 /// For exec.
 std::vector<char*> pointersTo(std::vector<std::string>& texts) {
     std::vector<char*> pointers;
@@ -239,8 +244,8 @@ void LocalWorkers::write(const std::string& lines) {
 void LocalWorkers::start(int count, const net::HostPlace& host) {
     if (server_ == 0) startServer(host);
     std::string names;
-    for (int number = static_cast<int>(processes_.size()); number < count; ++number)
-        names += "worker-" + std::to_string(number) + '\n';
+    for (std::size_t number = processes_.size(); std::cmp_less(number, count); ++number)
+        names += localWorkerName(number) + '\n';
     write(names);
     while (static_cast<int>(processes_.size()) < count)
         if (!readAnswers(kMostMilliseconds))
@@ -256,10 +261,30 @@ bool LocalWorkers::readAnswers(int mostMilliseconds) {
     }
     while (const auto line = takeLine(unread_)) {
         constexpr std::string_view kStarted = "started ", kEnded = "ended ";
-        if (line->starts_with(kStarted))
+        if (line->starts_with(kStarted)) {
             processes_.push_back(static_cast<pid_t>(std::atoi(line->c_str() + kStarted.size())));
-        else if (line->starts_with(kEnded))
+            running_.insert(processes_.back());
+        } else if (line->starts_with(kEnded)) {
+            running_.erase(static_cast<pid_t>(std::atoi(line->c_str() + kEnded.size())));
             ended_.push_back("process " + line->substr(kEnded.size()));
+        }
+    }
+    return true;
+}
+
+pid_t LocalWorkers::processNamed(const std::string& name) const {
+    for (std::size_t number = 0; number < processes_.size(); ++number)
+        if (name == localWorkerName(number)) return processes_[number];
+    return 0;
+}
+
+bool LocalWorkers::awaitEnd(pid_t process, std::chrono::milliseconds timeout) {
+    const auto due = std::chrono::steady_clock::now() + timeout;
+    readAnswers(0);
+    while (running_.contains(process)) {
+        const auto left =
+            std::chrono::ceil<std::chrono::milliseconds>(due - std::chrono::steady_clock::now());
+        if (left.count() <= 0 || !readAnswers(static_cast<int>(left.count()))) return false;
     }
     return true;
 }

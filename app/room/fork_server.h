@@ -2,8 +2,10 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +43,10 @@ class LocalWorkers {
     /// in every call. Throws std::runtime_error.
     void start(int count, const net::HostPlace& host);
     const std::vector<pid_t>& processes() const { return processes_; }
+    /// The process of the worker with this name; 0 if there is none.
+    pid_t processNamed(const std::string& name) const;
+    /// Waits up to `timeout` for a worker's process to end. Returns whether it has.
+    bool awaitEnd(pid_t process, std::chrono::milliseconds timeout);
     /// In words, one worker (or the fork server) that has ended since the last call. Doesn't wait.
     std::optional<std::string> ended();
 
@@ -54,6 +60,7 @@ class LocalWorkers {
     int input_ = -1, output_ = -1;  ///< pipes to the server's standard input, from its standard output
     std::string unread_;
     std::vector<pid_t> processes_;
+    std::set<pid_t> running_;
     std::deque<std::string> ended_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <csignal>
 
 #include "app/room/rank_transport.h"
 #include "engine/base/version.h"
@@ -286,7 +287,11 @@ std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) 
 
 std::vector<MemberId> HostWorkerPool::workers() {
     std::vector<MemberId> ids;
-    for (const net::MemberInfo& member : host_.roster())
+    auto roster = host_.roster();
+    // Local processes join in any order, but worker-1 should be worker 1.
+    if (local_)
+        std::ranges::sort(roster, {}, [](const auto& one) { return std::pair(one.name.size(), one.name); });
+    for (const net::MemberInfo& member : roster)
         if (isReady(member) && isFit(member)) ids.push_back(member.member);
     for (const MemberId member : downloading()) std::erase(ids, member);
     return ids;
@@ -438,13 +443,28 @@ void HostWorkerPool::order(MemberId member, RankCommand order) {
 }
 
 std::chrono::seconds HostWorkerPool::replaceMember() {
-    if (start_) start_();
+    if (local_) local_->start(static_cast<int>(local_->processes().size()) + 1, *place_);
     return returnWithin_;
+}
+
+std::int32_t HostWorkerPool::processOf(MemberId member) {
+    return local_ ? local_->processNamed(nameOf(member)) : 0;
+}
+
+bool HostWorkerPool::hasExited(MemberId member) {
+    const pid_t process = processOf(member);
+    return process > 0 && local_->awaitEnd(process, std::chrono::seconds(1));
+}
+
+void HostWorkerPool::endProcess(MemberId member) {
+    // The id of a process that has ended may belong to another one.
+    const pid_t process = processOf(member);
+    if (process > 0 && !local_->awaitEnd(process, {})) ::kill(process, SIGKILL);
 }
 
 std::chrono::seconds HostWorkerPool::returnTimeout() {
     // Local workers and Gloo ranks dial again only if the host was suspended.
-    return (!start_ && !store_) || wasSuspended() ? returnWithin_ : std::chrono::seconds(0);
+    return (!local_ && !store_) || wasSuspended() ? returnWithin_ : std::chrono::seconds(0);
 }
 
 bool HostWorkerPool::wasSuspended() {

@@ -8,6 +8,7 @@
 #include <set>
 #include <thread>
 
+#include "app/room/fork_server.h"
 #include "app/room/sample_transfer.h"
 #include "app/room/stall_detector.h"
 #include "engine/base/platform/suspend_watch.h"
@@ -88,8 +89,15 @@ class HostWorkerPool final : public WorkerPool {
     std::chrono::seconds returnTimeout() override;
     bool wasSuspended() override;
     MemberAbilities abilitiesOf(MemberId member) override;
-    /// For replaceMember(): starts a worker. Without it, new members join by themselves or not at all.
-    void setStarter(std::function<void()> start) { start_ = std::move(start); }
+    std::int32_t processOf(MemberId member) override;
+    bool hasExited(MemberId member) override;
+    void endProcess(MemberId member) override;
+    /// The members are these processes, and replaceMember() starts another one. Otherwise new members join by
+    /// themselves or not at all. Both arguments must outlive the pool's runs.
+    void useLocalWorkers(LocalWorkers& workers, const net::HostPlace& place) {
+        local_ = &workers;
+        place_ = &place;
+    }
     Nanoseconds now() const override;
 
   private:
@@ -140,7 +148,8 @@ class HostWorkerPool final : public WorkerPool {
     const std::shared_ptr<const GlooStore> store_;
     const std::chrono::seconds returnWithin_;
     const int quietReports_;
-    std::function<void()> start_;
+    LocalWorkers* local_ = nullptr;
+    const net::HostPlace* place_ = nullptr;
     std::function<std::int64_t()> relayedBytes_ = [] { return 0; };
     std::uint32_t probeGeneration_ = 0x7FFFFFFF;  ///< counts down, away from those of the worlds
     std::map<MemberId, std::unique_ptr<Server>> servers_;

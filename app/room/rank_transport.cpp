@@ -1,5 +1,6 @@
 #include "app/room/rank_transport.h"
 
+#include "engine/comm/cluster_links.h"
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/spec_visitor.h"
@@ -63,7 +64,7 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     plan.lanes = {Lane::Compute, Lane::Communication};
     plan.now = std::move(now);
     plan.seed = static_cast<std::uint64_t>(spec->seed);
-    if (spec->cluster.shaped) plan.shaped = spec->cluster;
+    if (spec->cluster.shaped) plan.shaped = shapedClusterOf(*spec);
     plan.stop = std::move(stop);
     plan.relay = std::move(place.relay);
     plan.progress = std::move(place.progress);

@@ -127,7 +127,7 @@ bool Room::startLocal(int workers, const std::stop_token& stop) {
         if (readyNow() + gone >= workers) break;
         changed_.wait_for(lock, std::chrono::milliseconds(50));
     }
-    pool_->setStarter([this] { local_->start(static_cast<int>(local_->processes().size()) + 1, *place_); });
+    pool_->useLocalWorkers(*local_, *place_);
     return !stop.stop_requested();
 }
 
@@ -174,6 +174,7 @@ TrainingResult trainAsSet(const RunSpec& spec, RunControl& control, EventSink& s
     const std::uint32_t run = options.run;
     try {
         requireMemory(memoryFor(spec));
+        if (auto problem = whyProcessesDoNotFit(spec)) throw BadInput(*std::move(problem));
     } catch (const BadInput& problem) {
         endBeforeItBegan(spec, sink, run, RunState::Failed, problem.what());
         throw;

@@ -213,6 +213,8 @@ class WorkerSession::Session {
             [&](auto& message) {
                 if constexpr (requires { message.weights; })
                     if (!sendsWeights_) message.weights.clear();
+                if constexpr (requires { message.coreWait; })
+                    if (!hostReadsCoreWait_) message.coreWait.reset();
                 if constexpr (requires { message.figures; }) {
                     if (!hostReadsTransferTime_) message.figures.transferSeconds.reset();
                     if (!hostReadsResidentMemory_) message.figures.residentBytes.reset();
@@ -281,6 +283,7 @@ class WorkerSession::Session {
         identity_.outOfReachSince.reset();
         hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
         hostReadsResidentMemory_ = Announcement(welcome.software).has(kResidentMemoryCapability);
+        hostReadsCoreWait_ = Announcement(welcome.software).has(kCoreWaitCapability);
         hostUndoesSteps_ = Announcement(welcome.software).has(kStepUndoCapability);
         hostFollowsProgress_ = Announcement(welcome.software).has(kProgressCapability) &&
                                Announcement(options_.software).has(kProgressCapability);
@@ -441,7 +444,8 @@ class WorkerSession::Session {
     std::condition_variable changed_;
     bool joined_ = false;
     std::atomic<bool> training_ = false;
-    std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false;
+    std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
+                      hostReadsCoreWait_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
     bool hostFollowsProgress_ = false, downloading_ = false;  ///< the io thread's
     std::atomic<std::int64_t> hostProgress_ = 0;

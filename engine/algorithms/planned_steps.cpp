@@ -50,7 +50,7 @@ std::vector<StepKind> stepKinds(const RunSpec& spec, std::optional<std::int64_t>
 }
 
 SliceSizes plannedSlices(const RunSpec& spec) {
-    if (spec.batchSplit == BatchSplit::Speed && spec.runOn == RunOn::Virtual)
+    if (spec.batchSplit == BatchSplit::Speed && hasModelledCompute(spec))
         return [shares = std::make_shared<BatchShares>(replicaSpeeds(spec))](
                    int replica, std::int64_t samples) { return shares->of(replica, samples).size; };
     return [replicas = meshOf(spec).data, same = std::holds_alternative<SameSplit>(spec.split)](

@@ -69,9 +69,11 @@ bool usesCollective(const RunSpec& spec, Collective collective) {
 
 void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
     const ClusterSpec& cluster = spec.cluster;
-    unused.add(spec.runOn != RunOn::Virtual, {"cluster.device_gflops", "cluster.overrides.*.speed"},
+    const bool canPace = spec.runOn == RunOn::Processes && !serves(spec);
+    unused.add(!hasModelledCompute(spec), {"cluster.device_gflops", "cluster.overrides.*.speed"},
                " with run_on " + std::string(nameOf(spec.runOn)) +
-                   ": workers compute at their real speed. Set run_on to simulated, or add a slow fault");
+                   ": workers compute at their real speed. Set run_on to simulated, " +
+                   (canPace ? "turn on cluster.paced, " : "") + "or add a slow fault");
     const TimesSpec& times = cluster.times;
     const AlgorithmTraits traits = traitsOf(spec);
     unused.add(times.ofStages() || (times.updateMs && traits.trains) || !times.layers.empty(),
@@ -99,9 +101,9 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     };
     const AlgorithmTraits traits = traitsOf(spec);
     const std::int64_t ranks = spec.workers + traits.servers;
-    if (spec.runOn != RunOn::Virtual && !cluster.shaped) {
+    if (!hasModelledLinks(spec)) {
         const bool canShape =
-            (spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab) && !traits.hasClients();
+            spec.runOn == RunOn::Processes || (spec.runOn == RunOn::Lab && !traits.hasClients());
         network(true,
                 " with run_on " + std::string(nameOf(spec.runOn)) +
                     (usesCollective(spec, Collective::Auto) ? ", except on which collective is chosen" : "") +

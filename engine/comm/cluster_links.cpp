@@ -88,4 +88,11 @@ bool limitsFederatedServer(const ClusterSpec& cluster) {
            cluster.clientsOnWorkers;
 }
 
+ClusterSpec shapedClusterOf(const RunSpec& spec) {
+    constexpr double kUnlimitedGbitPerS = 1e6;
+    if (!clientsOf(spec)) return spec.cluster;
+    const LinkSpec& link = spec.cluster.link;
+    return {.link = {link.latencyUs, link.gbitPerS}, .serverLink = {0, kUnlimitedGbitPerS}};
+}
+
 }  // namespace rondo

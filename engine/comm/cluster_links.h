@@ -82,5 +82,8 @@ class ClusterLinks {
 bool hasUnequalNics(const ClusterSpec& cluster);
 /// True if federated clients compete for their server's link. Otherwise it is unlimited.
 bool limitsFederatedServer(const ClusterSpec& cluster);
+/// The cluster that real links are slowed down to. As in a simulation, a federated server's link is
+/// unlimited.
+ClusterSpec shapedClusterOf(const RunSpec& spec);
 
 }  // namespace rondo

@@ -257,7 +257,7 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     if (const auto privacy = accountantOf(spec); privacy && p.steps)
         p.epsilon = whyEpsilonIsVoid(spec).empty() ? privacy->after(*p.steps) : kUnboundedEpsilon;
     if (traits.shardsModel()) predictParts(p, spec, model, trainSamples);
-    if (spec.runOn != RunOn::Virtual) return p;
+    if (!hasModelledTimes(spec)) return p;
     if (traits.hasClients()) {
         if (given) extrapolate(p, spec, *given);
         if (given || !trainSamples) return p;

@@ -45,7 +45,7 @@ struct Prediction {
     // A run adds these two when it starts, for the diagnosis of its bottleneck (results/bottleneck.h).
     std::optional<Delay> delay;         ///< the longest one in a simulated cluster
     std::optional<std::int64_t> cores;  ///< that all ranks share
-    std::vector<std::string> machines;  ///< the names of a class's machines, by rank; not stored in JSON
+    std::vector<std::string> machines;  ///< the names of machines or clients, by rank; not stored in JSON
 
     /// The share of each message that is sent over the first of two network cards.
     std::optional<double> firstCardShare;

@@ -120,7 +120,7 @@ class WhatIf {
         if (bandwidth_.hasOutliers()) longest.consider(slowNic());
         if (latency_.hasOutliers()) longest.consider(distantNic());
         if (spec_.workers + traits_.servers == 1) return longest.delay();
-        if (traits_.mesh.pipeline > 1 && spec_.runOn == RunOn::Virtual) considerPipeline(longest);
+        if (traits_.mesh.pipeline > 1 && hasModelledCompute(spec_)) considerPipeline(longest);
         longest.consider(bandwidth());
         longest.consider({DelayKind::Latency, std::nullopt, saving(withoutLatency(repairedExcept(nullptr))),
                           "Network latency is the largest overhead, not bandwidth"});
@@ -387,14 +387,15 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
                                   std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps,
                                   const RealMachines& real) {
     constexpr std::int64_t kSimulatedSteps = 8;
-    if (!traitsOf(spec).trains || (spec.runOn != RunOn::Virtual && !spec.cluster.shaped)) return std::nullopt;
+    if (!traitsOf(spec).trains || !hasModelledLinks(spec)) return std::nullopt;
     if (traitsOf(spec).represented) return predictLargeModelDelay(spec);
     if (traitsOf(spec).hasClients() && !spec.cluster.clientsOnWorkers) {
-        const auto rounds = predictRounds(spec, model, trainSamples, amounts, steps);
+        if (!hasModelledTimes(spec)) return std::nullopt;
+        const auto rounds = predictRounds(spec, model, trainSamples, amounts, steps, real.names);
         return rounds ? std::optional(rounds->delay) : std::nullopt;
     }
     RunSpec simulated = spec;
-    if (spec.cluster.shaped) {
+    if (!hasModelledCompute(spec)) {
         simulated.cluster.deviceGflops = kUnlimitedRate;
         for (WorkerOverride& own : simulated.cluster.overrides) own.speed = 1;
     }

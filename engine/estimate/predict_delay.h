@@ -10,13 +10,13 @@ namespace rondo {
 
 /// What the wording of a delay must know if the simulated cluster stands for real machines.
 struct RealMachines {
-    std::vector<std::string> names = {};  ///< by rank; empty if it does not
+    std::vector<std::string> names = {};  ///< by rank; empty if it does not. Or those of clientTitles()
     bool linksAreLowerBounds = false, serverLinkIsLowerBound = false;
 };
 
 /// Finds the property of a simulated cluster that costs a run the most time, by dry runs that add or remove
 /// one property at a time: slow workers, slow NICs, latency, bandwidth, and a pipeline's bubble. With shaped
-/// real links only the network is considered. The other arguments are those of predict().
+/// links and no pacing, only the network is considered. The other arguments are those of predict().
 ///
 /// Empty if the cluster isn't simulated, for serving, and if the run is too large for a dry run.
 std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, std::int64_t trainSamples,

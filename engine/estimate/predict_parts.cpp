@@ -121,7 +121,7 @@ void playParts(Prediction& p, const RunSpec& spec, const ModelPlan& model, const
     const std::int64_t most = playedSteps(schedule), steps = p.steps.value_or(most);
     for (int stage = 0; stage < plan.mesh.pipeline; ++stage)
         parts.weightVersions.push_back(weightVersions(schedule, stage, steps));
-    if (spec.runOn != RunOn::Virtual) return;
+    if (!hasModelledTimes(spec)) return;
 
     const StageTimes times = timesWithSums(spec, model, traffic);
     const auto played = playSteps(schedule, times, static_cast<int>(std::min(steps, most)));

@@ -40,7 +40,7 @@ class RoundDelays {
         transfer_ += scale * median.transfer;
     }
 
-    Delay longest(double seconds, double rounds) const {
+    Delay longest(double seconds, double rounds, std::span<const std::string> titles) const {
         LongestDelay longest(seconds / rounds);
         const auto stragglers = [&](const std::map<std::int64_t, double>& lost, BottleneckKind kind,
                                     const std::string& reason) {
@@ -49,9 +49,10 @@ class RoundDelays {
             for (const auto& [client, time] : lost) sum += time;
             const std::int64_t worst =
                 std::ranges::max_element(lost, {}, [](const auto& entry) { return entry.second; })->first;
-            longest.consider(
-                {kind, static_cast<std::int32_t>(worst), sum / rounds,
-                 "Rounds wait for clients with " + reason + ", especially client " + std::to_string(worst)});
+            const std::string who = worst < std::ssize(titles) ? titles[static_cast<std::size_t>(worst)]
+                                                               : "client " + std::to_string(worst);
+            longest.consider({kind, static_cast<std::int32_t>(worst), sum / rounds,
+                              "Rounds wait for clients with " + reason + ", especially " + who});
         };
         stragglers(slowDevices_, BottleneckKind::Worker, "slower devices or more samples");
         stragglers(slowLinks_, BottleneckKind::Link, "slow links");
@@ -106,7 +107,16 @@ Delay contentionAtServer(const RunSpec& spec, double seconds) {
 
 std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan& model,
                                             std::int64_t trainSamples, std::span<const std::int64_t> amounts,
-                                            std::optional<std::int64_t> rounds) {
+                                            std::optional<std::int64_t> rounds,
+                                            std::span<const std::string> titles) {
+    if (spec.runOn != RunOn::Virtual) {
+        // The ranks of a real run are its workers, which train other clients in each round.
+        auto simulated = predictRounds(asSimulation(spec), model, trainSamples, amounts, rounds, titles);
+        if (!simulated) return simulated;
+        simulated->delay.rank.reset();
+        if (simulated->delay.minor && simulated->delay.minor->rank) simulated->delay.minor.reset();
+        return simulated;
+    }
     const ClientsSpec& clients = *clientsOf(spec);
     const bool evenSplit = spec.quantitySkew == 0 && (std::holds_alternative<IidSplit>(spec.split) ||
                                                       std::holds_alternative<ShardsSplit>(spec.split));
@@ -144,19 +154,31 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
         return std::nullopt;
     }
     const auto count = static_cast<double>(simulated);
-    RoundsEstimate estimate{secondsOf(end) / count, delays.longest(secondsOf(end), count)};
+    RoundsEstimate estimate{secondsOf(end) / count, delays.longest(secondsOf(end), count, titles)};
     if (!shares || spec.cluster.clientsOnWorkers) return estimate;
 
     RunSpec unlimited = spec;
     unlimited.cluster.serverLink = {};
     unlimited.cluster.link.sharing = LinkSharing::Fifo;
-    if (const auto alone = predictRounds(unlimited, model, trainSamples, amounts, simulated)) {
+    if (const auto alone = predictRounds(unlimited, model, trainSamples, amounts, simulated, titles)) {
         LongestDelay longest(estimate.roundSeconds);
         longest.consider(alone->delay);
         longest.consider(contentionAtServer(spec, estimate.roundSeconds - alone->roundSeconds));
         estimate.delay = longest.delay();
     }
     return estimate;
+}
+
+std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::string> names) {
+    if (!clientsOf(spec) || !hasModelledTimes(spec) || spec.cluster.clientsOnWorkers ||
+        !std::holds_alternative<ColumnSplit>(spec.split))
+        return {};
+    std::vector<std::string> titles;
+    for (const std::string& name : names) {
+        const bool isNumber = name.find_first_not_of("0123456789") == std::string::npos;
+        titles.push_back(isNumber ? "client " + (name.empty() ? std::to_string(titles.size()) : name) : name);
+    }
+    return titles;
 }
 
 }  // namespace rondo

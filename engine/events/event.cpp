@@ -42,6 +42,10 @@ class EventWriter : public FieldWriter {
 
   private:
     void one(const auto& field) { value(field); }
+    void one(const std::vector<std::uint32_t>& array) {
+        varint(array.size());
+        for (const std::uint32_t element : array) value(element);
+    }
     void one(const Stamp& stamp) { (*this)(stamp.run, stamp.rank, stamp.sequence, stamp.at); }
 };
 
@@ -56,6 +60,10 @@ class EventReader : public FieldReader {
 
   private:
     void one(auto& field) { value(field); }
+    void one(std::vector<std::uint32_t>& array) {
+        array.resize(length(1));
+        for (std::uint32_t& element : array) value(element);
+    }
     void one(Stamp& stamp) { (*this)(stamp.run, stamp.rank, stamp.sequence, stamp.at); }
     const int version_;
 };

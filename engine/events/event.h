@@ -663,6 +663,28 @@ struct ClassMeasured {
     bool operator==(const ClassMeasured&) const = default;
 };
 
+/// Who holds each rank in the generation that the next WorldChanged begins. A worker keeps its number for the
+/// whole run: it is its first rank, or the next unused number if the worker joins later.
+struct WorkersPlaced {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::vector<std::int32_t> numbers;
+    std::vector<std::uint32_t> members;   ///< as in MemberChanged
+    std::vector<std::int32_t> processes;  ///< process ids; 0 unless Rondo has started the worker on its host
+    static void fields(auto& io, auto& e) { io(e.stamp, e.numbers, e.members, e.processes); }
+    bool isPossible() const { return members.size() == numbers.size() && processes.size() == numbers.size(); }
+    bool operator==(const WorkersPlaced&) const = default;
+};
+/// The fraction of the latest steps' time that real workers on one computer lost to its CPU (CoreWaitMeter).
+struct CoreWaited {
+    static constexpr EventFacts facts{.is = EventClass::Sample};
+    Stamp stamp;
+    double fraction = 0;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.fraction); }
+    bool isPossible() const { return fraction >= 0 && fraction <= 1; }
+    bool operator==(const CoreWaited&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -670,7 +692,8 @@ using AnyEvent =
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
-                 ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured>;
+                 ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured, WorkersPlaced,
+                 CoreWaited>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

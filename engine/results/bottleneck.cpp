@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <map>
+#include <numeric>
 #include <span>
 #include <utility>
 
@@ -35,6 +36,13 @@ std::string othersWait(std::int64_t count) {
            " workers wait";
 }
 
+/// The name of a machine or client keeps its spelling.
+std::string startingSentence(std::string name) {
+    if (name.starts_with("worker ") || name.starts_with("client "))
+        name.front() = static_cast<char>(std::toupper(name.front()));
+    return name;
+}
+
 std::string overheadName(const MinorDelay& delay, const std::string& worker) {
     switch (delay.kind) {
         case BottleneckKind::Worker:
@@ -52,19 +60,10 @@ std::string overheadName(const MinorDelay& delay, const std::string& worker) {
     }
 }
 
-std::string faultPeerName(const RunSpec& spec, Rank rank) {
-    const int servers = traitsOf(spec).servers;
-    if (rank.value < spec.workers || servers == 0) return "worker " + std::to_string(rank.value);
-    return servers == 1 ? "the server" : "server " + std::to_string(rank.value - spec.workers);
-}
-
-std::string describeFault(const FaultHappened& fault, const RunSpec& spec) {
-    const bool ofClient = traitsOf(spec).hasClients();
-    const std::string number = std::to_string(fault.stamp.rank.value);
-    const std::string who = (ofClient ? "Client " : "Worker ") + number;
-    const std::string link =
-        ofClient ? "The link of client " + number
-                 : "The link between worker " + number + " and " + faultPeerName(spec, fault.peer);
+/// `who` and `peer` are named as within a sentence; `peer` is empty for a client, which has only one link.
+std::string describeFault(const FaultHappened& fault, std::string who, const std::string& peer) {
+    const std::string link = peer.empty() ? "The link of " + who : "The link between " + who + " and " + peer;
+    who = startingSentence(std::move(who));
     switch (fault.kind) {
         case FaultKind::CutLink:
             return link + " was cut";
@@ -106,24 +105,36 @@ class TrainingDiagnosis {
         const bool repeatsFault =
             simulatesClass() && explained > 0 && prediction_.delay->kind == BottleneckKind::Worker;
         const bool outrunsSimulation = simulatesClass() && step_ < *predictedStep() / 2;
-        if (prediction_.delay && !repeatsFault && !outrunsSimulation) {
+        const bool hasDelay = prediction_.delay && predictionHolds();
+        if (hasDelay && !repeatsFault && !outrunsSimulation) {
             longest_.consider(limitedToIdleTime(*prediction_.delay));
             explained += prediction_.delay->stepSeconds;
         }
-        const auto workers = std::ssize(computing_);
-        if (prediction_.cores && workers > *prediction_.cores) {
-            // Each rank's times include waits for a core, so they say nothing about stragglers or links.
-            const double waits = 1 - static_cast<double>(*prediction_.cores) / static_cast<double>(workers);
-            longest_.consider({BottleneckKind::Cpu, std::nullopt, waits * std::max(0.0, step_ - explained),
-                               counted(workers, "worker") + " share " + counted(*prediction_.cores, "core") +
-                                   ", so they take turns on the CPU"});
-        } else if (simulatesClass() && !outrunsSimulation) {
-            if (traits_.mesh.pipeline == 1) considerStraggler();
+        if (const double lag = lagBehindPace(); lag >= kLagAsCause * step_) return cannotKeepUp(lag);
+        const double coreWait = considerCoreWait(step_ - explained);
+        const bool waitsUnmeasured = sharesCores() && !measured_.coreWait;
+        if (simulatesClass() && !outrunsSimulation) {
+            if (traits_.mesh.pipeline == 1) considerStraggler(0);
             considerUnexplained(explained);
-        } else if (spec_.runOn != RunOn::Virtual || !prediction_.delay) {
-            considerStraggler();
-            considerWaiting(step_ - busiest_ - explained);
+        } else if (!waitsUnmeasured && (!hasModelledTimes(spec_) || !hasDelay)) {
+            // A stage's time depends on when it gets a core at least as much as on its layers.
+            if (!sharesCores() || traits_.mesh.pipeline == 1) considerStraggler(coreWait);
+            const bool idlesAnyway = traits_.mesh.pipeline > 1 && !competeForCores();
+            considerWaiting(step_ - busiest_ - explained - (idlesAnyway ? 0 : coreWait));
         }
+        Bottleneck found = longestCause(outrunsSimulation);
+        if (waitsUnmeasured && found.kind == BottleneckKind::None)
+            return {.cause = sharedCoresText() + ", and the time that they wait for one was not measured."};
+        if (lagBehindPace() >= kLagAsRemark * step_)
+            found.remark = "This PC barely keeps up with the chosen speeds, which costs " +
+                           formatPercent(lagBehindPace() / step_) + '.';
+        return found;
+    }
+
+  private:
+    static constexpr double kLagAsCause = 0.2, kLagAsRemark = 0.1;
+
+    Bottleneck longestCause(bool outrunsSimulation) {
         if (!longest_.found() && shares_.bubble) considerBubble(*shares_.bubble * step_);
         if (!longest_.found()) return withoutBottleneck();
         const Delay& delay = longest_.delay();
@@ -140,23 +151,95 @@ class TrainingDiagnosis {
             found.remark =
                 "The run is much faster than its simulation, so the measured links may be out of date.";
         if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
-            found.remark = "The fault of " + std::string(traits_.hasClients() ? "client " : "worker ") +
-                           std::to_string(*fault.rank) + " costs " +
+            found.remark = "The fault of " + nameOf(*fault.rank) + " costs " +
                            formatPercent(fault.stepSeconds / step_) + '.';
         return found;
     }
 
-  private:
+    /// A class is simulated again whenever its workers change. Other predictions are for the first workers.
+    bool predictionHolds() const { return measured_.places.empty() || spec_.runOn == RunOn::Lab; }
     std::optional<double> predictedStep() const {
+        if (!predictionHolds()) return std::nullopt;
         if (prediction_.stepSeconds || !prediction_.seconds || !(prediction_.steps > 0))
             return prediction_.stepSeconds;
         return *prediction_.seconds / static_cast<double>(*prediction_.steps);
     }
     bool simulatesClass() const { return spec_.runOn == RunOn::Lab && prediction_.delay && predictedStep(); }
 
-    std::string nameOfWorker(std::int32_t rank, const char* noun) const {
-        const bool isNamed = rank >= 0 && rank < std::ssize(prediction_.machines);
-        return isNamed ? prediction_.machines[static_cast<std::size_t>(rank)] : noun + std::to_string(rank);
+    std::int32_t placeOf(std::ptrdiff_t index) const {
+        const bool isListed = index < std::ssize(measured_.places);
+        return isListed ? measured_.places[static_cast<std::size_t>(index)]
+                        : static_cast<std::int32_t>(index);
+    }
+    /// The reverse; past the end of `computing` for a worker that has left.
+    std::size_t indexOf(Rank place) const {
+        if (measured_.places.empty()) return place.index();
+        return static_cast<std::size_t>(std::ranges::find(measured_.places, place.value) -
+                                        measured_.places.begin());
+    }
+
+    /// As within a sentence: "worker 2", or the name of its machine or client.
+    std::string nameOf(std::int32_t place) const {
+        if (place >= 0 && place < std::ssize(prediction_.machines))
+            if (const std::string& name = prediction_.machines[static_cast<std::size_t>(place)];
+                !name.empty())
+                return name;
+        if (traits_.hasClients()) return "client " + std::to_string(place);
+        const bool joined = !measured_.places.empty() && place >= spec_.workers;
+        return "worker " + std::to_string(place - (joined ? traits_.servers : 0));
+    }
+    std::string peerOf(const FaultHappened& fault) const {
+        if (traits_.hasClients() || fault.peer.value == kNone) return {};
+        const std::int64_t server = fault.peer.value - spec_.workers;
+        if (server < 0 || server >= traits_.servers) return nameOf(fault.peer.value);
+        return traits_.servers == 1 ? "the server" : "server " + std::to_string(server);
+    }
+
+    bool sharesCores() const {
+        return !spec_.cluster.paced && prediction_.cores && std::ssize(computing_) > *prediction_.cores;
+    }
+    /// Stages that mostly wait for each other do not, however many they are.
+    bool competeForCores() const {
+        constexpr double kBusyFraction = 0.6;
+        const double computing = std::accumulate(computing_.begin(), computing_.end(), 0.0);
+        return sharesCores() && computing > kBusyFraction * static_cast<double>(*prediction_.cores) * step_;
+    }
+    std::string sharedCoresText() const {
+        return counted(std::ssize(computing_), "worker") + " share " + counted(*prediction_.cores, "core");
+    }
+
+    /// Returns the time lost to waiting for a core, of the seconds that no other cause has `left`.
+    double considerCoreWait(double left) {
+        if (!prediction_.cores || !measured_.coreWait || spec_.cluster.paced) return 0;
+        const double seconds = std::min(*measured_.coreWait * step_, std::max(0.0, left));
+        longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds,
+                           competeForCores()
+                               ? sharedCoresText() + ", so they take turns on the CPU"
+                               : "The workers wait for a core, because other threads or programs "
+                                 "also need the CPU"});
+        return seconds;
+    }
+
+    /// The time by which a paced step is longer than its model: computation that overran, and, where the
+    /// steps are alike or all are measured, anything else that the prediction lacks.
+    double lagBehindPace() const {
+        constexpr std::int64_t kMinSteps = 8;
+        if (!spec_.cluster.paced || !measured_.coreWait) return 0;
+        const double overrun = *measured_.coreWait * step_;
+        const bool comparable =
+            isRegular() || (measured_.faults.empty() && measured_.steps == prediction_.steps);
+        if (!comparable || measured_.steps < kMinSteps || !predictedStep() || traits_.skipsSteps())
+            return overrun;
+        return std::max(overrun, step_ - *predictedStep());
+    }
+
+    Bottleneck cannotKeepUp(double lag) const {
+        return {BottleneckKind::Cpu,
+                std::nullopt,
+                std::min(1.0, lag / step_),
+                "This PC cannot keep up with the chosen speeds.",
+                "That costs " + percentOfTime(std::min(1.0, lag / step_)) + '.',
+                "Lower the device speed or the bandwidth, or use fewer workers."};
     }
 
     /// A link may have changed since the probe, and the simulation leaves out the CPU time of messages.
@@ -188,11 +271,13 @@ class TrainingDiagnosis {
             {BottleneckKind::Bubble, std::nullopt, seconds, "The pipeline bubble is the largest overhead"});
     }
 
+    /// Faults, local steps and sampled clients make the steps differ.
+    bool isRegular() const {
+        return traits_.lockStep() && traits_.stepsPerRound == 1 && !traits_.hasClients() &&
+               measured_.faults.empty();
+    }
     std::string percentOfTime(double fraction) const {
-        // Faults, local steps and sampled clients make the steps differ.
-        const bool regular = traits_.lockStep() && traits_.stepsPerRound == 1 && !traits_.hasClients() &&
-                             measured_.faults.empty();
-        return formatPercent(fraction) + (regular ? " of every step" : " of the time");
+        return formatPercent(fraction) + (isRegular() ? " of every step" : " of the time");
     }
 
     Bottleneck withoutBottleneck() const {
@@ -205,9 +290,9 @@ class TrainingDiagnosis {
         if (!minor) return {.cause = "Computation" + takes};
         const double fraction = fractionOf(minor->kind, minor->stepSeconds);
         return {.cause = "Computation" + takes,
-                .cost = "The largest overhead is " +
-                        overheadName(*minor, nameOfWorker(minor->rank.value_or(0), "worker ")) + ", at " +
-                        formatPercent(fraction) + remainderClause(*shares_.compute, fraction) + "."};
+                .cost = "The largest overhead is " + overheadName(*minor, nameOf(minor->rank.value_or(0))) +
+                        ", at " + formatPercent(fraction) + remainderClause(*shares_.compute, fraction) +
+                        "."};
     }
 
     std::string describeOverheads(StepBreakdown time) const {
@@ -267,7 +352,7 @@ class TrainingDiagnosis {
         const double active =
             (std::min(end, began + fault.seconds) - std::max(measured_.begin, began)) / steps_;
         // The phases of a federated run are those of its workers, but its time split is by client.
-        const std::size_t rank = fault.stamp.rank.index();
+        const std::size_t rank = indexOf(fault.stamp.rank);
         const double own =
             traits_.hasClients() && rank < split_.size() ? split_[rank].compute / steps_ : computingOf(rank);
         const double transferring = step_ - (traits_.hasClients() ? own : busiest_);
@@ -275,8 +360,7 @@ class TrainingDiagnosis {
             case FaultKind::Slow: {
                 const double slowed = std::min(active, own) * (1 - 1 / std::max(1.0, fault.factor));
                 // Measured speeds move the slow worker's samples to the others.
-                const bool rebalances =
-                    spec_.batchSplit == BatchSplit::Speed && spec_.runOn != RunOn::Virtual;
+                const bool rebalances = spec_.batchSplit == BatchSplit::Speed && !hasModelledCompute(spec_);
                 return rebalances ? std::clamp(own - std::ranges::min(computing_), 0.0, slowed) : slowed;
             }
             case FaultKind::DegradeLink:
@@ -303,12 +387,13 @@ class TrainingDiagnosis {
             Delay& delay = delays[{fault.stamp.rank, fault.kind}];
             const double cost = costOf(fault);
             delay = {fault.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
-                     fault.stamp.rank.value, delay.stepSeconds + cost, describeFault(fault, spec_)};
+                     fault.stamp.rank.value, delay.stepSeconds + cost,
+                     describeFault(fault, nameOf(fault.stamp.rank.value), peerOf(fault))};
             all += cost;
         }
         // In simulated time the run without faults is known, so faults can't cost more than the difference.
-        const double lost =
-            std::max(0.0, step_ - (simulatesClass() ? 0 : prediction_.stepSeconds.value_or(0)));
+        const double lost = std::max(
+            0.0, step_ - (simulatesClass() || !predictionHolds() ? 0 : prediction_.stepSeconds.value_or(0)));
         for (auto& [key, delay] : delays) {
             delay.stepSeconds = std::min(delay.stepSeconds, lost);
             longest_.consider(delay);
@@ -317,7 +402,8 @@ class TrainingDiagnosis {
         return std::min(all, lost);
     }
 
-    void considerStraggler() {
+    /// Waiting for a core counts as computing, so a difference of up to `coreWait` means nothing.
+    void considerStraggler(double coreWait) {
         // Federated workers take the next client whenever they are free, so none holds up the others.
         if (computing_.size() < 2 || traits_.hasClients() || longest_.delay().kind == BottleneckKind::Worker)
             return;
@@ -327,12 +413,11 @@ class TrainingDiagnosis {
         const double slowest = sorted[static_cast<std::size_t>(awaited - 1)];
         const double median = sorted[static_cast<std::size_t>(awaited - 1) / 2];
         // Smaller differences arise by chance on real machines.
-        if (median <= 0 || slowest < 1.3 * median) return;
-        const auto rank =
-            static_cast<std::int32_t>(std::ranges::find(computing_, slowest) - computing_.begin());
+        if (median <= 0 || slowest - coreWait < 1.3 * median) return;
+        const std::int32_t rank = placeOf(std::ranges::find(computing_, slowest) - computing_.begin());
         const std::string factor = roundedNumber(slowest / median, 2);
         longest_.consider({BottleneckKind::Worker, rank, slowest - median,
-                           nameOfWorker(rank, "Worker ") + " is a straggler that " +
+                           startingSentence(nameOf(rank)) + " is a straggler that " +
                                (spec_.batchSplit == BatchSplit::Speed
                                     ? "needs " + factor + "× as long as the others for its part of the batch"
                                     : "computes " + factor + "× slower than the others")});
@@ -349,7 +434,8 @@ class TrainingDiagnosis {
             longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
                                "Communication with the server is the largest overhead"});
         else if (servers > 0)
-            longest_.consider({BottleneckKind::Server, workers, seconds, "The workers wait for the server"});
+            longest_.consider(
+                {BottleneckKind::Server, placeOf(workers), seconds, "The workers wait for the server"});
         else if (spec_.runOn == RunOn::Threads)
             longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds,
                                "The threads spend CPU time on synchronising and copying gradients"});

@@ -46,6 +46,10 @@ struct MeasuredInterval {
     std::int64_t steps = 0;
     std::vector<double> computing;      ///< seconds in phases that computesIn(), by rank
     std::vector<FaultHappened> faults;  ///< of the whole run
+    /// After workers have left or joined: what faults and the diagnosis call each entry of `computing`. The
+    /// first workers and the servers have their first ranks, and workers that joined follow them.
+    std::vector<std::int32_t> places = {};
+    std::optional<double> coreWait = {};  ///< the fraction of `seconds` that was lost to the CPU, if measured
 };
 
 /// True for the phases in which a rank works on a step instead of waiting.

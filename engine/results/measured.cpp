@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
+#include <utility>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/robustness/attacks.h"
@@ -225,28 +227,38 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
 
 }  // namespace
 
-int WorldsMeasured::workers() const {
-    std::size_t most = 0;
-    for (const FiguresOfRanks& world : worlds_) most = std::max(most, world.size() - servers_);
-    return static_cast<int>(most);
+void WorldsMeasured::add(FiguresOfRanks ranks, std::vector<std::int32_t> numbers) {
+    if (numbers.empty()) {
+        numbers.resize(ranks.size() - servers_);
+        std::iota(numbers.begin(), numbers.end(), 0);
+    }
+    for (const std::int32_t number : numbers) workers_ = std::max(workers_, number + 1);
+    worlds_.emplace_back(std::move(ranks), std::move(numbers));
 }
 
 FiguresOfRanks WorldsMeasured::together() const {
-    const auto workers = static_cast<std::size_t>(this->workers());
-    FiguresOfRanks all(workers + servers_);
-    for (const FiguresOfRanks& world : worlds_) {
-        const std::size_t training = world.size() - servers_;
-        const auto placeOf = [&](std::size_t rank) {
-            return rank < training ? rank : rank - training + workers;
+    FiguresOfRanks all(static_cast<std::size_t>(workers_) + servers_);
+    for (const auto& world : worlds_) {
+        const FiguresOfRanks& ranks = world.first;
+        const std::vector<std::int32_t>& numbers = world.second;
+        const auto training = static_cast<std::int32_t>(numbers.size());
+        const auto numberOf = [&](Rank rank) {
+            if (rank.value < 0) return rank;
+            return Rank{rank.value < training ? numbers[rank.index()] : rank.value - training + workers_};
         };
-        for (std::size_t rank = 0; rank < world.size(); ++rank) {
-            if (!world[rank]) continue;
-            RankFigures figures = *world[rank];
-            figures.sentTo.clear();
-            for (const auto& [to, traffic] : world[rank]->sentTo)
-                figures.sentTo[Rank{static_cast<std::int32_t>(placeOf(to.index()))}] += traffic;
-            auto& place = all[placeOf(rank)];
-            addFigures(place ? *place : place.emplace(), figures);
+        for (Rank rank{0}; rank.index() < ranks.size(); ++rank.value) {
+            if (!ranks[rank.index()]) continue;
+            RankFigures figures = *ranks[rank.index()];
+            for (const auto& [to, traffic] : std::exchange(figures.sentTo, {}))
+                figures.sentTo[numberOf(to)] += traffic;
+            // The faults that a server reports are those of its clients.
+            if (rank.value < training)
+                for (FaultHappened& fault : figures.faults) {
+                    fault.stamp.rank = numberOf(fault.stamp.rank);
+                    fault.peer = numberOf(fault.peer);
+                }
+            auto& sum = all[numberOf(rank).index()];
+            addFigures(sum ? *sum : sum.emplace(), figures);
         }
     }
     return all;

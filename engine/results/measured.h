@@ -23,20 +23,22 @@ void measureInto(Report& report, const FiguresOfRanks& ranks, int workers);
 /// Checksum and norms of the final weights, against those at the start.
 void measureWeights(Report& report, std::span<const float> weights, std::span<const float> initial);
 
-/// Combines the figures of a run whose ranks joined or left: each set of ranks is a "world". Workers keep
-/// their rank; servers follow the workers of the largest world.
+/// Combines the figures of a run whose workers joined or left: each set of ranks is a "world". The result is
+/// ordered by the workers' numbers, and the servers follow them.
 class WorldsMeasured {
   public:
     explicit WorldsMeasured(int servers) : servers_(static_cast<std::size_t>(servers)) {}
-    /// Adds a world that has ended: its workers first, then its servers.
-    void add(FiguresOfRanks ranks) { worlds_.push_back(std::move(ranks)); }
+    /// Adds a world that has ended: its workers first, then its servers. `numbers` are those of
+    /// WorkersPlaced; without them, each worker's number is its rank.
+    void add(FiguresOfRanks ranks, std::vector<std::int32_t> numbers = {});
 
     FiguresOfRanks together() const;
-    int workers() const;  ///< of the largest world
+    int workers() const { return workers_; }  ///< that have taken part
 
   private:
     const std::size_t servers_;
-    std::vector<FiguresOfRanks> worlds_;
+    int workers_ = 0;
+    std::vector<std::pair<FiguresOfRanks, std::vector<std::int32_t>>> worlds_;
 };
 
 }  // namespace rondo

@@ -124,6 +124,24 @@ std::vector<MemoryNeed> memoryFor(const RunSpec& spec) {
     return needs;
 }
 
+std::optional<Problem> whyProcessesDoNotFit(const RunSpec& spec, double free) {
+    // A process has about 100 MB resident, but shares nine tenths of that with the others.
+    constexpr double kOwnBytesOfProcess = 10e6;
+    if (!ranksAreProcesses(spec) || spec.runOn == RunOn::Lab) return std::nullopt;
+    const auto sum = [](const std::vector<MemoryNeed>& needs) {
+        double bytes = 0;
+        for (const MemoryNeed& need : needs) bytes += need.bytes;
+        return bytes;
+    };
+    const double run = sum(memoryFor(spec)), samples = memoryFor(spec.data).front().bytes;
+    const double all = run + static_cast<double>(spec.workers) * (kOwnBytesOfProcess + samples);
+    if (all <= free || run > free) return std::nullopt;
+    return Problem{"workers", counted(spec.workers, "worker") + " in separate processes would need " +
+                                  memoryText(all) + " of memory, but only " +
+                                  memoryText(std::max(free, 0.0)) +
+                                  " is free; use fewer workers, or simulate them"};
+}
+
 namespace {
 
 /// A static buffer, since no memory is left when it is written.

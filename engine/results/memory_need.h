@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "engine/base/platform/memory.h"
 #include "engine/base/result.h"
 #include "engine/model/model_plan.h"
 #include "engine/spec/run_spec.h"
@@ -43,6 +45,11 @@ double freeMemory();
 /// Throws BadInput if all needs together exceed `free`: names the largest one with its setting, and both
 /// sums.
 void requireMemory(const std::vector<MemoryNeed>& needs, double free = freeMemory());
+
+/// For a run whose workers are processes on this computer: why they do not fit into `free` bytes, although a
+/// simulation would. Empty if they do fit.
+std::optional<Problem> whyProcessesDoNotFit(const RunSpec& spec,
+                                            double free = platform::availableToProcesses());
 
 /// From now on the message of std::bad_alloc says how much memory this process has used.
 void explainFullMemory();

@@ -102,6 +102,7 @@ struct Report {
     std::optional<double> testAccuracy, testLoss, trainLoss;
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;
     std::optional<double> slowestStepSeconds;  ///< only in simulated time
+    std::optional<double> coreWait;            ///< for diagnose(), as in MeasuredInterval; not stored in JSON
     std::string weightsSha256;
     std::optional<double> weightsL2, updateL2;
     std::vector<HistoryEntry> history;

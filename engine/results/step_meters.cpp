@@ -55,4 +55,18 @@ std::optional<Consensus> ConsensusMeter::add(std::int64_t step, std::span<const 
     return consensus;
 }
 
+void CoreWaitMeter::add(std::int64_t step, double seconds) {
+    constexpr std::size_t kMaxSteps = 1024;
+    const std::lock_guard lock(mutex_);
+    double& longest = longest_[step];
+    total_ = total_.value_or(0) + std::max(0.0, seconds - longest);
+    longest = std::max(longest, seconds);
+    if (longest_.size() > kMaxSteps) longest_.erase(longest_.begin());
+}
+
+std::optional<double> CoreWaitMeter::total() const {
+    const std::lock_guard lock(mutex_);
+    return total_;
+}
+
 }  // namespace rondo

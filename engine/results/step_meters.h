@@ -47,6 +47,19 @@ class BubbleMeter final : public StageObserver {
     Sum sum_;
 };
 
+/// Adds up the time that steps lose to the CPU. Workers wait for a core at the same time, so a step loses
+/// as much as the worker that waits longest. Thread: any. Memory: the latest 1,024 steps.
+class CoreWaitMeter {
+  public:
+    void add(std::int64_t step, double seconds);
+    std::optional<double> total() const;  ///< empty if no worker has measured any step
+
+  private:
+    mutable std::mutex mutex_;
+    std::map<std::int64_t, double> longest_;  ///< by step
+    std::optional<double> total_;
+};
+
 /// The mean of all workers' weights, and their distance from it.
 struct Consensus {
     std::vector<float> mean;

@@ -124,17 +124,20 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
 
 void previewRounds(RunPreview& preview, const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
-    preview.trace = traceRound(run);
+    preview.trace = traceRound(run.with(asSimulation(spec)));
     preview.prediction = predictQuickly(run, std::nullopt);
     if (!preview.trace) return;
+    if (spec.runOn != RunOn::Virtual) preview.trace.reset();  // its ranks are clients, not workers
     constexpr std::int64_t kMaxClientVisits = 100'000;
     const std::int64_t visits =
         (clientsOf(spec)->clients + 50) * std::max<std::int64_t>(1, traitsOf(spec).updateBuffer);
     const std::int64_t affordable = std::max<std::int64_t>(1, kMaxClientVisits / visits);
     const auto rounds = predictRounds(spec, run.model(), *run.data().trainSamples, {},
-                                      std::min(preview.prediction.steps.value_or(100), affordable));
+                                      std::min(preview.prediction.steps.value_or(100), affordable),
+                                      clientTitles(spec, run.data().clientNames));
     if (!rounds) return;
     preview.prediction = predictQuickly(run, StepSeconds{rounds->roundSeconds, rounds->roundSeconds});
+    preview.prediction.machines = clientTitles(spec, run.data().clientNames);
     preview.prediction.delay =
         spec.cluster.clientsOnWorkers
             ? predictDelay(spec, run.model(), *run.data().trainSamples, {}, preview.prediction.steps)
@@ -167,7 +170,7 @@ void previewServing(RunPreview& preview, const ResolvedRun& run) {
 RunPreview makePreview(const ResolvedRun& run) {
     RunPreview preview{run.spec(), run.data()};
     const AlgorithmTraits traits = traitsOf(run.spec());
-    if (run.spec().runOn != RunOn::Virtual)
+    if (!hasModelledTimes(run.spec()))
         preview.prediction = predict(run);
     else if (!run.data().shapeKnown)
         preview.prediction = predictQuickly(run, std::nullopt);

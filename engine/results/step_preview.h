@@ -23,8 +23,8 @@ namespace rondo {
 /// Such a ring's transfers are estimates, combined into one span for each half of the all-reduce.
 /// Shards whose sizes depend on the data are taken to be equal, which a Notice says.
 ///
-/// Empty if the cluster isn't simulated (only measuring tells its times), if the data files are missing, and
-/// if the step deadlocks or is too large to simulate in time.
+/// Empty unless the times are modelled (otherwise only measuring tells them), if the data files are missing,
+/// and if the step deadlocks or is too large to simulate in time.
 std::vector<Event> previewStep(const ResolvedRun& run);
 
 /// What will limit the run. Its text is empty if that can't be known beforehand. Above about 600 ranks it

@@ -69,7 +69,10 @@ std::string remainderClause(double first, double second) {
 }
 
 MeasuredInterval intervalOf(const Report& report) {
-    MeasuredInterval measured{.seconds = report.seconds, .steps = report.steps, .faults = report.faults};
+    MeasuredInterval measured{.seconds = report.seconds,
+                              .steps = report.steps,
+                              .faults = report.faults,
+                              .coreWait = report.coreWait};
     for (const auto& phases : report.phases) {
         double& computing = measured.computing.emplace_back();
         for (const auto& [phase, seconds] : phases) {

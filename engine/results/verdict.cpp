@@ -12,6 +12,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/estimate/predict.h"
+#include "engine/estimate/predict_rounds.h"
 #include "engine/results/learning_checks.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/verdict_remedies.h"
@@ -363,7 +364,8 @@ class VerdictRules {
                            : traits_.hasClients()              ? "client "
                            : isStage                           ? "stage "
                                                                : "worker ";
-        const bool isNamed = rank && *rank >= 0 && *rank < std::ssize(known_.machines);
+        const bool isNamed = rank && *rank >= 0 && *rank < std::ssize(known_.machines) &&
+                             !known_.machines[static_cast<std::size_t>(*rank)].empty();
         const std::string who = isNamed ? known_.machines[static_cast<std::size_t>(*rank)]
                                         : noun + std::to_string(rank.value_or(0));
         const std::array<std::string, namesOf(BottleneckKind{}).size()> limits{
@@ -424,7 +426,7 @@ VerdictEvidence evidenceIn(const Report& report) {
         tally.accused = std::ssize(*report.leftOut) - *tally.caught;
     }
     // Otherwise the machines are those of the last generation, and the bottleneck is that of all.
-    const bool namesRanks = report.predicted.contains("delay");
+    const bool namesRanks = report.predicted.contains("delay") && !report.measuredClass.machines.empty();
     return {
         .state = report.status,
         .report = &report,
@@ -437,7 +439,8 @@ VerdictEvidence evidenceIn(const Report& report) {
         .compressionRatio = report.compression ? report.compression->ratio() : std::nullopt,
         .epsilon = report.epsilon,
         .consensusDistance = report.history.empty() ? std::nullopt : report.history.back().consensusDistance,
-        .machines = namesRanks ? report.measuredClass.names() : std::vector<std::string>()};
+        .machines =
+            namesRanks ? report.measuredClass.names() : clientTitles(report.spec, report.data.clients())};
 }
 
 VerdictEvidence evidenceIn(const Prediction& prediction, Bottleneck bottleneck) {

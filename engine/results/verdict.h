@@ -70,7 +70,7 @@ struct VerdictEvidence {
     bool hasFaults = false;
     std::string memoryShortfall = {};
     std::optional<double> compressionRatio = {}, epsilon = {}, consensusDistance = {};
-    std::vector<std::string> machines = {};  ///< the names of a class's machines, by rank
+    std::vector<std::string> machines = {};  ///< the names of machines or clients, by rank
 };
 /// It refers to the report.
 VerdictEvidence evidenceIn(const Report& report);

@@ -22,6 +22,8 @@ struct Capability {
 inline constexpr std::string_view kTimeSplitCapability = "time_split";
 /// The same for the resident memory of a worker's process.
 inline constexpr std::string_view kResidentMemoryCapability = "resident_memory";
+/// The same for the time that a worker has waited for a core.
+inline constexpr std::string_view kCoreWaitCapability = "core_wait";
 /// Announced by programs that undo an interrupted step (net/PROTOCOL.md, "Interrupted steps").
 inline constexpr std::string_view kStepUndoCapability = "step_undo";
 /// Announced by programs that report and follow the progress of transfers (net/PROTOCOL.md, "Progress").

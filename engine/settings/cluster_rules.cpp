@@ -14,6 +14,10 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
                   traitsOf(spec).hasClients() ? "" : " unless run_on is simulated");
     check.require(!spec.cluster.shaped || spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab,
                   "cluster.shaped", "traffic shaping needs run_on processes or class");
+    check.require(!spec.cluster.paced || spec.runOn == RunOn::Processes, "cluster.paced",
+                  "pacing needs run_on processes");
+    check.require(!spec.cluster.paced || !serves(spec), "cluster.paced",
+                  "pacing applies only to training; use false");
     std::set<std::int64_t> overridden;
     for (std::size_t i = 0; i < spec.cluster.overrides.size(); ++i) {
         const std::int64_t worker = spec.cluster.overrides[i].worker;
@@ -33,8 +37,10 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
     check.require(
         times.layers.empty() || !times.ofStages(), "cluster.times.layers",
         "per-layer times cannot be combined with forward_ms, backward_input_ms or backward_weight_ms");
-    check.require(!times.given() || spec.runOn == RunOn::Virtual, "cluster.times",
-                  "compute times need run_on simulated");
+    check.require(!times.given() || hasModelledCompute(spec), "cluster.times",
+                  "compute times need run_on simulated, or processes with cluster.paced");
+    check.require(!times.messageMs || !spec.cluster.paced || spec.cluster.shaped, "cluster.times.message_ms",
+                  "on processes, a fixed message time needs cluster.shaped");
     const char* const where = "cluster.link.sharing";
     check.require(
         !spec.cluster.clientsOnWorkers || (traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual),

@@ -275,4 +275,26 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
     return article + label + " of " + shown;
 }
 
+std::string placeName(const RunSpec& spec) {
+    if (spec.runOn == RunOn::Processes) return isSlowed(spec) ? "Processes, slowed" : "Processes, full speed";
+    if (spec.runOn == RunOn::Lab) return isSlowed(spec) ? "Class, slowed" : "Class";
+    if (spec.runOn == RunOn::Gloo) return "Gloo";
+    return spec.runOn == RunOn::Virtual ? "Simulated" : "Threads";
+}
+
+std::string slowdownLabel(const RunSpec& spec) {
+    if (spec.runOn != RunOn::Processes || !isSlowed(spec)) return {};
+    const ClusterSpec& cluster = spec.cluster;
+    std::string limits;
+    if (cluster.paced) {
+        const bool fixed = cluster.times.ofStages() || !cluster.times.layers.empty();
+        limits = fixed ? "fixed compute times" : roundedNumber(cluster.deviceGflops) + " GFLOP/s";
+    }
+    if (cluster.shaped) {
+        limits += cluster.paced ? " and " : "";
+        limits += cluster.times.messageMs ? "a fixed message time" : formatBandwidth(cluster.link.gbitPerS);
+    }
+    return "Real processes, slowed to " + limits;
+}
+
 }  // namespace rondo

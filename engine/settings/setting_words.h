@@ -15,6 +15,10 @@ std::string optionName(std::string_view path, std::string_view option);
 std::string valueName(const FormRow& row, const boost::json::value& value);
 /// What follows "with" in a sentence about a run of `spec`: "the median", "8 workers".
 std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::json::value& value);
+/// Where a run trains, and whether it is slowed: "Simulated", "Processes, slowed", "Processes, full speed".
+std::string placeName(const RunSpec& spec);
+/// "Real processes, slowed to 0.05 GFLOP/s and 50 Mbit/s"; empty unless the run is on slowed processes.
+std::string slowdownLabel(const RunSpec& spec);
 /// "micro-batch" for "micro-batches".
 std::string singularNoun(std::string noun);
 /// The path with `*` for each list index: "faults.*.kind".

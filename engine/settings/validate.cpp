@@ -83,9 +83,11 @@ Problems savingProblems(const RunSpec& spec) {
 bool dropSharedNetwork(ClusterSpec& cluster) {
     if (cluster.link.sharing != LinkSharing::Fair && !cluster.clientsOnWorkers) return false;
     ClusterSpec kept{.memoryGb = cluster.memoryGb,
+                     .shaped = cluster.shaped,
                      .groups = {.size = cluster.groups.size},
                      .devices = cluster.devices,
-                     .times = cluster.times};
+                     .times = cluster.times,
+                     .paced = cluster.paced};
     for (const WorkerOverride& own : cluster.overrides)
         if (own.memoryGb && !cluster.clientsOnWorkers)
             kept.overrides.push_back({.worker = own.worker, .memoryGb = own.memoryGb});
@@ -101,6 +103,9 @@ OnMachines onMachines(RunSpec spec) {
         setting = {};
         leftOut.emplace_back(path);
     };
+    // Shaping that came with pacing stands for a simulated cluster as well.
+    leaveOut(spec.cluster.paced && spec.cluster.shaped, spec.cluster.shaped, "cluster.shaped");
+    leaveOut(spec.cluster.paced, spec.cluster.paced, "cluster.paced");
     leaveOut(!spec.cluster.devices.empty(), spec.cluster.devices, "cluster.devices");
     leaveOut(spec.cluster.times.given(), spec.cluster.times, "cluster.times");
     if (ClientsSpec* clients = clientsOf(spec)) {

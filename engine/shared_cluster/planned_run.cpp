@@ -106,6 +106,7 @@ class RunPlanner {
         clear("cluster.server_link", json::object());
         clear("cluster.medium_gbit_per_s", nullptr);
         clear("cluster.shaped", false);
+        clear("cluster.paced", false);
         clear("cluster.overrides", json::array());
         clear("cluster.times.message_ms", nullptr);
         clear("faults", json::array());

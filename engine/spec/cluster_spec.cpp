@@ -156,6 +156,14 @@ void ClusterSpec::describe(SpecVisitor& v) {
         {"shaped", "Traffic shaping",
          "With run_on processes or class, slow the real links down to the latency and bandwidth set here"},
         shaped);
+    v.boolean(
+        {.key = "paced",
+         .label = "Pacing",
+         .help = "With run_on processes, slow the real computation down to the device speed or the fixed "
+                 "times set here",
+         .newer = true,
+         .unset = !paced},
+        paced);
     describeUnequalWorkers(*this, v);
     describeList(
         v, {"devices", "Client devices", "The simulated devices on which federated clients train", "Device"},

@@ -55,7 +55,7 @@ struct LayerTimesSpec {
     void describe(SpecVisitor&);
     bool operator==(const LayerTimesSpec&) const = default;
 };
-/// Typed-in times instead of the modelled cost, in `virtual` only.
+/// Typed-in times instead of the modelled cost, in a simulation or on paced processes.
 struct TimesSpec {
     std::optional<double> forwardMs, backwardInputMs, backwardWeightMs, updateMs, messageMs;
     std::vector<LayerTimesSpec> layers;  ///< instead of the first three
@@ -126,6 +126,7 @@ struct ClusterSpec {
     ServerLinkSpec serverLink = {};
     std::optional<double> mediumGbitPerS = {};  ///< for all transfers together
     bool clientsOnWorkers = false;              ///< federated clients take turns on the workers' machines
+    bool paced = false;  ///< a real worker sleeps for what remains of its modelled compute time
     void describe(SpecVisitor&);
     /// Visits only the settings that apply to a script.
     void describeForScript(SpecVisitor&);

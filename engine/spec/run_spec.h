@@ -99,6 +99,29 @@ inline bool ranksAreProcesses(const RunSpec& spec) {
     return spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab || spec.runOn == RunOn::Gloo;
 }
 
+/// True if computation takes as long as `cluster` says: in a simulation, or on paced processes.
+inline bool hasModelledCompute(const RunSpec& spec) {
+    return spec.runOn == RunOn::Virtual || spec.cluster.paced;
+}
+/// True if messages take as long as `cluster` says: in a simulation, or on shaped links.
+inline bool hasModelledLinks(const RunSpec& spec) {
+    return spec.runOn == RunOn::Virtual || spec.cluster.shaped;
+}
+/// True if both do, so that the times of a step can be predicted.
+inline bool hasModelledTimes(const RunSpec& spec) {
+    return hasModelledCompute(spec) && hasModelledLinks(spec);
+}
+/// True for real workers that are held back on purpose. Their times do not measure the computer.
+inline bool isSlowed(const RunSpec& spec) {
+    return spec.cluster.paced || spec.cluster.shaped;
+}
+/// The same run on the simulated cluster that its settings describe.
+inline RunSpec asSimulation(RunSpec spec) {
+    spec.runOn = RunOn::Virtual;
+    spec.cluster.paced = spec.cluster.shaped = false;
+    return spec;
+}
+
 inline bool serves(const RunSpec& spec) {
     return spec.task == Task::Serve;
 }

@@ -74,6 +74,15 @@ class TestBench : public QObject {
         QCOMPARE(sizes, (QList<qint64>{400'000, 8'000'000}));
     }
 
+    void pacedBench_comparesEachRunWithItsSimulation() {
+        const Outcome outcome = call({"bench", "paced", "--json"});
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonArray runs = outcome.json()["results"].toArray();
+        QCOMPARE(runs.size(), exhaustive() ? 8 : 2);
+        for (const QJsonValue& run : runs) QVERIFY(run["same_weights"].toBool() && run["ratio"].toDouble() > 0);
+        QVERIFY(runs[1]["paced_bubble"].toDouble() > 0);
+    }
+
     void zeroBench_showsThatWorkersHoldOnlyTheirShards() {
         const Outcome outcome = call({"bench", "zero", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));

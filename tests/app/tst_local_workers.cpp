@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include <QJsonArray>
+#include <QJsonDocument>
 #include <QJsonObject>
 #include <QProcess>
 #include <QTest>
@@ -103,6 +104,11 @@ class TestLocalWorkers : public QObject {
         QVERIFY2(run.prints(" with 2 workers: "), qPrintable(run.text));
         QVERIFY(run.waitForFinished(120'000));
         QCOMPARE(run.exitCode(), 0);
+        const QJsonArray faults = QJsonDocument::fromJson(run.readAllStandardOutput())["faults"].toArray();
+        QCOMPARE(faults.size(), 1);
+        QCOMPARE(faults[0]["kind"].toString(), QString("kill"));
+        QVERIFY2(run.text.contains(QString("worker-%1 was lost").arg(faults[0]["worker"].toInt())),
+                 qPrintable(run.text));
     }
 
     /// Whatever the moment: also before they have joined, and before the first step.

@@ -56,7 +56,8 @@ class Journey(unittest.TestCase):
     def state(self):
         self.assertIsNone(self.rondo.poll(), "the window has ended")
         state = parse_once(self.probe.read_bytes()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": []}
-        self.assertEqual([problem for problem in state["problems"] if problem not in self.expected_problems], [])
+        patterns = [each if isinstance(each, re.Pattern) else re.escape(each) for each in self.expected_problems]
+        self.assertEqual([problem for problem in state["problems"] if not any(re.fullmatch(each, problem) for each in patterns)], [])
         return state
 
     def until(self, condition, what):

@@ -34,6 +34,7 @@ const std::set<std::string> kFixed{"origin",
                                    "serving.*",
                                    "cluster.gpu.*",
                                    "cluster.shaped",
+                                   "cluster.paced",
                                    "cluster.times.layers",
                                    "cluster.times.layers.*",
                                    "split.missing"};

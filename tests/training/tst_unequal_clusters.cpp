@@ -1,6 +1,7 @@
 // Predictions and diagnoses on seeded random clusters, against runs in simulated time.
 #include <QTest>
 
+#include "engine/base/platform/cores.h"
 #include "engine/estimate/predict.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/random_runs.h"
@@ -165,14 +166,17 @@ class TestUnequalClusters final : public QObject {
         Prediction prediction;
         prediction.cores = 2;
         MeasuredInterval measured{.seconds = 10, .steps = 100, .computing = {4, 4.5, 6, 4}};
+        QVERIFY(diagnose(spec, prediction, measured).cause.ends_with("was not measured."));
+        measured.coreWait = 0.4;
         QCOMPARE(diagnose(spec, prediction, measured).kind, BottleneckKind::Cpu);
-        QCOMPARE(diagnose(spec, prediction, measured).fraction, 0.5);
+        QCOMPARE(diagnose(spec, prediction, measured).fraction, 0.4);
 
         measured.computing = {2, 2, 9, 2};
         measured.faults = {{.stamp = {.rank = Rank{2}}, .factor = 4.5}};
         QCOMPARE(diagnose(spec, prediction, measured).rank, std::optional(2));
         measured.faults.clear();
         prediction.cores = 8;
+        measured.coreWait = 0;
         QCOMPARE(diagnose(spec, prediction, measured).kind, BottleneckKind::Worker);
         QCOMPARE(diagnose(spec, prediction, measured).rank, std::optional(2));
         measured.computing = {9, 9.2, 9, 9.1};
@@ -190,8 +194,7 @@ class TestUnequalClusters final : public QObject {
     void threads_haveNoLinksToBlame() {
         const Report report = train(smallSpec(RunOn::Threads, 4, 8)).report;
         QVERIFY(report.bottleneck.kind != BottleneckKind::Link);
-        if (report.predicted.at("cores").as_int64() < 4)
-            QCOMPARE(report.bottleneck.kind, BottleneckKind::Cpu);
+        QCOMPARE(report.coreWait.has_value(), platform::coreWaitOfThread().has_value());
         for (const char* key : {"kind", "rank", "fraction", "text"})
             QVERIFY(toJson(report).at("bottleneck").as_object().contains(key));
     }

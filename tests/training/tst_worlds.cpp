@@ -132,6 +132,19 @@ class TestWorlds : public QObject {
         QCOMPARE(all[3]->sentTo.at(Rank{2}).payloadBytes, 7);
         QCOMPARE(all[0]->sentTo.size(), std::size_t{1});
     }
+    void survivors_keepTheirNumbers() {
+        // Worker 1 of three leaves, and worker 2 then slows down as rank 1.
+        WorldsMeasured worlds(0);
+        worlds.add({sent(1, 10), sent(2, 20), sent(0, 30)});
+        RankFigures slowed = sent(0, 3);
+        slowed.faults.push_back({.stamp = {.rank = Rank{1}}});
+        worlds.add({sent(1, 1), slowed}, {0, 2});
+        const FiguresOfRanks all = worlds.together();
+        QCOMPARE(all[0]->sentTo.at(Rank{2}).payloadBytes, 1);
+        QCOMPARE(all[1]->sentTo.size(), std::size_t{1});
+        QCOMPARE(all[2]->sentTo.at(Rank{0}).payloadBytes, 33);
+        QCOMPARE(all[2]->faults.at(0).stamp.rank.value, 2);
+    }
     void timeOfSteps_goesFromTheFirstWorldToTheLast() {
         RankFigures before, after, none;
         before.firstStepBegan = picosecondsOf(1);

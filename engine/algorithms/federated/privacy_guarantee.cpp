@@ -88,7 +88,7 @@ std::vector<AccountingRule> accountingRules() {
         {"defence.", "kind=none fraction"},
         {"privacy.",
          "kind=dp added_by clipping_norm noise_multiplier delta max_epsilon secure_aggregation secure_mode"},
-        {"cluster.", "device_gflops memory_gb shaped medium_gbit_per_s clients_on_workers"},
+        {"cluster.", "device_gflops memory_gb shaped paced medium_gbit_per_s clients_on_workers"},
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
         {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
         {"cluster.groups.", "size latency_us gbit_per_s"},

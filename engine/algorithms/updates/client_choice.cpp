@@ -28,6 +28,13 @@ bool clientsRemember(const RunSpec& spec) {
     return traitsOf(spec).correction == ClientCorrection::Scaffold || rememberedCopies(spec.compression) > 0;
 }
 
+std::int64_t processesForClients(const RunSpec& spec) {
+    // A client with a memory always trains in the same process, and Poisson sampling may draw all clients.
+    const bool needsAll =
+        clientsRemember(spec) || std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
+    return needsAll ? clientsOf(spec)->clients : chosenPerRound(*clientsOf(spec));
+}
+
 std::vector<std::int64_t> clientsAt(Rank worker, const RunSpec& spec) {
     std::vector<std::int64_t> clients;
     for (std::int64_t client = 0; client < clientsOf(spec)->clients; ++client)

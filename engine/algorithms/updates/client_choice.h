@@ -26,6 +26,9 @@ std::int64_t messagesEachWay(const RunSpec& spec);
 /// True if clients keep something between rounds: SCAFFOLD's control variate, or error feedback.
 bool clientsRemember(const RunSpec& spec);
 
+/// How many processes a slowed run needs so that no two clients of a round share one.
+std::int64_t processesForClients(const RunSpec& spec);
+
 /// The worker that trains a client if only one can, because the client's memory or samples are in one
 /// process.
 inline std::int64_t homeOf(std::int64_t client, std::int64_t workers) {

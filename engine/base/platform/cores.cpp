@@ -1,10 +1,13 @@
 #include "engine/base/platform/cores.h"
 
+#include <fcntl.h>
 #include <sched.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
 #include <cmath>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -39,7 +42,29 @@ int withinQuotas(int cores) {
     }
 }
 
+/// The scheduler's counters of the thread that creates it. The file stays open, because each step reads it.
+struct SchedulerCounters {
+    const int descriptor = ::open("/proc/thread-self/schedstat", O_RDONLY | O_CLOEXEC);
+    SchedulerCounters() = default;
+    SchedulerCounters(const SchedulerCounters&) = delete;
+    SchedulerCounters& operator=(const SchedulerCounters&) = delete;
+    ~SchedulerCounters() {
+        if (descriptor >= 0) ::close(descriptor);
+    }
+};
+
 }  // namespace
+
+std::optional<double> coreWaitOfThread() {
+    static thread_local const SchedulerCounters counters;
+    char text[96] = {};  // nanoseconds on a core, nanoseconds in the run queue, and time slices
+    if (::pread(counters.descriptor, text, sizeof text - 1, 0) <= 0) return std::nullopt;
+    char* rest = nullptr;
+    std::strtoull(text, &rest, 10);
+    const auto waiting = std::strtoull(rest, &rest, 10);
+    if (std::strtoull(rest, nullptr, 10) == 0) return std::nullopt;  // the counters are turned off
+    return static_cast<double>(waiting) * 1e-9;
+}
 
 int coresOfQuota(std::string_view cpuMax) {
     constexpr double kMaxCores = 65536;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 namespace rondo::platform {
@@ -10,6 +11,10 @@ int usableCores();
 
 /// The cores that a cgroup's `cpu.max` allows, rounded up; 0 if it sets no quota.
 int coresOfQuota(std::string_view cpuMax);
+
+/// The seconds for which the calling thread has so far been ready to run without having a core. Empty if the
+/// kernel does not count them.
+std::optional<double> coreWaitOfThread();
 
 /// While it lives, usableCores() returns `cores`. For benchmarks and tests, between runs.
 class AssumedCores {

@@ -67,8 +67,12 @@ double freeAddresses() {
 
 }  // namespace
 
+double availableToProcesses() {
+    return std::min(freeInComputer(), freeInContainers());
+}
+
 double availableBytes() {
-    return std::min({freeInComputer(), freeInContainers(), freeAddresses()});
+    return std::min(availableToProcesses(), freeAddresses());
 }
 
 double addressSpaceBytes() {

@@ -10,6 +10,9 @@ namespace rondo::platform {
 /// containers, and by `ulimit -v`. Infinite if the system reports none of these.
 double availableBytes();
 
+/// The same for new processes together. `ulimit -v` does not count, because it limits each one by itself.
+double availableToProcesses();
+
 /// The size of this process's address space in bytes, or 0 if it is unknown. Allocates nothing, so it is safe
 /// to call when memory has run out.
 double addressSpaceBytes();

@@ -130,7 +130,8 @@ Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Pr
     MeasuredInterval since{.begin = secondsOf(times.ended),
                            .seconds = report.seconds - secondsOf(times.ended - times.began),
                            .steps = report.steps - start.stepsDone,
-                           .faults = report.faults};
+                           .faults = report.faults,
+                           .coreWait = report.coreWait};
     // In both lists the servers follow the workers of the largest world.
     const auto addRank = [&](std::ptrdiff_t now, std::ptrdiff_t then) {
         double& computing = since.computing.emplace_back();

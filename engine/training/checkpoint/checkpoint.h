@@ -21,6 +21,7 @@ namespace rondo {
 struct WorldFigures {
     int workers = 0;  ///< the first ranks; the others are servers
     FiguresOfRanks ranks;
+    std::vector<std::int32_t> numbers = {};  ///< as in WorldsMeasured::add(); not stored
 };
 
 /// What a resumed run needs from before the checkpoint for its report.

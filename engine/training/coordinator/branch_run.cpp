@@ -55,7 +55,8 @@ RunSpec settingsToRepeat(const Fork& fork) {
     });
     if (simulated) return spec;
     spec.runOn = RunOn::Threads;
-    spec.cluster.shaped = false;
+    spec.cluster.shaped = spec.cluster.paced = false;
+    spec.cluster.times = {};
     spec.stop.seconds.reset();
     return spec;
 }

@@ -54,6 +54,11 @@ void ClassWatch::beginWorld(const WorldStart& start) {
     pending_ = {};
     world_ = ResolvedRun(start.spec, {run_.train.shape, run_.train.size(), std::ssize(run_.clientSamples)});
     workers_ = start.workers;
+    for (std::size_t rank = 0; rank < workers_.size(); ++rank) {
+        const auto number = static_cast<std::size_t>(start.numbers[rank]);
+        names_.resize(std::max(names_.size(), number + 1));
+        names_[number] = run_.pool.nameOf(workers_[rank]);
+    }
     firstStep_ = start.first.value;
     dueStep_ = firstStep_ + 2;
     due_ = steadyNow() + std::chrono::seconds(1);
@@ -116,6 +121,7 @@ Prediction ClassWatch::finish(Report& report, const FiguresOfRanks& lastWorld) {
     Update update = simulate(machines(), tallies, report.batchSizes);
     publish(update);
     report.measuredClass = std::move(update.measured);
+    prediction_.machines = names_;
     if (!isWholeRun_ || report.measuredClass.machines.empty()) return prediction_;
 
     update.prediction.machines = report.measuredClass.names();

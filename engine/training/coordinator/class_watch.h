@@ -38,6 +38,7 @@ class ClassWatch {
     const std::span<const std::int64_t> amounts_;
     ResolvedRun world_;
     std::vector<MemberId> workers_;
+    std::vector<std::string> names_;  ///< of all machines that have trained, by worker number
     std::int64_t firstStep_ = 0, dueStep_ = 0;
     bool isWholeRun_ = true;
     Nanoseconds due_{0};

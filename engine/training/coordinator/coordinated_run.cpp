@@ -49,7 +49,10 @@ class CoordinatedRun final : public TrainingFrame {
     void probeLinks();
     void tellPreparing(std::string what);
     /// Starts the ranks, and tells the others.
-    std::unique_ptr<World> beginWorld(RunContext& worlds, const WorldStart& start);
+    std::unique_ptr<World> beginWorld(RunContext& worlds, WorldStart& start);
+    /// Fills in WorldStart::numbers, unless they are given. A member that has trained before keeps its
+    /// number.
+    void numberWorkers(WorldStart& start);
     std::vector<float> resumedWeights() const;
     void carryOut(RunContext& worlds);
     /// Sends the reason to members without a rank in this world.
@@ -67,10 +70,12 @@ class CoordinatedRun final : public TrainingFrame {
     WorkerPool& pool_;
     WorkerInbox& inbox_;
     std::vector<MemberId> serverMembers_;
+    std::vector<MemberId> numbered_;  ///< by worker number: the member that has had it last
     std::optional<CoordinatorClock> clock_;
     std::optional<ClassWatch> class_;
     std::unique_ptr<World> world_;               ///< the present one
     static constexpr MemberId kGone = 1u << 30;  ///< first id for members that left before the run began
+    static constexpr MemberId kNoMember = kGone - 1;
     static constexpr int kMostTimesBack = 3;
     std::int64_t wentBackTo_ = -1;  ///< steps done at the checkpoint used last
     int timesBack_ = 0;
@@ -160,7 +165,23 @@ void CoordinatedRun::probeLinks() {
         noticeFromOutside(Notice::Kind::Information, std::move(why));
 }
 
-std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, const WorldStart& start) {
+void CoordinatedRun::numberWorkers(WorldStart& start) {
+    for (std::size_t rank = start.numbers.size(); rank < start.workers.size(); ++rank) {
+        // A pipeline's workers are known by their stages.
+        const auto number = traits_.shardsModel()
+                                ? static_cast<std::ptrdiff_t>(rank)
+                                : std::ranges::find(numbered_, start.workers[rank]) - numbered_.begin();
+        if (number == std::ssize(numbered_)) numbered_.push_back(start.workers[rank]);
+        start.numbers.push_back(static_cast<std::int32_t>(number));
+    }
+    for (std::size_t rank = 0; rank < start.workers.size(); ++rank) {
+        std::ranges::replace(numbered_, start.workers[rank], kNoMember);
+        numbered_[static_cast<std::size_t>(start.numbers[rank])] = start.workers[rank];
+    }
+}
+
+std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, WorldStart& start) {
+    numberWorkers(start);
     auto world = std::make_unique<World>(worlds, start);
     notifyOthers(start);
     class_->beginWorld(start);
@@ -239,7 +260,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     if (!world_) std::rethrow_exception(failure);
     Report& report = result_.report;
     report.steps = world_->totals().stepsCompleted();
-    measure(std::move(shared.finishedWorlds), world_->figures(), world_->totals().samplesTrained());
+    measure(std::move(shared.finishedWorlds), world_->numberedFigures(), world_->totals().samplesTrained());
     prediction_ = class_->finish(report, world_->figures());
     if (!failure) {
         World::Weights weights = world_->takeWeights();
@@ -282,7 +303,7 @@ void CoordinatedRun::notifyOthers(const WorldStart& start) const {
 }
 
 void CoordinatedRun::carryOut(RunContext& shared) {
-    const WorldStart first = firstWorld();
+    WorldStart first = firstWorld();
     world_ = beginWorld(shared, first);
     shared.spares = pool_.workers();
     std::erase_if(shared.spares,
@@ -295,9 +316,9 @@ void CoordinatedRun::carryOut(RunContext& shared) {
             goBack(shared);
             continue;
         }
-        const WorldStart next = world_->end();
+        WorldStart next = world_->end();
         auto world = beginWorld(shared, next);
-        shared.finishedWorlds.push_back({static_cast<int>(world_->workers()), world_->figures()});
+        shared.finishedWorlds.push_back(world_->numberedFigures());
         world_ = std::move(world);
     }
 }
@@ -338,7 +359,7 @@ void CoordinatedRun::goBack(RunContext& shared) {
     noticeFromOutside(Notice::Kind::Warning, lost + ". The run will roll back to the checkpoint at step " +
                                                  std::to_string(wentBackTo_) +
                                                  " once another worker takes over.");
-    const WorldStart next = world_->goBack(*checkpoint);
+    WorldStart next = world_->goBack(*checkpoint);
     shared.monitor.goOn(progress.history);
     shared.bubbles.goOn({progress.bubbleSum, progress.bubbleSteps});
     // The steps after the checkpoint are forgotten; only the time they took still counts.

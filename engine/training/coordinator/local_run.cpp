@@ -356,7 +356,7 @@ void LocalRun::report() {
         if (const auto& worker = localRanks_.workers[static_cast<std::size_t>(struck.fault.worker)])
             worker->publish(struck);
     measure(origin_ ? worldsBefore(*origin_, ranks_, servers_) : std::vector<WorldFigures>{},
-            figuresOf(localRanks_), totals_->samplesTrained());
+            {ranks_, figuresOf(localRanks_)}, totals_->samplesTrained());
 }
 
 void LocalRun::makeCheckpoints() {

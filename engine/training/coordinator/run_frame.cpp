@@ -23,6 +23,7 @@
 #include "engine/data/image_transforms.h"
 #include "engine/data/schema_text.h"
 #include "engine/estimate/predict_delay.h"
+#include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/quantization/float_model.h"
 #include "engine/results/measured.h"
@@ -233,7 +234,9 @@ void RunFrame::prepare(const DataSource& source) {
     requireMemory(memoryForUpdates(spec_, result_.model));
     const auto amounts = traits_.hasClients() ? split_.amounts() : own_.amounts();
     prediction_ = predict(spec_, data_->train.size(), data_->train.shape, amounts);
-    prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps);
+    prediction_.machines = clientTitles(spec_, data_->schema.clients());
+    prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
+                                     {prediction_.machines});
     prediction_.cores = sharedCores(spec_);
     addRemedies(*prediction_.memory, {spec_, {data_->train.shape, data_->train.size()}});
     result_.report.memory = prediction_.memory;

@@ -55,21 +55,20 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     bubbles_.emplace(ranks_, before);
 }
 
-void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks last, std::int64_t samples) {
+void TrainingFrame::measure(std::vector<WorldFigures> finished, WorldFigures last, std::int64_t samples) {
     Report& report = result_.report;
     report.rounds = monitor_->roundsAfter(report.steps);
     report.secondEigenvalue = prediction_.secondEigenvalue;
     report.batchSizes = monitor_->batchSizes();
     WorldsMeasured worlds(servers_);
-    std::set<std::int64_t> worldSizes{std::ssize(last) - servers_};
+    std::set<std::int64_t> worldSizes;
     const auto hasPrivateData = [](const auto& rank) { return rank && !rank->privateWorkers.empty(); };
-    usedPrivateData_ = std::ranges::any_of(last, hasPrivateData);
+    finished.push_back(std::move(last));
     for (WorldFigures& world : finished) {
         usedPrivateData_ |= std::ranges::any_of(world.ranks, hasPrivateData);
         worldSizes.insert(std::ssize(world.ranks) - servers_);
-        worlds.add(std::move(world.ranks));
+        worlds.add(std::move(world.ranks), std::move(world.numbers));
     }
-    worlds.add(std::move(last));
     FiguresOfRanks figures = worlds.together();
     // Only workers make steps, whatever a server elsewhere reports.
     for (auto rank = static_cast<std::size_t>(worlds.workers()); rank < figures.size(); ++rank)
@@ -77,6 +76,8 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     // As long as no step is complete, only ranks in other processes count the time of steps.
     if (report.steps > 0 || ranksAreProcesses(spec_)) report.seconds = secondsOfSteps(figures);
     if (report.seconds > 0) report.samplesPerSecond = static_cast<double>(samples) / report.seconds;
+    const StepTimes earlier = resumed_ ? stepTimes(resumed_->progress) : StepTimes{};
+    report.coreWait = monitor_->finishCoreWait(report.seconds - secondsOf(earlier.ended - earlier.began));
     if (const auto large = largeRunOf(spec_)) {
         // MFU is relative to this run's GPUs, so it leaves out steps that may have run on others.
         const bool changed = resumed_ && (report.branch || resumed_->spec.cluster.gpu != spec_.cluster.gpu);

@@ -23,7 +23,7 @@ class TrainingFrame : public RunFrame {
     void beginTraining(Runtime& clock);
     /// Adds the ranks' metrics to the report, even after a failure. `last` covers the last generation,
     /// `finished` the earlier ones, and `samples` all steps of the report.
-    void measure(std::vector<WorldFigures> finished, FiguresOfRanks last, std::int64_t samples);
+    void measure(std::vector<WorldFigures> finished, WorldFigures last, std::int64_t samples);
     /// Adds the history to the report, then rethrows `failure` or sets the final metrics and status. The last
     /// generation's totals must still exist.
     void conclude(std::int64_t plannedSteps, const std::exception_ptr& failure);

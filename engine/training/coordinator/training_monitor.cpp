@@ -254,10 +254,20 @@ void TrainingMonitor::watchSpeed(Picoseconds now) {
         gauge.stamp = stamp();
         gauge.samplesPerSecond = static_cast<double>(samples - speedSamples_) / passed;
         sink_.publish(gauge);
+        publishCoreWait(speedCoreWait_, passed);
     }
+    speedCoreWait_ = coreWaits_.total().value_or(0);
     speedPublished_ = wall;
     speedFrom_ = now;
     speedSamples_ = samples;
+}
+
+std::optional<double> TrainingMonitor::publishCoreWait(double before, double seconds) {
+    const std::optional<double> total = coreWaits_.total();
+    if (!total || !(seconds > 0)) return std::nullopt;
+    const double fraction = std::min(1.0, (*total - before) / seconds);
+    sink_.publish(CoreWaited{stamp(), fraction});
+    return fraction;
 }
 
 void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& worker, std::int64_t stepsDone,
@@ -345,6 +355,7 @@ void LocalStepReporter::addLoss(Rank rank, Step step, double lossSum, std::int64
 }
 
 void LocalStepReporter::endStep(TorchWorker& worker, Step step, std::int64_t payloadBytes) {
+    if (const auto waited = worker.takeCoreWait()) monitor_.addCoreWait(step, *waited);
     if (const auto completed = totals_.endStep(worker.rank(), step, payloadBytes)) worker.publish(*completed);
     monitor_.afterStep(worker, step);
 }

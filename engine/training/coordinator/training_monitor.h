@@ -96,6 +96,11 @@ class TrainingMonitor {
     /// the new time, since the saved run may have drained the pipeline. `last`: all other ranks have ended
     /// the step.
     void retime(const MonitoredWorker& worker, Step step, bool last);
+    /// Adds what TorchWorker::takeCoreWait() has measured. Thread: any rank's.
+    void addCoreWait(Step step, double seconds) { coreWaits_.add(step.value, seconds); }
+    /// The fraction of the steps' `seconds` that was lost to the CPU, which it also publishes. Empty if no
+    /// worker has measured it.
+    std::optional<double> finishCoreWait(double seconds) { return publishCoreWait(0, seconds); }
     /// The first half of afterStep: checks clock, loss and speed. Returns whether to evaluate the run now.
     bool watch(MonitoredWorker& worker, Step step);
     /// `all`: all workers, if their weights are averaged or are parts of the model; else only the first is
@@ -144,6 +149,8 @@ class TrainingMonitor {
     void watchLoss(Step step);
     void warnOfDivergence(std::int64_t stepsDone, std::optional<std::string> warning);
     void watchSpeed(Picoseconds now);
+    /// For the `seconds` since the total was `before`.
+    std::optional<double> publishCoreWait(double before, double seconds);
     void meetAndEvaluate(MonitoredWorker& worker, std::int64_t stepsDone);
     std::int64_t stepsDone(Step step) const;
     /// Adds a worker's weights; true for the last one.
@@ -192,6 +199,8 @@ class TrainingMonitor {
     std::chrono::steady_clock::time_point speedPublished_{};
     Picoseconds speedFrom_{0};
     std::int64_t speedSamples_ = 0;
+    double speedCoreWait_ = 0;
+    CoreWaitMeter coreWaits_;
 };
 
 /// Records the steps of a run with all ranks in this process.

@@ -114,12 +114,18 @@ struct ComputeTally {
 class WorkerPool {
   public:
     virtual ~WorkerPool() = default;
-    /// Members that can run a worker, in the order in which they joined.
+    /// Members that can run a worker, in the order in which they joined or were started.
     virtual std::vector<MemberId> workers() = 0;
     /// Members for `count` servers, which run beside the coordinator.
     virtual std::vector<MemberId> servers(int count) = 0;
     /// The name shown to users.
     virtual std::string nameOf(MemberId member) = 0;
+    /// The process id of a worker that the pool has started on this computer; 0 for any other member.
+    virtual std::int32_t processOf(MemberId /*member*/) { return 0; }
+    /// True if that process has ended. Call it for a lost member only: it may wait for up to a second.
+    virtual bool hasExited(MemberId /*member*/) { return false; }
+    /// Kills that process.
+    virtual void endProcess(MemberId /*member*/) {}
     /// Fills in how ranks reach each other: member i gets world[i].
     virtual void arrange(std::span<const MemberId> members, std::span<BeginWorld> world) = 0;
     /// Offers the training samples to members that can't read them themselves. Returns their key

@@ -33,6 +33,7 @@ World::World(RunContext& run, const WorldStart& start)
       spec_(start.spec),
       traits_(traitsOf(spec_)),
       generation_(start.generation),
+      numbers_(start.numbers),
       first_(start.first),
       place_(start.place),
       runBegan_(start.runBegan) {
@@ -125,14 +126,16 @@ void World::beginRanks(const WorldStart& start) {
     }
     run_.pool.arrange(all, orders);
 
+    WorkersPlaced placed{run_.sequence.stamp(nanosecondsOf(run_.clock.now())), numbers_, start.workers, {}};
+    for (const MemberId worker : start.workers) placed.processes.push_back(run_.pool.processOf(worker));
     WorldChanged changed;
-    changed.stamp = run_.sequence.stamp(nanosecondsOf(run_.clock.now()));
+    changed.stamp = run_.sequence.stamp(placed.stamp.at);
     changed.generation = generation_;
     changed.firstStep = first_.value;
     changed.workers = static_cast<std::int32_t>(spec_.workers);
     changed.why = start.why;
     // In one batch, so that a reader can tell whether a warning already announces the change.
-    std::vector<Event> news{changed};
+    std::vector<Event> news{placed, changed};
     for (const std::string& warning : start.warnings)
         news.emplace_back(
             Notice{.stamp = run_.sequence.stampAfterLast(), .kind = Notice::Kind::Warning, .text = warning});

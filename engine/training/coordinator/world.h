@@ -103,6 +103,7 @@ struct WorldStart {
     StepTotals::Before before = {};
     std::optional<Nanoseconds> runBegan = {};  ///< when the first step of the run began; none: not yet
     std::vector<MemberId> workers = {}, servers = {};
+    std::vector<std::int32_t> numbers = {};  ///< of the workers, as in WorkersPlaced
     std::optional<RankState> state = {};  ///< for ranks that don't keep their own; none: as the seed makes it
     const Checkpoint* resumed = nullptr;  ///< has the state of each rank; null: `state` counts
     std::vector<MemberId> keepStates = {};         ///< members that keep the state they have
@@ -158,9 +159,9 @@ class World {
     std::optional<Checkpoint> checkpointWithoutWorkers();
 
     std::int64_t plannedSteps() const { return planned_; }
-    std::int64_t workers() const { return spec_.workers; }
     const StepTotals& totals() const { return *totals_; }
     FiguresOfRanks figures() const;
+    WorldFigures numberedFigures() const { return {static_cast<int>(spec_.workers), figures(), numbers_}; }
 
     struct Weights {
         std::vector<float> whole;
@@ -207,7 +208,9 @@ class World {
     void takeNext();
     void take(const MemberMessage& news);
     void takeJoined(MemberId joined, Rank rank);
-    void takeLost(Member& member, const MemberLost& lost);
+    void takeLost(Member& member, Rank rank, const MemberLost& lost);
+    /// Reports a process that was killed from outside like one that a fault has killed.
+    void publishKill(Member& member, Rank rank);
     void takeStall(MemberId member, const LinkStalled& stall);
     void take(Member& member, Rank rank, RankReport report);
     // Reports of a worker. An impossible report makes it a lost member.
@@ -314,6 +317,7 @@ class World {
     const RunSpec spec_;  ///< of this world
     const AlgorithmTraits traits_;
     const std::uint32_t generation_;
+    const std::vector<std::int32_t> numbers_;
     const Step first_;
     const DataPlace place_;
     const std::optional<Nanoseconds> runBegan_;

@@ -125,6 +125,9 @@ WorldStart World::end() {
     WorldStart next = noWorkerAnswered() || lostPart_ ? startFromLatestWeights() : startFromWorkers();
     const bool remembers = traits_.hasClients() && clientsRemember(spec_) && next.first.value > 0;
     auto memories = remembers ? gatherMemories(next.first.value) : std::nullopt;
+    // Slowed clients cannot take turns on the remaining processes.
+    if (traits_.hasClients() && isSlowed(spec_))
+        awaitJoined(static_cast<std::size_t>(std::ranges::count_if(members_, gone)));
     choosePlaces(next);
     // Killed workers have answered, but don't continue.
     if (next.workers.empty()) throw CommError(CommError::Kind::PeerGone, why_ + ", and no workers are left");
@@ -138,6 +141,8 @@ WorldStart World::end() {
     warnOfChanges(next);
     if (remembers) dealMemories(std::move(memories), next);
     next.why = why_;
+    for (const Member& member : members_)
+        if (member.killed) run_.pool.endProcess(member.id);
     return next;
 }
 
@@ -316,6 +321,7 @@ WorldStart World::goBack(const Checkpoint& checkpoint) {
                         why_ + ", and no other worker has taken over its part of the model");
     WorldStart next;
     next.generation = generation_ + 1;
+    next.numbers = numbers_;  // a member that takes over continues as the lost worker
     next.resumed = &checkpoint;
     next.first = Step{static_cast<std::int32_t>(checkpoint.stepsDone)};
     next.place = checkpoint.place;

@@ -42,7 +42,7 @@ void World::take(const MemberMessage& news) {
                    },
                    [&](const MemberLost& lost) {
                        std::erase(run_.joined, news.member);
-                       if (rank.value != kNone) takeLost(members_[rank.index()], lost);
+                       if (rank.value != kNone) takeLost(members_[rank.index()], rank, lost);
                    },
                    [&](const MemberJoined&) { takeJoined(news.member, rank); },
                    [&](const LinkStalled& stall) { takeStall(news.member, stall); },
@@ -50,9 +50,21 @@ void World::take(const MemberMessage& news) {
                news.news);
 }
 
-void World::takeLost(Member& member, const MemberLost& lost) {
+void World::publishKill(Member& member, Rank rank) {
+    FaultHappened kill{.stamp = run_.sequence.stamp(nanosecondsOf(run_.clock.now())),
+                       .kind = FaultKind::Kill,
+                       .step = grants_->lastReported(rank).value + 1};
+    kill.stamp.rank = rank;
+    member.figures.faults.push_back(kill);
+    run_.sink.publish(kill);
+}
+
+void World::takeLost(Member& member, Rank rank, const MemberLost& lost) {
     using How = MemberLost::How;
     if (member.lost) return;
+    // The faults of a federated run are those of its clients.
+    const bool wasTraining = !member.killed && !member.ended && !traits_.hasClients();
+    if (wasTraining && lost.how != How::Removed && run_.pool.hasExited(member.id)) publishKill(member, rank);
     member.mayReturn = lost.how != How::Removed;
     lose(member, lost.how == How::Left   ? " has left"
                  : lost.how == How::Lost ? " was lost: " + lost.why
@@ -136,6 +148,7 @@ void World::takeStep(Member& member, Rank rank, const StepEnded& step) {
     grants_->report(rank, step.step, step.ended);
     pauseForEvaluation(step.step);
     totals_->addLoss(rank, step.step, step.lossSum, step.samples);
+    if (step.coreWait) run_.monitor.addCoreWait(step.step, *step.coreWait);
     if (step.share && stages_) run_.bubbles.add(step.step.value, *step.share);
     if (const auto whole = totals_->endStep(rank, step.step, step.payloadBytes)) publishCompleted(*whole);
     run_.monitor.watch(remote, step.step);

@@ -176,7 +176,7 @@ std::optional<Checkpoint> World::checkpointWithoutWorkers() {
                                        latest.totals.payloadBytes, run_.bubbles);
     progress.samples = latest.totals.samples;
     progress.worlds = run_.finishedWorlds;
-    progress.worlds.push_back({static_cast<int>(workers.size()), figures()});
+    progress.worlds.push_back(numberedFigures());
     const StepTimes times = stepTimes(progress);
     progress.seconds = secondsOf(times.ended - times.began);
     progress.wallSeconds = run_.wallSeconds();

@@ -90,6 +90,7 @@ struct ReportCheck {
         must(within(report.samples, 0, kMostSamples), "an invalid sample count");
         bytes(report.payloadBytes);
         must(isTime(report.firstBegan) && isTime(report.ended), "a time outside the run");
+        must(isAmount(report.coreWait.value_or(0)), "an invalid duration");
         if (report.share)
             must(isAmount(report.share->time) && isAmount(report.share->busy), "an invalid duration");
     }

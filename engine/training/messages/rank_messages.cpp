@@ -169,12 +169,17 @@ void fields(Io& io, In<Io, PeerPlace>& p) {
 
 template <class Io>
 void fields(Io& io, In<Io, StepEnded>& m) {
-    auto& [step, lossSum, samples, payloadBytes, firstBegan, ended, share] = m;
+    auto& [step, lossSum, samples, payloadBytes, firstBegan, ended, share, coreWait] = m;
     all(io, step, lossSum, samples, payloadBytes, firstBegan, ended);
     optional(io, share, [&](auto& part) {
         auto& [time, busy] = part;
         all(io, time, busy);
     });
+    // Only for a host that has announced "core_wait".
+    if constexpr (Io::reads) {
+        if (!io.wrong && !io.rest().empty()) coreWait.emplace();
+    }
+    if (coreWait) io.value(*coreWait);
 }
 template <class Io>
 void fields(Io& io, In<Io, StepsSkipped>& m) {

@@ -31,7 +31,8 @@ struct StepEnded {
     std::int64_t payloadBytes = 0;  ///< sent, and got from servers, since the world began
     Nanoseconds firstBegan{0};      ///< of the first step of the world
     Nanoseconds ended{0};
-    std::optional<StageShare> share;  ///< of a pipeline's stage
+    std::optional<StageShare> share;      ///< of a pipeline's stage
+    std::optional<double> coreWait = {};  ///< seconds that it has lost to the CPU in this step
     bool operator==(const StepEnded&) const = default;
 };
 /// It skips the steps from `first` to before `next`.

@@ -218,7 +218,9 @@ void RemoteRank::World::use(std::unique_ptr<RankNetwork> network) {
 }
 
 void RemoteRank::World::train() {
-    runtime_ = makeProcessRuntime(*network_, gate_, order_.ranksHere);
+    // A paced worker mostly sleeps, so its communication finds a free core.
+    runtime_ = makeProcessRuntime(*network_, gate_, order_.ranksHere,
+                                  spec_.cluster.paced ? SideLanePolicy::Thread : SideLanePolicy::Auto);
     gate_.beforeWaits([this] { network_->settle(Lane::Compute); });
     // Clients train on samples of their own, so the place in the run's data doesn't apply.
     const DataPlace place = clients_ ? DataPlace{} : order_.data;

@@ -22,7 +22,8 @@ std::vector<float> RemoteStepReporter::weightsFor(TorchWorker& worker) const {
 
 void RemoteStepReporter::endStep(TorchWorker& worker, Step step, std::int64_t payloadBytes) {
     gate_.tell(StepEnded{step, lossSum_, samples_, payloadBytes, nanosecondsOf(worker.firstStepBegan()),
-                         nanosecondsOf(worker.lastStepEnded()), std::exchange(share_, {})});
+                         nanosecondsOf(worker.lastStepEnded()), std::exchange(share_, {}),
+                         worker.takeCoreWait()});
     const std::int64_t done = std::int64_t{step.value} + 1;
     if (times_.meetsAfter(done)) return gate_.meet({done, weightsFor(worker)});
     if (worker.rank().value != 0 || !times_.passesBy(done, evaluatedAt_)) return;

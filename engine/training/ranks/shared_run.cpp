@@ -7,7 +7,7 @@ namespace rondo {
 namespace {
 
 std::optional<BatchShares> simulatedShares(const RunSpec& spec) {
-    if (spec.batchSplit == BatchSplit::Equal || spec.runOn != RunOn::Virtual) return std::nullopt;
+    if (spec.batchSplit == BatchSplit::Equal || !hasModelledCompute(spec)) return std::nullopt;
     return BatchShares(replicaSpeeds(spec));
 }
 

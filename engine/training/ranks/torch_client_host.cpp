@@ -18,6 +18,12 @@ class TorchClientHost final : public TorchWorker, public ClientHost {
           clients_(shared.spec, shared.rates, shared.data.train, *shared.clients, shared.buckets, *replica_,
                    compute_) {
         shared.faults.leaveToClients();
+        if (!shared.spec.cluster.paced) return;
+        clients_.paceBy([this](Picoseconds modelled, FunctionRef<void()> pass) {
+            const Picoseconds begin = shared_.runtime.now();
+            pass();
+            charge(begin, modelled);
+        });
     }
     void train() override {
         try {

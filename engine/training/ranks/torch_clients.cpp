@@ -58,9 +58,10 @@ TorchClients::TorchClients(const RunSpec& spec, const LearningRates& rates, cons
     correction_ = torch::zeros_like(given_);
 }
 
-void TorchClients::timed(Phase phase, FunctionRef<void()> work, bool fused) {
+void TorchClients::timed(Phase phase, double gflop, FunctionRef<void()> work) {
     if (data_.clock) return work();
-    lane_.span(phase, work, fused);
+    const auto paced = [&] { pace_(picosecondsOf(gflop / spec_.cluster.deviceGflops), work); };
+    lane_.span(phase, paced, phase == Phase::BackwardInput);
 }
 
 std::span<float> TorchClients::serverControl() {
@@ -139,23 +140,22 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
     for (int microBatch = 0; microBatch < split.count(); ++microBatch) {
         const auto part = samples.subspan(static_cast<std::size_t>(split.begin(microBatch)),
                                           static_cast<std::size_t>(split.size(microBatch)));
+        const double forward = replica_.plan().forwardFlops() / 1e9 * static_cast<double>(part.size());
+        const double bothPasses = gflopPerSample(replica_.plan()) * static_cast<double>(part.size());
         Batch batch;
-        timed(Phase::Load, [&] { batch = randomised(batchOf(*trainedWith_, part), spec_, step, part); });
+        timed(Phase::Load, 0, [&] { batch = randomised(batchOf(*trainedWith_, part), spec_, step, part); });
         torch::Tensor loss;
-        timed(Phase::Forward, [&] {
+        timed(Phase::Forward, forward, [&] {
             loss =
                 trainingLossSum(spec_.distill, replica_.plan().loss,
                                 replica_.forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys}),
                                 batch.targets, batch.answers);
             work.lossSum += loss.item<double>();
         });
-        timed(
-            Phase::BackwardInput,
-            [&] {
-                if (microBatch == 0) replica_.trainedGradients().zero_();
-                (loss / static_cast<double>(samples.size())).backward();
-            },
-            true);
+        timed(Phase::BackwardInput, bothPasses - forward, [&] {
+            if (microBatch == 0) replica_.trainedGradients().zero_();
+            (loss / static_cast<double>(samples.size())).backward();
+        });
     }
     work.samples += static_cast<std::int64_t>(samples.size());
     ++work.steps;
@@ -181,7 +181,7 @@ void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint
         random.shuffle(std::span(order));
         for (std::size_t begin = 0; begin < order.size(); begin += batch) {
             backward(std::span(order).subspan(begin, std::min(batch, order.size() - begin)), work);
-            timed(Phase::Update, [&] {
+            timed(Phase::Update, 0, [&] {
                 const torch::NoGradGuard noGrad;
                 if (spec_.clipNorm) clipGradient(floatsIn(gradients), *spec_.clipNorm);
                 if (averaging_->proximalMu > 0) {

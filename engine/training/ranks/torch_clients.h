@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -91,6 +92,10 @@ class TorchClients final : public ClientTrainer {
     /// Between train() and answer().
     void scaleUpdate(float factor);
 
+    /// `pace` runs each pass, given the time that it takes on the cluster's device.
+    using Pace = std::function<void(Picoseconds modelled, FunctionRef<void()> pass)>;
+    void paceBy(Pace pace) { pace_ = std::move(pace); }
+
     /// The samples behind the latest answer, as places in the training data.
     const std::vector<std::int64_t>& trainedWith() const { return chosen_; }
     /// Over all answers so far; null without compression.
@@ -119,8 +124,8 @@ class TorchClients final : public ClientTrainer {
     /// The compressor of the present client, ready for its update.
     Compressor& prepareCompressor();
     void changeControl(std::int64_t steps);
-    /// Runs `work` and records its time, unless times are modelled.
-    void timed(Phase phase, FunctionRef<void()> work, bool fused = false);
+    /// Runs `work` and records its time, unless the run is simulated. `gflop` is its modelled arithmetic.
+    void timed(Phase phase, double gflop, FunctionRef<void()> work);
 
     const RunSpec spec_, compression_;           ///< the second one for compressors
     const LearningRates rates_;                  ///< by round: all local steps of a task have the same rate
@@ -134,6 +139,7 @@ class TorchClients final : public ClientTrainer {
     const std::vector<BucketRange>& buckets_;
     Replica& replica_;
     LaneRecorder& lane_;
+    Pace pace_ = [](Picoseconds, FunctionRef<void()> pass) { pass(); };
     torch::Tensor given_;  ///< weights at the start of the client's task
     torch::Tensor serverControl_, controlChange_, correction_;
     std::int64_t client_ = 0, taskRound_ = 0;

@@ -265,7 +265,7 @@ class TorchDataParallelWorker final : public TorchWorker,
 
     void backwardPass(int microBatch, FunctionRef<void(Bucket)> ready) {
         if (computes()) putStatisticsInGradients();
-        if (shared_.runtime.virtualTime()) {
+        if (hasModelledCompute(shared_.spec)) {
             simulateBackward(microBatch, ready);
         } else {
             compute_.span(
@@ -295,9 +295,12 @@ class TorchDataParallelWorker final : public TorchWorker,
 
     /// All gradients are computed at once, by the time that the first bucket is ready.
     void simulateBackward(int microBatch, FunctionRef<void(Bucket)> ready) {
+        std::optional<Picoseconds> workBegan =
+            shared_.runtime.now();  // the first pass includes the real work
         const auto pass = [&](Phase phase, Picoseconds whole) {
-            compute_.span(phase,
-                          [&] { charge(shared_.runtime.now(), accumulation().partOf(whole, microBatch)); });
+            const Picoseconds begin = std::exchange(workBegan, {}).value_or(shared_.runtime.now());
+            charge(begin, accumulation().partOf(whole, microBatch));
+            compute_.record(phase, begin, shared_.runtime.now());
         };
         const auto layers = shared_.costs.backward(rank_, std::ssize(slice_.samples));
         auto layer = static_cast<std::int32_t>(layers.size()) - 1;

@@ -195,9 +195,14 @@ void TorchServer::update(std::span<const float> gradient, std::int64_t step, dou
         const std::lock_guard lock(weightsMutex_);
         optimizer_->update(weights_, view, factor * shared_.rates.factor(step));
     };
+    const Picoseconds begin = shared_.runtime.now(), modelled = shared_.costs.update(rank_) / servers();
+    const auto charge = [&] {
+        shared_.runtime.charge(modelled);
+        // The update of a federated server takes no modelled time.
+        if (shared_.spec.cluster.paced && !clients_) pacer_.pace(begin, modelled);
+    };
     lane_.span(Phase::Update, [&] {
-        computeTensors(shared_.runtime, computes ? flopsOfUpdate(std::ssize(gradient)) : 0, work,
-                       [&] { shared_.runtime.charge(shared_.costs.update(rank_) / servers()); });
+        computeTensors(shared_.runtime, computes ? flopsOfUpdate(std::ssize(gradient)) : 0, work, charge);
     });
 }
 

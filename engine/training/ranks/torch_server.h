@@ -13,6 +13,7 @@
 #include "engine/results/rank_figures.h"
 #include "engine/training/ranks/client_registry.h"
 #include "engine/training/ranks/held_out_loss.h"
+#include "engine/training/ranks/pacer.h"
 #include "engine/training/ranks/torch_worker.h"
 
 namespace rondo {
@@ -126,6 +127,7 @@ class TorchServer final : public Server {
     const VirtualRuntime* const virtualTime_;       ///< null elsewhere
     std::map<std::int64_t, WaitStart> waitStarts_;  ///< the last one, by most answers to one worker
     Picoseconds waited_{0};
+    Pacer pacer_{shared_.runtime};
     std::int64_t answered_ = 0;                       ///< the fewest answers to one worker
     std::vector<std::pair<Step, SendState>> wanted_;  ///< states of borders not yet reached
     mutable std::mutex mutex_;

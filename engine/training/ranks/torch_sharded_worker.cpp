@@ -36,15 +36,15 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
             shared_.reporter.addLoss(rank_, step_, lossSum_, std::ssize(slice_.samples));
     }
 
-    /// LibTorch computes both gradients in one pass, so only a simulation spends time here.
+    /// LibTorch computes both gradients in one pass, so only a modelled pass spends time here.
     void backwardInput(int layer, int microBatch) override {
         const Picoseconds time = times_->backwardInput(layer, microBatch);
-        if (shared_.runtime.virtualTime() && time.count() > 0)
+        if (hasModelledCompute(shared_.spec) && time.count() > 0)
             pass(Phase::BackwardInput, layer, microBatch, time, [] {});
     }
 
     void backwardWeight(int layer, int microBatch) override {
-        const Phase phase = shared_.runtime.virtualTime() ? Phase::BackwardWeight : Phase::BackwardInput;
+        const Phase phase = hasModelledCompute(shared_.spec) ? Phase::BackwardWeight : Phase::BackwardInput;
         pass(phase, layer, microBatch, times_->backwardWeight(layer, microBatch), [&] {
             if (computes(microBatch)) flowing_ = shard_->layer(layer).backward(flowing_);
             if (shard_ && microBatch == split_.last()) shard_->layer(layer).sendStatistics();
@@ -149,7 +149,7 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
                shared_.model.layers[static_cast<std::size_t>(layer)].forwardFlops();
     }
 
-    /// Runs `work` as the span of one layer's pass. In real time a backward pass is fused.
+    /// Runs `work` as the span of one layer's pass. At full speed a backward pass is fused.
     void pass(Phase phase, int layer, int microBatch, Picoseconds modelled, FunctionRef<void()> work) {
         compute_.at(step_.value, ShardLabel{ShardWork::Compute, layer}.bucket().value);
         if (split_.count() > 1) compute_.onMicroBatch(microBatch, kNone);
@@ -157,7 +157,7 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
         computeTensors(shared_.runtime, flopsOf(phase, layer, microBatch), work,
                        [&] { charge(begin, modelled); });
         compute_.record(phase, begin, shared_.runtime.now(),
-                        phase == Phase::BackwardInput && !shared_.runtime.virtualTime());
+                        phase == Phase::BackwardInput && !hasModelledCompute(shared_.spec));
         compute_.onMicroBatch(kNone, kNone);
         compute_.at(step_.value);
     }

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/base/platform/cores.h"
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/results/time_split.h"
 #include "engine/training/ranks/interrupted_state.h"
@@ -89,6 +90,15 @@ TorchWorker::~TorchWorker() {
 void TorchWorker::evaluating(FunctionRef<void()> work) {
     compute_.span(Phase::Evaluate, work);
     compute_.flush();
+    takeCoreWait();  // an evaluation is not part of a step
+}
+
+std::optional<double> TorchWorker::takeCoreWait() {
+    if (shared_.spec.cluster.paced) return secondsOf(pacer_.takeLostTime());
+    if (shared_.spec.runOn == RunOn::Virtual || shared_.spec.runOn == RunOn::Lab) return std::nullopt;
+    const auto before = std::exchange(coreWaitBefore_, platform::coreWaitOfThread());
+    if (!before || !coreWaitBefore_) return std::nullopt;
+    return std::max(0.0, *coreWaitBefore_ - *before);
 }
 
 bool TorchWorker::mayBegin(Step step) {
@@ -113,6 +123,7 @@ bool TorchWorker::beginStep() {
     recordWait(asked, let);
     if (!began_) firstStepBegan_ = let;
     began_ = true;
+    if (!coreWaitBefore_ && !shared_.spec.cluster.paced) takeCoreWait();
 
     if (!applyFaults()) return false;
     if (ranksAreProcesses(shared_.spec)) prepareUndo();
@@ -218,6 +229,8 @@ void TorchWorker::charge(Picoseconds begin, Picoseconds modelled) {
     };
     if (shared_.runtime.virtualTime())
         shared_.runtime.charge(stretched(modelled, slowness));
+    else if (shared_.spec.cluster.paced)
+        pacer_.pace(begin, stretched(modelled, slowness));
     else if (slowness > 1)
         shared_.runtime.idle(stretched(shared_.runtime.now() - begin, slowness - 1));
     if (balancer_) computed_ += shared_.runtime.now() - begin;

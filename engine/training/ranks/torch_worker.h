@@ -12,6 +12,7 @@
 #include "engine/comm/lane_recorder.h"
 #include "engine/results/rank_figures.h"
 #include "engine/results/step_totals.h"
+#include "engine/training/ranks/pacer.h"
 #include "engine/training/ranks/push_log.h"
 #include "engine/training/ranks/shared_run.h"
 #include "engine/training/tensors/optimizer.h"
@@ -86,6 +87,10 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     WorkerInFlight inFlight() const;
     const PushLog& pushes() const { return pushes_; }
 
+    /// The seconds that it has lost to the CPU since the last call: by waiting for a core, or if it is paced,
+    /// by falling behind. Empty in a simulation or a class, and if the system does not measure it.
+    std::optional<double> takeCoreWait();
+
     LaneRecorder& computeLane() { return compute_; }
     /// Records and publishes a fault of this worker or one of its links.
     void publish(const FaultPlan::Struck& struck);
@@ -143,6 +148,8 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     /// Copies the state that a step changes before its last message, so that a recovery can repeat the step.
     void prepareUndo();
 
+    Pacer pacer_{shared_.runtime};
+    std::optional<double> coreWaitBefore_;   ///< of its thread, at the last takeCoreWait()
     std::optional<BatchBalancer> balancer_;  ///< only if the batch is divided by measured speed
     Picoseconds computed_{0};                ///< in real time, since the last slice was taken
     std::optional<std::int64_t> sliceSize_;  ///< of the last slice

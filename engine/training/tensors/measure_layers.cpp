@@ -114,7 +114,7 @@ MeasuredLayers measureLayers(const RunSpec& spec) {
 }
 
 RunSpec withTimes(RunSpec spec, const MeasuredLayers& measured) {
-    spec.runOn = RunOn::Virtual;
+    if (!spec.cluster.paced) spec = asSimulation(std::move(spec));
     TimesSpec& times = spec.cluster.times;
     times.forwardMs = times.backwardInputMs = times.backwardWeightMs = std::nullopt;
     times.layers = measured.times;

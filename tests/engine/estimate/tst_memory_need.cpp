@@ -48,6 +48,16 @@ class TestMemoryNeed : public QObject {
         QCOMPARE(sumOf(memoryFor(IdxData{})), 0.0);
         QCOMPARE(sumOf(memoryFor(CsvData{.test = 100})), 0.0);
     }
+    void processes_areRefused_whereASimulationStillFits() {
+        RunSpec spec = twoHiddenLayers();
+        spec.workers = 100;
+        const double simulated = sumOf(memoryFor(spec));
+        QVERIFY(!whyProcessesDoNotFit(spec, simulated));
+        spec.runOn = RunOn::Processes;
+        QVERIFY(whyProcessesDoNotFit(spec, simulated + 500e6).value().what.ends_with("simulate them"));
+        QVERIFY(!whyProcessesDoNotFit(spec, simulated + 5e9));
+        QVERIFY(!whyProcessesDoNotFit(spec, simulated / 2));  // requireMemory() names the cause
+    }
     void workers_eachNeedWeightsGradientsAndOptimiserState() {
         RunSpec spec = twoHiddenLayers();
         const ModelPlan model = resolveRun(spec).model();

@@ -272,7 +272,8 @@ std::vector<Section> sections() {
               "only in a run with the class's phones"},
              {"phones.real", "integer", "", "The real phones."},
              {"phones.simulated", "integer", "", "The simulated clients in the other seats."},
-             {"faults", "list of objects", "", "The injected faults that occurred.",
+             {"faults", "list of objects", "",
+              "The injected faults that occurred, and local processes that were killed.",
               "absent if there were none"},
              {"faults[].kind", "string", "",
               "`slow`, `pause`, `cut_link`, `degrade_link`, `kill` or `restart`."},
@@ -481,7 +482,8 @@ std::vector<Section> sections() {
          }},
         {"Predictions",
          "`predicted` holds what theory expects for the settings, as `rondo-cli predict --json` prints it. A "
-         "key is absent if there is no prediction for it; times are predicted only for a simulated cluster. "
+         "key is absent if there is no prediction for it; times are predicted only for a simulated cluster, "
+         "and for processes that are paced and shaped. "
          "For a serving run, `predicted` can also have the keys of [inference serving](#inference-serving). "
          "`predict` also prints the `bottleneck` of a simulated run, without its faults.",
          {

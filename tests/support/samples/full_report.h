@@ -69,9 +69,9 @@ inline Report fullReport() {
 
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
-           wallSeconds, samplesPerSecond, slowestStepSeconds, weightsSha256, weightsL2, updateL2, history,
-           links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes,
-           branch, memory, largeModel, outside, clients, clientScores, worstClientAccuracy,
+           wallSeconds, samplesPerSecond, slowestStepSeconds, coreWait, weightsSha256, weightsL2, updateL2,
+           history, links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages,
+           batchSizes, branch, memory, largeModel, outside, clients, clientScores, worstClientAccuracy,
            clientScoresAreEstimates, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
            epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs, measuredClass,
            deadlocked, predicted, eventsDropped, notices] = report;
@@ -130,6 +130,7 @@ inline Report fullReport() {
     secondEigenvalue = 0.8, backdoorAccuracy = 0.3;
     epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;
+    coreWait.reset();
     machinePrivacy = MachinePrivacy{5, 40.5};
     liars = {0};
     leftOut = std::vector<std::int64_t>{0};

@@ -82,6 +82,8 @@ inline std::vector<Event> oneOfEach() {
         PreviewClassified{stamp(-1, 27, 47), 2, {7, 0, 255}},
         SkewMeasured{stamp(-1, 28, 0), 0.5, 0.125, 0.25},
         ClassMeasured{stamp(-1, 29, 0), R"({"machines": []})"},
+        WorkersPlaced{stamp(-1, 30, 0), {0, 2}, {1, 7}, {4242, 0}},
+        CoreWaited{stamp(-1, 31, 48), 0.25},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

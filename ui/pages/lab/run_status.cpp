@@ -1,5 +1,6 @@
 #include "ui/pages/lab/run_status.h"
 
+#include "engine/settings/setting_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
@@ -29,10 +30,26 @@ QStringList statusWithProgress(const QString& state, const RunStore& store) {
     return {state + QStringLiteral(" · ") + progress, progress.front().toUpper() + progress.mid(1), state};
 }
 
-QString runningStatus(const RunController& controller, const RunStore& store) {
-    if (controller.source() == RunController::Source::Replay) return tr("Replaying");
-    if (controller.source() == RunController::Source::Watch) return tr("Watching the class");
-    return store.virtualTime() ? tr("Simulated time") : tr("Real time");
+bool isOnProcesses(const RunStore& store) {
+    return store.spec().runOn == RunOn::Processes && !isOutside(store.spec());
+}
+
+QStringList runningStatus(const RunController& controller, const RunStore& store, const QString& series) {
+    using Source = RunController::Source;
+    if (controller.source() == Source::Replay) return statusWithProgress(series + tr("Replaying"), store);
+    if (controller.source() == Source::Watch)
+        return statusWithProgress(series + tr("Watching the class"), store);
+    if (!isOnProcesses(store))
+        return statusWithProgress(series + (store.virtualTime() ? tr("Simulated time") : tr("Real time")),
+                                  store);
+    // Even the shortest wording says whether the times are those of this PC.
+    const QStringList labels = isSlowed(store.spec())
+                                   ? QStringList{QString::fromStdString(slowdownLabel(store.spec())),
+                                                 tr("Real processes, slowed"), tr("Slowed")}
+                                   : QStringList{tr("Real processes at full speed"), tr("Full speed")};
+    QStringList wordings;
+    for (const QString& label : labels) wordings << statusWithProgress(series + label, store).front();
+    return wordings << labels.back();
 }
 
 QString resultStatus(const Report& report) {
@@ -50,10 +67,12 @@ QString resultStatus(const Report& report) {
 
 QStringList endedStatus(const RunController& controller, const RunStore& store) {
     const bool recording = controller.source() == RunController::Source::Replay;
-    const QString state = store.state() == RunState::Stopped    ? tr("Stopped")
-                          : store.state() != RunState::Finished ? tr("Failed")
-                          : recording                           ? tr("Recording")
-                                                                : tr("Finished");
+    QString state = store.state() == RunState::Stopped    ? tr("Stopped")
+                    : store.state() != RunState::Finished ? tr("Failed")
+                    : recording                           ? tr("Recording")
+                                                          : tr("Finished");
+    if (isOnProcesses(store) && store.state() != RunState::Failed)
+        state += isSlowed(store.spec()) ? tr(" (slowed)") : tr(" (full speed)");
     const auto& report = store.result();
     if (!report) return {state};
     if (report->error.empty()) return leadingParts(state + resultStatus(*report));
@@ -83,7 +102,7 @@ QStringList runStatus(const RunController& controller, const RunStore& store, co
         case State::Preparing:
             return preparingStatus(controller, store, series + tr("Preparing"));
         case State::Running:
-            return statusWithProgress(series + runningStatus(controller, store), store);
+            return runningStatus(controller, store, series);
         case State::Paused:
             return statusWithProgress(series + tr("Paused"), store);
         case State::Stopping:

@@ -3,6 +3,7 @@
 #include <QMessageBox>
 #include <QPushButton>
 
+#include "engine/results/memory_need.h"
 #include "ui/kit/number_text.h"
 #include "ui/views/classroom/room_words.h"
 #include "ui/views/panels/message_bar.h"
@@ -32,6 +33,16 @@ bool TrainingPlace::ready() {
     const RunSpec& spec = document_.validSpec();
     messages_.withdraw(missing_);
     missing_.clear();
+    if (const auto problem = whyProcessesDoNotFit(spec)) {
+        QString why = QString::fromStdString(problem->what);
+        missing_ = why.replace(0, 1, why.left(1).toUpper()) + u'.';
+        const auto simulate = [this] {
+            document_.changeTo(asSimulation(document_.validSpec()), "run_on");
+            Q_EMIT runWanted();
+        };
+        messages_.offer(missing_, tr("Simulate instead"), simulate, Severity::Error);
+        return false;
+    }
     if (spec.runOn != RunOn::Lab) return true;
     missing_ = whyNoLab(room_, static_cast<int>(spec.workers));
     if (missing_.isEmpty()) return true;

@@ -19,7 +19,8 @@ class TrainingPlace final : public QObject {
     Q_OBJECT
   public:
     TrainingPlace(const RoomStore& room, SettingsDocument& document, MessageBar& messages, QWidget& window);
-    /// False where the settings need machines of a class that aren't ready; a message says what is missing.
+    /// False if the settings need machines of a class that aren't ready, or more processes than the memory
+    /// holds. A message says what is missing.
     bool ready();
     /// Calls `begin` once it is clear where to train: at once, or when the user has answered, never if they
     /// cancel. The answer changes the settings.

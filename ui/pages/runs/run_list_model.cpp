@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/events/recording.h"
+#include "engine/settings/setting_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/sources/recordings.h"
@@ -91,6 +92,9 @@ QString RunListModel::textOf(std::size_t row, int column) const {
             return nameOf(run);
         case Date:
             return run.when().toString(QStringLiteral("yyyy-MM-dd HH:mm"));
+        case Place:
+            if (!run.spec) return run.read ? kNotInFile : QString();
+            return isOutside(*run.spec) ? kNotInFile : QString::fromStdString(placeName(*run.spec));
         case Changed:
             return differenceOf(row);
         case Accuracy:
@@ -134,8 +138,8 @@ QVariant RunListModel::data(const QModelIndex& index, int role) const {
         case kFileRole:
             return run.file;
         case kSearchRole:
-            return QStringList{nameOf(run),       run.name,      textOf(row, Date),
-                               differenceOf(row), run.algorithm, textOf(row, End)}
+            return QStringList{nameOf(run),   run.name,         textOf(row, Date), differenceOf(row),
+                               run.algorithm, textOf(row, End), textOf(row, Place)}
                 .join('\n');
         case kSortRole:
             if (index.column() == Date) return run.when();
@@ -166,7 +170,7 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
 
 QVariant RunListModel::headerData(int section, Qt::Orientation orientation, int role) const {
     if (orientation != Qt::Horizontal) return {};
-    const QString names[] = {tr("Name"),     tr("Started"), tr("Changes from the previous run"),
+    const QString names[] = {tr("Name"),     tr("Started"), tr("Ran on"), tr("Changes from the previous run"),
                              tr("Accuracy"), tr("Status"),  tr("Size")};
     if (role == Qt::DisplayRole) return names[section];
     if (role == Qt::TextAlignmentRole) return runAlignment(section);

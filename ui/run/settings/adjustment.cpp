@@ -6,12 +6,14 @@
 
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/user_path.h"
 #include "engine/data/data_files.h"
 #include "engine/model/language_model.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/data_paths.h"
+#include "engine/spec/spec_visitor.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/model_fitting.h"
@@ -153,6 +155,12 @@ void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string&
         cluster.link.sharing = LinkSharing::Fair;
 }
 
+/// The window does not show the workers of a federated run, so slowed processes follow the clients.
+void giveClientsTheirProcesses(RunSpec& next, const std::string& path) {
+    if (next.runOn == RunOn::Processes && isSlowed(next) && clientsOf(next) && path != "workers")
+        next.workers = std::clamp<std::int64_t>(processesForClients(next), 1, RunLimits::workers);
+}
+
 }  // namespace
 
 RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
@@ -162,6 +170,7 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     continuePipeline(old, next);
     switchModelSize(before, next);
     keepClassMachines(before, next);
+    giveClientsTheirProcesses(next, path);
     constexpr int kMaxRemedies = 24;  // remedies that undo each other must not loop
     CheckedSpec now(next);
     for (int applied = 0; applied < kMaxRemedies; ++applied) {
@@ -174,6 +183,7 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     }
     next = now.run.spec();
     shareLinksIfNeeded(before, next, path);
+    giveClientsTheirProcesses(next, path);
     return next;
 }
 

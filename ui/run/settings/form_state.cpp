@@ -67,13 +67,15 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
     if ((path == "cluster.devices" || path == "cluster.clients_on_workers") && !clients)
         return "Applies only to federated learning.";
     if (clients && (path == "faults" || (path == "cluster.overrides" && !spec.cluster.clientsOnWorkers) ||
-                    path == "cluster.shaped" || fixedTimes))
+                    (path == "cluster.shaped" && spec.runOn == RunOn::Lab) || fixedTimes))
         return "Clients get their speeds, links and dropouts from “Client devices” under Cluster.";
     if (path == "cluster.shaped" && spec.runOn != RunOn::Processes && spec.runOn != RunOn::Lab)
         return "Applies only to processes on this PC and to a class.";
     const bool ofDevice = path == "cluster.device_gflops" || genericPath(path) == "cluster.overrides.*.speed";
-    if ((fixedTimes || ofDevice) && spec.runOn != RunOn::Virtual)
-        return "Applies only to a simulated cluster.";
+    if (path == "cluster.paced" && (spec.runOn != RunOn::Processes || serves(spec)))
+        return "Applies only to processes that train on this PC.";
+    if ((fixedTimes || ofDevice) && !hasModelledCompute(spec))
+        return "Applies only to a simulated cluster and to slowed processes.";
     return nullptr;
 }
 
@@ -98,6 +100,7 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
                                                      "cluster.medium_gbit_per_s",
                                                      "cluster.clients_on_workers",
                                                      "cluster.shaped",
+                                                     "cluster.paced",
                                                      "cluster.groups",
                                                      "cluster.devices",
                                                      "cluster.times"};

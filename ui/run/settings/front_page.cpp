@@ -11,6 +11,7 @@
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/settings/strategy_tiles.h"
 #include "ui/run/settings/summary_row.h"
+#include "ui/run/settings/this_pc.h"
 
 namespace rondo::ui {
 
@@ -44,6 +45,9 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
     connect(tiles_, &StrategyTiles::chosen, &document, &SettingsDocument::chooseStrategy);
     connect(&overrides_->resetButton(), &QPushButton::clicked, &document,
             [&document] { document.change("cluster.overrides", boost::json::array(), false); });
+    connect(&overrides_->speedButton(), &QPushButton::clicked, &document, [&document] {
+        document.modify("run_on", isSlowed(document.readable().spec()) ? runAtFullSpeed : slowDownOnThisPc);
+    });
     connect(&overrides_->splitButton(), &QPushButton::clicked, &document, [&document] {
         const bool bySpeed = document.readable().spec().batchSplit == BatchSplit::Speed;
         document.change("batch_split", boost::json::value(bySpeed ? "equal" : "speed"), false);
@@ -182,6 +186,7 @@ std::vector<QWidget*> FrontPage::tabOrder() const {
     addControlsOf(strategyArea_);
     order.push_back(links_.at(Section::Cluster));
     addControlsOf(clusterArea_);
+    order.push_back(&overrides_->speedButton());
     order.push_back(&overrides_->splitButton());
     order.push_back(&overrides_->resetButton());
     for (const auto& [section, row] : rows_) order.push_back(row);

@@ -19,6 +19,7 @@
 #include "ui/kit/value_slider.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/settings/option_labels.h"
+#include "ui/run/settings/this_pc.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -55,6 +56,15 @@ ValueSlider::Scale requestRateScale() {
             tr("Enter the number of requests per second.")};
 }
 
+ValueSlider::Scale deviceSpeedScale() {
+    return {{0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50},
+            [](double value) { return tr("%1 GFLOP/s").arg(value); },
+            [](const QString& text) {
+                return positiveNumberIn(text.section('G', 0, 0, QString::SectionCaseInsensitiveSeps));
+            },
+            tr("Enter a speed in GFLOP/s, such as 0.5.")};
+}
+
 /// The last stop of a slider whose setting can be left open. It stands for openValueOf().
 constexpr double kOpenStop = 1e7;
 
@@ -87,6 +97,7 @@ ValueSlider::Scale countScale(const FormRow& row, std::vector<double> stops) {
 /// The slider covers the usual values; any other within the setting's limits can be typed.
 ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
     if (row.path == "cluster.link.gbit_per_s") return ValueSlider::Scale::bandwidth();
+    if (row.path == "cluster.device_gflops") return deviceSpeedScale();
     if (row.path == "algorithm.fraction") return clientFractionScale();
     if (row.path == "requests.per_second") return requestRateScale();
     if (row.path == "cluster.gpu.machine_gbit_per_s") {
@@ -229,7 +240,7 @@ struct OptionSegment {
 std::vector<OptionSegment> segmentsOf(const FormRow& row) {
     if (row.path == "run_on")
         return {{tr("Simulated"), {"simulated"}},
-                {tr("This PC"), {"threads", "processes", "gloo"}},
+                {tr("This PC"), {std::string(kThisPc), "processes", "threads", "gloo"}},
                 {tr("Class"), {"class"}}};
     if (row.path == "split.kind")
         return {{tr("IID"), {"iid"}},
@@ -418,7 +429,9 @@ std::vector<KeyControl> clusterControlsOf(const RunSpec& spec) {
                 {"cluster.memory_gb", "GPU memory"}};
     return {{"run_on", "Run on"},
             {"cluster.link.gbit_per_s", "Bandwidth"},
-            {"cluster.memory_gb", "Device memory"}};
+            spec.runOn == RunOn::Processes && !serves(spec)
+                ? KeyControl{"cluster.device_gflops", "Device speed"}
+                : KeyControl{"cluster.memory_gb", "Device memory"}};
 }
 
 QString strategyCaption(Strategy strategy) {

@@ -56,7 +56,7 @@ QString clusterRemark(const RunSpec& spec) {
             .arg(countedText(gpus, tr("1 GPU"), tr("%1 GPUs")),
                  countedText(machines, tr("1 machine"), tr("%1 machines")));
     }
-    if (spec.runOn != RunOn::Virtual && !cluster.shaped) return tr("Real links run at their own speed.");
+    if (!hasModelledLinks(spec)) return tr("Real links run at their own speed.");
     if (!cluster.devices.empty()) return tr("The client devices set the bandwidth.");
     if (cluster.times.messageMs) return tr("Message times are fixed.");
     if (spec.workers + serversOf(spec) == 1) return tr("A single worker sends no messages.");
@@ -72,12 +72,18 @@ QString clusterRemark(const RunSpec& spec) {
         .arg(ValueSlider::Scale::latency().format(cluster.link.latencyUs));
 }
 
+QStringList speedWordings(const RunSpec& spec) {
+    if (spec.runOn == RunOn::Threads) return {tr("Threads at full speed"), tr("Threads")};
+    if (isSlowed(spec)) return {tr("Real processes, slowed"), tr("Slowed")};
+    return {tr("Processes at full speed"), tr("Not slowed")};
+}
+
 /// True if the workers' speeds are known to differ, or are likely to, as in a class.
 bool offersBatchSplit(const RunSpec& spec) {
     if (spec.batchSplit == BatchSplit::Speed) return !serves(spec);
     const AlgorithmTraits traits = traitsOf(spec);
     if (!traits.unequalBatches || traits.mesh.data < 2 || workersOwnSamples(spec)) return false;
-    if (spec.runOn != RunOn::Virtual) return spec.runOn == RunOn::Lab;
+    if (!hasModelledCompute(spec)) return spec.runOn == RunOn::Lab;
     const std::vector<double> speeds = replicaSpeeds(spec);
     return std::ranges::min(speeds) < std::ranges::max(speeds);
 }
@@ -87,6 +93,7 @@ bool offersBatchSplit(const RunSpec& spec) {
 OverridesLine::OverridesLine(QWidget* parent)
     : Themed(parent),
       label_(styledLabel({}, TextStyle::Caption, this)),
+      speed_(styledButton({}, ButtonStyle::Link, this)),
       split_(styledButton({}, ButtonStyle::Link, this)),
       reset_(styledButton(tr("Reset"), ButtonStyle::Link, this)) {
     reset_->setAccessibleName(tr("Reset the worker overrides"));
@@ -97,6 +104,7 @@ OverridesLine::OverridesLine(QWidget* parent)
     line->setContentsMargins(0, 0, 0, 0);
     line->setSpacing(0);
     line->addWidget(label_, 1);
+    line->addWidget(speed_);
     line->addWidget(split_);
     line->addWidget(reset_);
 }
@@ -113,6 +121,13 @@ void OverridesLine::present(const RunSpec& spec) {
     const bool bySpeed = spec.batchSplit == BatchSplit::Speed, offered = offersBatchSplit(spec);
     if (offered && !any)
         wordings_ = QStringList{bySpeed ? tr("Batch split by speed") : tr("Equal batch split")};
+    const bool mayBeSlowed =
+        (spec.runOn == RunOn::Processes || spec.runOn == RunOn::Threads) && !serves(spec);
+    if (mayBeSlowed && !any && !offered) wordings_ = speedWordings(spec);
+    speed_->setVisible(mayBeSlowed && !(any && offered));  // there is no room for three buttons
+    speed_->setText(isSlowed(spec) ? tr("Full speed") : tr("Slow down"));
+    speed_->setToolTip(isSlowed(spec) ? tr("Let the processes compute and send as fast as this PC can")
+                                      : tr("Run real processes at a speed and bandwidth that you choose"));
     split_->setVisible(offered);
     split_->setText(bySpeed ? tr("Split equally") : tr("Split by speed"));
     split_->setToolTip(bySpeed ? tr("Give all workers the same part of the global batch")
@@ -134,7 +149,7 @@ void OverridesLine::resizeEvent(QResizeEvent* /*event*/) {
 
 void OverridesLine::fitText() {
     int room = width();
-    for (const QPushButton* button : {split_, reset_})
+    for (const QPushButton* button : {speed_, split_, reset_})
         if (!button->isHidden()) room -= button->sizeHint().width();
     label_->setText(firstThatFits(wordings_, font_, room));
 }

@@ -13,7 +13,8 @@ namespace rondo::ui {
 
 /// The line below the bandwidth: which workers differ from the rest, with a button that resets them.
 /// Without overrides it says what else decides the links. Where workers differ in speed, another button
-/// switches the batch split. Its height is constant.
+/// switches the batch split. On this PC, a third one switches between slowed and full speed. Its height is
+/// constant.
 class OverridesLine final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -22,6 +23,7 @@ class OverridesLine final : public Themed<QWidget> {
     QString text() const;
     QPushButton& resetButton() const { return *reset_; }
     QPushButton& splitButton() const { return *split_; }
+    QPushButton& speedButton() const { return *speed_; }
 
   protected:
     void themeChanged() override;
@@ -31,7 +33,7 @@ class OverridesLine final : public Themed<QWidget> {
     void fitText();
 
     QLabel* label_;
-    QPushButton *split_, *reset_;
+    QPushButton *speed_, *split_, *reset_;
     QStringList wordings_;
     QFont font_;
 };

@@ -18,6 +18,7 @@
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/model_fitting.h"
 #include "ui/run/settings/strategies.h"
+#include "ui/run/settings/this_pc.h"
 
 namespace rondo::ui {
 
@@ -78,6 +79,10 @@ void fifoLinks(RunSpec& spec, Facts) {
     spec.cluster.link.sharing = LinkSharing::Fifo;
     spec.cluster.mediumGbitPerS.reset();
     for (WorkerOverride& own : spec.cluster.overrides) own.relayed = false;
+}
+
+void fullSpeed(RunSpec& spec, Facts) {
+    runAtFullSpeed(spec);
 }
 
 void realLinks(RunSpec& spec, Facts) {
@@ -416,6 +421,8 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"cluster.overrides", {dropOverridesOfMissingWorkers, clear<cluster, &ClusterSpec::overrides>}},
         {"cluster.devices", {clear<cluster, &ClusterSpec::devices>, simulate}},
         {"cluster.times", {noLayerTimes, clear<cluster, &ClusterSpec::times>, simulate}},
+        {"cluster.server_link", {clear<cluster, &ClusterSpec::serverLink>, simulate}},
+        {"cluster.paced", {fullSpeed, runOn<RunOn::Processes>}},
         {"cluster.shaped", {clear<cluster, &ClusterSpec::shaped>, runOn<RunOn::Processes>}},
         {"faults",
          {completeFaults, clearSecondStart<&FaultSpec::atStep>, clearSecondStart<&FaultSpec::atSecond>,

@@ -15,6 +15,7 @@
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/setting_labels.h"
+#include "ui/run/settings/this_pc.h"
 
 namespace rondo::ui {
 
@@ -171,11 +172,14 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
     });
     RunSpec next = read.spec;
     OwnSettings own = start.own;
-    if (withDefaults && strategyOf(next) != strategyOf(readable_.spec()))
-        next = own.changeStrategy(readable_, next);
+    const bool changesStrategy = withDefaults && strategyOf(next) != strategyOf(readable_.spec());
+    if (changesStrategy) next = own.changeStrategy(readable_, next);
     const RunSpec unadjusted = next;
     if (isRead) next = adjusted(before, std::move(next), path);
+    if (isRead && changesStrategy) next = fittedForWatching(readable_.with(next));
     own.noteAdjustment(unadjusted, next);
+    // The speeds that This PC starts with count as the user's own, so all strategies are compared at them.
+    if (isRead && path == "run_on" && !before.cluster.paced) next = fittedForWatching(readable_.with(next));
     const QString sentence = next == read.spec ? QString() : adjustmentSentence(read.spec, next);
 
     NameSource source = start.nameSource;
@@ -199,6 +203,7 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
 void SettingsDocument::change(const std::string& path, const json::value& value, bool typing) {
     if (valueAt(json(), path) == value && path != "name") return;
     if (path == "task" && value == "serve") return chooseStrategy(Strategy::Serving);
+    if (path == "run_on" && value == json::value(kThisPc)) return modify(path, slowDownOnThisPc);
     if (path == kNamedModelPath) {
         const NamedModel* named = findNamedModel(value.as_string());
         return modify("model", [named](RunSpec& spec) {
@@ -225,6 +230,8 @@ void SettingsDocument::change(const std::string& path, const json::value& value,
     if (const auto* split = std::get_if<ColumnSplit>(&readable_.spec().split);
         split && path == "split.kind" && !split->column.empty() && readable_.data().clients > 0)
         after = withValue(*after, "data.client", json::value(split->column));
+    if (path == "run_on" && readable_.spec().cluster.paced)
+        *after = withoutValue(withoutValue(std::move(*after), "cluster.paced"), "cluster.shaped");
     if (path == "algorithm.mode") {
         const RunSpec next = ReadSettings(*after, file_).spec;
         *after = withDifferences(*after, next, withBudgetForMode(readable_.spec(), next));

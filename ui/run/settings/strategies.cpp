@@ -62,7 +62,7 @@ void chooseBalancedModel(const ResolvedRun& before, RunSpec& next) {
 void letComputeDominate(const ResolvedRun& before, RunSpec& next) {
     constexpr double kRatio = 10, kMinGflops = 0.01;
     const ResolvedRun run = before.with(next);
-    if (next.runOn != RunOn::Virtual || next.cluster.times.given() || !validate(run).empty()) return;
+    if (!hasModelledTimes(next) || next.cluster.times.given() || !validate(run).empty()) return;
     std::int64_t widest = 0;
     for (const LayerPlan& layer : run.model().layers) widest = std::max(widest, layer.outputElements());
     const double samples =

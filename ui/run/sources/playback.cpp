@@ -78,10 +78,11 @@ void Playback::onEvents(const RunStore::Changes& changes) {
     }
     if (changes.state) run_.lastArrival = run_.clock;
     if (changes.has<EventsDropped>()) run_.incompleteUntil = run_.clock + kReplaySeconds;
-    // The user is waiting to see a fault, or the one step that they have asked for.
+    // The user is waiting to see a fault, or the step at which they have paused.
     const bool stepped = changes.has<StepCompleted>() && store_.state() == RunState::Paused;
-    if ((stepped || changes.has<FaultHappened, WorldChanged>()) && isIn(Playhead::Mode::Replay) &&
-        !run_.frozen)
+    const bool pausedWorkers = changes.state && store_.state() == RunState::Paused && !store_.virtualTime();
+    if ((stepped || pausedWorkers || changes.has<FaultHappened, WorldChanged>()) &&
+        isIn(Playhead::Mode::Replay) && !run_.frozen)
         focus_.setPlayhead({});
     if (changes.has<StepCompleted>() && !store_.steps().empty()) {
         const double end = store_.steps().back().seconds, waited = run_.clock - run_.lastArrival;
@@ -107,7 +108,10 @@ std::optional<Playhead> Playback::nextPlayhead(double wallSeconds) {
     }
     if (ownSteps(store_).empty() || serves(store_.spec())) return std::nullopt;
     if (store_.over() && isIn(Replay) && !run_.awaitsLoop) return nextInLoop(wallSeconds);
-    if (isIn(Replay) && !store_.over()) {
+    // A replay of workers that have since changed would show a killed one at work.
+    const RankPlaces& places = store_.places();
+    if (isIn(Replay) && !store_.over() &&
+        places.generationAt(run_.replayed.end) == places.generationAt(store_.steps().back().seconds)) {
         const double next = focus_.playhead()->seconds +
                             (run_.replayed.end - run_.replayed.begin) * wallSeconds / kReplaySeconds;
         if (next < run_.replayed.end) return Playhead{next, Replay};

@@ -8,8 +8,8 @@
 namespace rondo::ui {
 
 bool hasKnownBandwidth(const RunSpec& spec) {
-    return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && spec.cluster.devices.empty() &&
-           !spec.cluster.times.messageMs && !traitsOf(spec).represented;
+    return hasModelledLinks(spec) && spec.cluster.devices.empty() && !spec.cluster.times.messageMs &&
+           !traitsOf(spec).represented;
 }
 
 int machineBehind(LinkId arrow, const ClusterLinks& links, int workers) {
@@ -33,7 +33,8 @@ LinkCapacities::LinkCapacities(const RunSpec& spec, MeasuredClass measured)
         known_ = known_ && given.overrides.empty();  // a client has the link of whichever worker is free
         knowsServer_ = limitsFederatedServer(given);
     } else if (known_) {
-        cluster_ = spec.cluster;
+        cluster_ = shapedClusterOf(spec);
+        knowsServer_ = !clientsOf(spec);
         takesTurns_ = cluster_.link.sharing == LinkSharing::Fifo;
     } else if (measured_.hasLinks()) {
         cluster_ = simulatedClass(spec, measured_).cluster;
@@ -60,7 +61,8 @@ std::optional<double> LinkCapacities::of(LinkDirection direction) const {
             const auto mbitPerS = direction.outgoing ? machine->upMbitPerS : machine->downMbitPerS;
             return mbitPerS && !machine->atLeast ? std::optional(*mbitPerS * 1e6 / 8) : std::nullopt;
         }
-        if (!measured_.machines.empty() || !(rank < workers_ ? known_ : knowsServer_)) return std::nullopt;
+        const bool isServer = rank >= workers_ && rank < workers_ + std::max(1, servers_);
+        if (!measured_.machines.empty() || !(isServer ? knowsServer_ : known_)) return std::nullopt;
     }
     return links_.terms(direction).bytesPerSecond;
 }

@@ -6,6 +6,7 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/base/json/read_json.h"
 #include "engine/comm/control/recovery.h"
+#include "engine/estimate/predict_rounds.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/simulated_class.h"
 #include "engine/results/step_preview.h"
@@ -63,15 +64,15 @@ void RunStore::apply(std::span<const Event> batch) {
         changes.kinds |= std::uint64_t{1} << event.index();
         std::visit(
             [&]<class Kind>(const Kind& one) {
-                if constexpr (std::is_same_v<Kind, FaultHappened>)
-                    take(run_.places.placed(inLatestWorld(one, worlds())), changes);
-                else if constexpr (std::is_same_v<Kind, MemberChanged>)
-                    logMachine(listOf<Kind>(), one, run_.places.placeOf(one.rank, run_.duration),
-                               run_.duration);
-                else if constexpr (Kind::facts.ranksSendIt)
+                if constexpr (std::is_same_v<Kind, FaultHappened>) {
+                    // In a federated run it strikes a client, not a rank.
+                    const FaultHappened fault = inLatestWorld(one, worlds());
+                    take(clientsOf(spec()) ? fault : run_.places.placed(fault), changes);
+                } else if constexpr (Kind::facts.ranksSendIt || std::is_same_v<Kind, GradientApplied>) {
                     take(run_.places.placed(one), changes);
-                else
+                } else {
                     take(one, changes);
+                }
             },
             event);
         run_.signs.take(event);
@@ -118,7 +119,15 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
         run_.prediction = previewPrediction(resolved());
         if (predicted) readPrediction(*predicted, run_.prediction);
     }
+    run_.prediction.machines = clientTitles(spec(), resolved().data().clientNames);
     changes.reset = changes.state = true;
+}
+
+void RunStore::take(const MemberChanged& event, Changes&) {
+    // A pipeline's places are its stages, whichever machine holds them.
+    if (event.state == MemberChanged::State::Training && !cutsModel(spec()))
+        run_.places.identify(event.rank, event.name);
+    logMachine(listOf<MemberChanged>(), event, run_.places.placeOfMember(event), run_.duration);
 }
 
 void RunStore::take(const RunStateChanged& event, Changes& changes) {
@@ -185,7 +194,12 @@ void RunStore::take(const WorldChanged& event, Changes&) {
     if (event.workers > kMostRanks) return;
     if (worlds().size() >= most_.notices) return;
     listOf<WorldChanged>().push_back(event);
-    run_.places.take(event);
+    run_.places.take(event, faults());
+    // A viewer that joins late hears of the machines first, with the ranks that they have by then.
+    for (MemberChanged& entry : listOf<MemberChanged>())
+        if (const Rank place = run_.places.placeOfMember(entry);
+            entry.stamp.at.count() == 0 && place.value != kNone && run_.places.isAnnounced())
+            entry.rank = place;
     listOf<ModelAnswered>().clear();  // some may be of workers that have left
     // Ranks are numbered anew, so every fault ends here; one that goes on is published again.
     for (FaultHappened& fault : listOf<FaultHappened>())
@@ -201,7 +215,30 @@ void RunStore::take(const RouteChosen& event, Changes&) {
 }
 
 void RunStore::take(const ClassMeasured& event, Changes&) {
-    run_.capacities = LinkCapacities(spec(), readClassEvent(event, run_.prediction));
+    MeasuredClass measured = readClassEvent(event, run_.prediction);
+    const std::vector<MeasuredMachine> byRank = std::move(measured.machines);
+    for (Rank rank{0}; rank.index() < byRank.size() && !cutsModel(spec()); ++rank.value)
+        run_.places.identify(rank, byRank[rank.index()].name);
+    // The machines are listed by their workers' numbers, and those that have left keep their entries.
+    const RankPlaces& places = run_.places;
+    measured.machines = places.isRegroupedAt(duration()) ? capacities().measured().machines : byRank;
+    std::vector<std::string>& names = run_.prediction.machines;
+    names.clear();
+    for (Rank rank{0}; rank.index() < byRank.size() && rank.value < places.workersAt(duration());
+         ++rank.value) {
+        const Rank place = places.placeOf(rank, duration());
+        const auto number = static_cast<std::size_t>(places.numberAt(place.value));
+        measured.machines.resize(std::max(measured.machines.size(), number + 1));
+        measured.machines[number] = byRank[rank.index()];
+        names.resize(std::max(names.size(), place.index() + 1));
+        names[place.index()] = byRank[rank.index()].name;
+    }
+    if (std::optional<Delay>& delay = run_.prediction.delay) {
+        if (delay->rank) delay->rank = places.placeOf(Rank{*delay->rank}, duration()).value;
+        if (delay->minor && delay->minor->rank)
+            delay->minor->rank = places.placeOf(Rank{*delay->minor->rank}, duration()).value;
+    }
+    run_.capacities = LinkCapacities(spec(), std::move(measured));
 }
 
 bool RunStore::isRelayed(LinkId link) const {
@@ -252,6 +289,9 @@ void RunStore::take(const Span& event, Changes&) {
     run_.splitBackward |= event.phase == Phase::BackwardInput && !event.fused;
     run_.transferIncludesWaiting |= event.phase == Phase::Synchronise && !event.transferOnly;
     laneOf(rank, event.lane).add(LaneSpan::of(event));
+    if (steps().empty() && event.step != kNone && event.phase != Phase::Wait && !virtualTime() &&
+        !isOutside(spec()))
+        run_.firstWork = std::min(run_.firstWork.value_or(secondsOf(event.begin)), secondsOf(event.begin));
     if (event.step > (run_.steps.points().empty() ? kNone : run_.steps.points().back().step))
         run_.openStepEnd = std::max(run_.openStepEnd, secondsAt(event.stamp));
 }
@@ -271,7 +311,8 @@ void RunStore::take(const StepCompleted& event, Changes&) {
     // After steps that were left out, it gets their mean time.
     const double end = secondsAt(event.stamp);
     const double gap = steps().empty() ? 0 : static_cast<double>(event.step) - steps().back().step;
-    const double begin = isThinned(spec().origin) && gap > 1 ? end - (end - steps().back().seconds) / gap : 0;
+    double begin = isThinned(spec().origin) && gap > 1 ? end - (end - steps().back().seconds) / gap : 0;
+    if (steps().empty() && run_.firstWork) begin = std::min(*run_.firstWork, end);
     run_.steps.add({event.step, event.epoch, begin, end, event.loss, static_cast<qint64>(event.samples),
                     static_cast<qint64>(event.payloadBytes)});
     run_.openStepEnd = 0;

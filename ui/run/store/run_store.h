@@ -204,7 +204,8 @@ class RunStore final : public QObject {
         LinkHistory linkHistory;
 
         double duration = 0;
-        double openStepEnd = 0;  ///< latest end of the spans of the step that is not finished
+        std::optional<double> firstWork;  ///< of a real run: when its workers were up and began to compute
+        double openStepEnd = 0;           ///< latest end of the spans of the step that is not finished
     };
 
     /// Keeps the event and nothing else: what most kinds need.
@@ -234,8 +235,9 @@ class RunStore final : public QObject {
     void take(const LiarsDescribed& event, Changes&) { run_.trust.take(event); }
     void take(const UpdatesJudged& event, Changes&) { run_.trust.take(event); }
     void take(const ServingMeasured& event, Changes&) { run_.serving.take(event); }
-    void take(const MemberChanged&, Changes&) {}  // RoomStore has these two
-    void take(const RoomChanged&, Changes&) {}
+    void take(const WorkersPlaced& event, Changes&) { run_.places.take(event); }
+    void take(const MemberChanged& event, Changes& changes);
+    void take(const RoomChanged&, Changes&) {}    // RoomStore has it
     void take(const PhonesChanged&, Changes&) {}  // RoomKeeper has these three
     void take(const RespondentsChanged&, Changes&) {}
     void take(const VoteCast&, Changes&) {}

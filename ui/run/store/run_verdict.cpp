@@ -29,26 +29,14 @@ std::ptrdiff_t stepsSinceChange(const RunStore& store, std::span<const StepPoint
         1, steps.end() - std::ranges::lower_bound(steps, since, {}, &StepPoint::begin));
 }
 
-/// The splits of the workers that are present at `seconds`, and then those of the servers. A worker keeps its
-/// index if it can, because the diagnosis names it by that.
-std::vector<TimeSplit> splitsOfPresentRanks(const RunStore& store, std::vector<TimeSplit> byPlace,
-                                            double seconds) {
-    const int servers = serversOf(store.spec()), workers = store.places().workersAt(seconds);
-    int spare = store.workers() + servers + store.places().joined();
-    byPlace.resize(static_cast<std::size_t>(spare));
-    const auto isWorker = [&](int place) {
-        const int rank = store.places().rankAt(place, seconds).value;
-        return rank != kNone && rank < workers;
-    };
-    const auto takeSpareWorker = [&] {
-        while (spare > 0 && !isWorker(--spare)) continue;
-        return spare;
-    };
-    std::vector<TimeSplit> present;
-    for (int place = 0; place < workers && place < std::ssize(byPlace); ++place)
-        present.push_back(byPlace[static_cast<std::size_t>(isWorker(place) ? place : takeSpareWorker())]);
-    std::copy_n(byPlace.begin() + store.workers(), servers, std::back_inserter(present));
-    return present;
+/// The latest event of a kind up to `seconds`, or else the first; null if there is none.
+template <class Kind>
+const Kind* latestEventUpTo(const RunStore& store, double seconds) {
+    const std::vector<Kind>& events = store.all<Kind>();
+    if (events.empty()) return nullptr;
+    return &*std::prev(std::partition_point(events.begin() + 1, events.end(), [seconds](const Kind& event) {
+        return secondsOf(event.stamp.at) <= seconds;
+    }));
 }
 
 void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
@@ -61,8 +49,18 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
         if (compute > 0) measured.seconds = std::min(measured.seconds, compute + transfer + waiting);
     verdict.stepSeconds = measured.seconds / static_cast<double>(steps);
     if (verdict.timeSplit.empty()) return;
-    const std::vector<TimeSplit> present = splitsOfPresentRanks(store, verdict.timeSplit, end);
-    for (const TimeSplit& split : present) measured.computing.push_back(split.compute);
+    // The diagnosis gets the ranks that were present, in their order.
+    const RankPlaces& places = store.places();
+    const double moment = std::nextafter(end, begin);
+    std::vector<TimeSplit> present;
+    for (Rank rank{0}; rank.value < places.workersAt(moment) + places.servers(); ++rank.value) {
+        const Rank place = places.placeOf(rank, moment);
+        present.push_back(place.index() < verdict.timeSplit.size() ? verdict.timeSplit[place.index()]
+                                                                   : TimeSplit{});
+        measured.computing.push_back(present.back().compute);
+        if (places.isRegroupedAt(moment)) measured.places.push_back(place.value);
+    }
+    if (const auto* waited = latestEventUpTo<CoreWaited>(store, end)) measured.coreWait = waited->fraction;
     const bool complete = store.eventsDropped() == 0;  // missing spans would count as waiting
     if (complete) verdict.shares = timeSharesOf(store.spec(), measured, present);
     verdict.bottleneck =
@@ -71,7 +69,7 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
 }
 
 void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& report) {
-    // A report numbers the ranks of the last generation, which are only the places if there was no other.
+    // A report has the totals of all generations, in which a worker that left has mostly waited.
     if (!report.timeSplit.empty() && store.worlds().size() <= 1) verdict.timeSplit = report.timeSplit;
     if (report.steps <= 0 || !(report.seconds > 0)) return;
     verdict.stepSeconds = report.seconds / static_cast<double>(report.steps);
@@ -91,16 +89,6 @@ RunVerdict storedVerdict(const RunStore& store) {
         verdict.stepSeconds = details->stepSeconds;
     }
     return verdict;
-}
-
-/// The latest event of a kind up to `seconds`, or else the first; null if there is none.
-template <class Kind>
-const Kind* latestEventUpTo(const RunStore& store, double seconds) {
-    const std::vector<Kind>& events = store.all<Kind>();
-    if (events.empty()) return nullptr;
-    return &*std::prev(std::partition_point(events.begin() + 1, events.end(), [seconds](const Kind& event) {
-        return secondsOf(event.stamp.at) <= seconds;
-    }));
 }
 
 }  // namespace
@@ -180,8 +168,11 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
     if (reported) takeFromReport(verdict, store, *report);
     const bool isDiagnosed = report && !report->bottleneck.cause.empty();
     if (isDiagnosed &&
-        (verdict.bottleneck.cause.empty() || (verdict.ofWholeRun && store.state() != RunState::Failed)))
+        (verdict.bottleneck.cause.empty() || (verdict.ofWholeRun && store.state() != RunState::Failed))) {
         verdict.bottleneck = report->bottleneck;
+        if (auto& rank = verdict.bottleneck.rank; rank && verdict.bottleneck.kind != BottleneckKind::Server)
+            rank = store.places().placeOfNumber(*rank).value;
+    }
     if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
     return verdict;
 }
@@ -189,6 +180,7 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
 VerdictEvidence evidenceIn(const RunStore& store, const RunVerdict& measured) {
     VerdictEvidence evidence = store.result() ? evidenceIn(*store.result()) : evidenceIn(store.prediction());
     evidence.bottleneck = measured.bottleneck;
+    if (store.worlds().size() > 1) evidence.machines = store.prediction().machines;
     evidence.compressionRatio = measured.compressionRatio;
     evidence.epsilon = measured.epsilon;
     evidence.signs.diverged |= hasDiverged(store);

@@ -142,6 +142,7 @@ bool onlyHere(const RoomChanged& place) {
 LabOffer labOfferOf(const RunSpec& spec, int ready) {
     RunSpec there = spec;
     there.runOn = RunOn::Lab;
+    if (spec.cluster.paced) there.cluster.paced = there.cluster.shaped = false;
     dropSharedNetwork(there.cluster);
     there.workers = std::min<std::int64_t>(spec.workers, ready);
     std::erase_if(there.cluster.overrides,

@@ -78,8 +78,7 @@ bool sweepNeedsTraining(const RunSpec& spec, const std::string& path) {
 }
 
 std::optional<ResolvedRun> sweptRun(const ResolvedRun& run, const std::string& path, double value) {
-    RunSpec before = run.spec();
-    before.runOn = RunOn::Virtual;
+    RunSpec before = asSimulation(run.spec());
     before.faults.clear();
     before = adjusted(run.spec(), before, "run_on");
     const auto json = withValue(toStandardJson(before), path,

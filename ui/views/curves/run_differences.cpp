@@ -75,8 +75,14 @@ QStringList describeDifferences(const RunSpec& spec, const RunSpec& other,
     std::string replaced;  // an object of another kind: its kind describes it
     // The cluster's settings do not describe a class.
     const bool leavesClass = (spec.runOn == RunOn::Lab) != (other.runOn == RunOn::Lab);
+    // This PC and Full speed each change several settings.
+    const bool changesPace = spec.cluster.paced != other.cluster.paced;
+    const bool namesPace = changesPace && spec.runOn == RunOn::Processes;
+    if (namesPace) said << (spec.cluster.paced ? tr("slowed processes") : tr("processes at full speed"));
     for (const SettingDifference& one : settingDifferences(other, spec)) {
         const std::string& path = one.row.path;
+        if (changesPace && (path == "cluster.paced" || path == "cluster.shaped")) continue;
+        if (namesPace && path == "run_on") continue;
         if (!one.b || path.starts_with("cluster.overrides") || path.starts_with("faults")) continue;
         // These come with asynchronous updates.
         if (traitsOf(spec).synchrony != traitsOf(other).synchrony &&

@@ -68,9 +68,13 @@ void FaultActions::fill(QMenu& menu) {
     title->setEnabled(false);
     menu.setToolTipsVisible(true);
     for (const FaultChoice& choice : all) {
-        QAction* action = menu.addAction(choice.text, this, [this, choice] {
+        const auto position = static_cast<std::size_t>(&choice - all.data());
+        QAction* action = menu.addAction(choice.text, this, [this, choice, position] {
             const std::size_t index = context_.document.validSpec().faults.size();
-            apply(choice);
+            // The worker may have got another rank while the menu was open.
+            const std::vector<FaultChoice> now = choices();
+            const bool isStillLive = !choice.fault.atStep && context_.isLive() && position < now.size();
+            apply(isStillLive ? now[position] : choice);
             if (context_.document.validSpec().faults.size() > index)
                 Q_EMIT added(QStringLiteral("faults.%1").arg(index));
         });
@@ -93,12 +97,16 @@ QString FaultActions::whyNothing() const {
     return {};
 }
 
-RankNames FaultActions::namesNow() const {
-    RankNames names = RankNames::of(context_.store);
-    names.workers = context_.store.places().workersAt(context_.store.duration());
-    names.servers = context_.store.places().servers();
-    names.moment = context_.store.duration();
-    return names;
+QString FaultActions::nameOfLiveFault(FaultSpec fault) const {
+    const RunStore& store = context_.store;
+    const auto placeOf = [&store](std::int64_t rank) {
+        return store.places().placeOf(Rank{static_cast<std::int32_t>(rank)}, store.duration()).value;
+    };
+    fault.worker = placeOf(fault.worker);
+    if (fault.peer) fault.peer = placeOf(*fault.peer);
+    RankNames names = RankNames::of(store);
+    names.moment = store.duration();
+    return faultName(fault, names);
 }
 
 double FaultActions::stepSeconds() const {
@@ -129,7 +137,7 @@ void FaultActions::apply(const FaultChoice& choice) {
     if (context_.isLive()) {
         context_.controller.injectFault(choice.fault);
         showToast(*this, tr("From the next %1: %2")
-                             .arg(faultStepNoun(context_.store.spec()), faultName(choice.fault, namesNow())));
+                             .arg(faultStepNoun(context_.store.spec()), nameOfLiveFault(choice.fault)));
         return;
     }
     context_.document.modify("faults", [&](RunSpec& spec) { spec.faults.push_back(choice.fault); });

@@ -33,7 +33,7 @@ class FaultActions final : public QObject {
   private:
     void onStore(const RunStore::Changes& changes);
     QString heading() const;
-    RankNames namesNow() const;  ///< of the ranks that the run has at this moment
+    QString nameOfLiveFault(FaultSpec fault) const;  ///< which has the ranks of this moment
     double stepSeconds() const;
     std::int64_t nextStep() const;
 

@@ -53,8 +53,7 @@ QString whyImpossible(const FaultSituation& situation, const FaultSpec& fault) {
                                  : tr("The next run has only %1 workers").arg(spec.workers);
     if (fault.worker >= spec.workers) return tr("Servers cannot fail. Cut the link of a worker instead");
     if (fault.kind == FaultKind::Kill && fault.worker == 0)
-        return tr("%1 cannot be killed, because it evaluates the model and reports the steps")
-            .arg(rankName(0, RankNames::of(spec)));
+        return tr("The first worker cannot be killed, because it evaluates the model and reports the steps");
     if (isOfLink(fault.kind) && spec.runOn == RunOn::Threads)
         return tr("Threads have no links that could fail. Set Cluster to Simulated");
     if (fault.kind == FaultKind::DegradeLink && ranksAreProcesses(spec) && !spec.cluster.shaped)

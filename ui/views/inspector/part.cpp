@@ -16,12 +16,12 @@ bool canShapeLinks(const RunSpec& spec) {
     return (spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab) && !clientsOf(spec);
 }
 
-void makeLinksModelled(RunSpec& spec) {
+void makeLinksModelled(RunSpec& spec, bool ofServer) {
     spec.cluster.times.messageMs.reset();
     if (canShapeLinks(spec))
         spec.cluster.shaped = true;
-    else
-        spec.runOn = RunOn::Virtual;
+    else if (!spec.cluster.shaped || ofServer)  // only a simulation can limit a federated server's link
+        spec = asSimulation(spec);
 }
 
 /// The fault that slows a real worker down for the whole run.
@@ -46,7 +46,7 @@ void storeOverride(RunSpec& spec, const WorkerOverride& own) {
 }
 
 double speedOfWorker(const RunSpec& spec, int worker) {
-    double speed = spec.runOn == RunOn::Virtual ? overrideOfWorker(spec, worker).speed : 1;
+    double speed = hasModelledCompute(spec) ? overrideOfWorker(spec, worker).speed : 1;
     for (const FaultSpec& fault : spec.faults)
         if (slowsThroughout(fault, worker)) speed /= fault.factor;
     return speed;
@@ -54,7 +54,7 @@ double speedOfWorker(const RunSpec& spec, int worker) {
 
 void setSpeedOfWorker(RunSpec& spec, int worker, double speed) {
     std::erase_if(spec.faults, [&](const FaultSpec& fault) { return slowsThroughout(fault, worker); });
-    if (spec.runOn == RunOn::Virtual) {
+    if (hasModelledCompute(spec)) {
         WorkerOverride own = overrideOfWorker(spec, worker);
         own.speed = speed;
         storeOverride(spec, own);
@@ -82,8 +82,7 @@ auto& valueOfLink(Link& link, PartSetting quantity) {
 }  // namespace
 
 bool linksAreModelled(const RunSpec& spec) {
-    return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && !spec.cluster.times.messageMs &&
-           !traitsOf(spec).represented;
+    return hasModelledLinks(spec) && !spec.cluster.times.messageMs && !traitsOf(spec).represented;
 }
 
 QString linkAdjustmentIn(const RunSpec& spec) {
@@ -155,7 +154,7 @@ double Part::valueIn(const RunSpec& spec, PartSetting quantity) const {
 void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
     if (quantity == PartSetting::Speed) return setSpeedOfWorker(spec, worker, value);
     if (quantity == PartSetting::Memory) return setMemoryOfWorker(spec, worker, value);
-    makeLinksModelled(spec);
+    makeLinksModelled(spec, kind == Kind::ServerLink);
     if (kind == Kind::Uplink) {
         valueOfLink(spec.cluster.groups, quantity) = value;
     } else if (kind == Kind::ServerLink) {
@@ -174,7 +173,7 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
 }
 
 std::string Part::pathIn(const RunSpec& spec, PartSetting quantity) const {
-    if (quantity == PartSetting::Speed && spec.runOn != RunOn::Virtual) return "faults";
+    if (quantity == PartSetting::Speed && !hasModelledCompute(spec)) return "faults";
     if (hasOwner()) return "cluster.overrides";
     if (kind == Kind::Uplink) return "cluster.groups";
     return std::string(kind == Kind::ServerLink ? "cluster.server_link." : "cluster.link.") +

@@ -43,7 +43,7 @@ ValueSlider::Scale scaleWithin(ValueSlider::Scale scale, double min, double max)
 ValueSlider::Scale inspectorScale(PartSetting quantity, const RunSpec& spec) {
     if (quantity == PartSetting::Memory) return memoryScale(!usualCapacity(spec));
     if (quantity == PartSetting::Speed)
-        return scaleWithin(ValueSlider::Scale::speed(), 1e-3, spec.runOn == RunOn::Virtual ? 1e3 : 1);
+        return scaleWithin(ValueSlider::Scale::speed(), 1e-3, hasModelledCompute(spec) ? 1e3 : 1);
     if (quantity == PartSetting::Bandwidth) return scaleWithin(ValueSlider::Scale::bandwidth(), 1e-6, 1e5);
     return scaleWithin(ValueSlider::Scale::latency(), 0, 1e9);
 }
@@ -79,6 +79,9 @@ PartEditor::PartEditor(const EditContext& context, FaultActions& faults, Popover
         connect(&popover_.button(action), &QPushButton::clicked, this, [this, action] { perform(action); });
     connect(&context_.document, &SettingsDocument::changed, this, &PartEditor::refresh);
     connect(&context_.controller, &RunController::stateChanged, this, &PartEditor::refresh);
+    connect(&context_.store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.has<WorldChanged>()) refresh();
+    });
     connect(&slowdowns_, &LiveSlowdowns::changed, this, &PartEditor::refresh);
 }
 
@@ -165,7 +168,11 @@ void PartEditor::refresh() {
     const QString measured = part_->measured
                                  ? tr("Measured: %1. ").arg(QString::fromStdString(part_->measured->text()))
                                  : QString();
-    popover_.setNote((measured + noteText()).trimmed());
+    const RunStore& store = context_.store;
+    const bool isRunning = context_.isLive() && part_->kind == Part::Kind::Worker;
+    const int id = isRunning ? store.places().processAt(part_->worker, store.duration()) : 0;
+    const QString process = id > 0 ? tr("Process id %1. ").arg(id) : QString();
+    popover_.setNote((process + measured + noteText()).trimmed());
     Q_EMIT refreshed();
 }
 

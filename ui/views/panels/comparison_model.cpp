@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/settings/setting_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/run_style.h"
@@ -112,6 +113,7 @@ std::optional<double> ComparisonModel::figure(const KeptRun& run, int column) co
 QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     if (column == Status) return run.status;
     if (column == Algorithm) return run.algorithm;
+    if (column == Place) return isOutside(run.spec) ? kNoFigure : QString::fromStdString(placeName(run.spec));
     const auto value = figure(run, column);
     if (!value) return isToTarget(column) && !run.accuracy.empty() ? tr("never") : kNoFigure;
     const auto metric = metricInColumn(column);
@@ -124,6 +126,8 @@ bool ComparisonModel::applies(int column) const {
         const KeptRun& run = *entry.run;
         if (column == Status) return run.status != tr("finished");
         if (column == Algorithm) return run.algorithm != kept_.listed().front().run->algorithm;
+        if (column == Place)
+            return isSlowed(run.spec) || textOf(run, Place) != textOf(*kept_.listed().front().run, Place);
         if (metric == Metric::Traffic && serves(run.spec)) return false;
         // It stands in for the bubble, which older comparison files lack.
         if (metric == Metric::LongestStageIdle && run.metrics[Metric::Bubble]) return false;
@@ -141,7 +145,7 @@ bool ComparisonModel::isSameInAll(int column) const {
 QString ComparisonModel::textOf(const KeptRuns::Group& group, int column) const {
     const KeptRun& first = *kept_.listed()[group.members.front()].run;
     if (column == Status) return {};
-    if (column == Workers || column == Algorithm) return textOf(first, column);
+    if (column == Place || column == Workers || column == Algorithm) return textOf(first, column);
     double sum = 0, least = 0, most = 0;
     std::size_t known = 0;
     for (const std::size_t member : group.members) {
@@ -226,6 +230,8 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
     switch (section) {
         case Name:
             return tr("Run");
+        case Place:
+            return tr("Ran on");
         case Workers:
             return tr("Workers");
         case SecondsToTarget:

@@ -15,6 +15,7 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
     /// Every metric has a column, which is empty unless the table of metrics lists it for kept runs.
     enum Column {
         Name,
+        Place,
         Workers,
         FirstMetric,
         SecondsToTarget = FirstMetric + static_cast<int>(kMetrics),

@@ -223,9 +223,9 @@ void ComparisonPanel::refreshButtons() {
 
 void ComparisonPanel::chooseColumns() {
     using enum ComparisonModel::Column;
-    for (int column = Workers; column < model_->columnCount(); ++column)
-        table_->setColumnHidden(
-            column, !model_->applies(column) || (column != Status && model_->isSameInAll(column)));
+    for (int column = Place; column < model_->columnCount(); ++column)
+        table_->setColumnHidden(column, !model_->applies(column) || (column != Status && column != Place &&
+                                                                     model_->isSameInAll(column)));
     QStringList same;
     for (const int column : std::initializer_list<int>{
              columnFor(Metric::TestAccuracy), columnFor(Metric::BackdoorAccuracy), columnFor(Metric::Epsilon),

@@ -175,6 +175,9 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
     if (metric.measured && theory.stepSeconds && spec.runOn == RunOn::Lab) {
         metric.notes.prepend(tr("simulated %1").arg(durationText(*theory.stepSeconds)));
         metric.tip += u' ' + tr("The simulation uses the measured links and speeds of the class.");
+    } else if (metric.measured && theory.stepSeconds && spec.cluster.paced && spec.faults.empty()) {
+        metric.notes = {tr("simulated %1").arg(durationText(*theory.stepSeconds)), tr("slowed")};
+        metric.tip += u' ' + tr("The processes are slowed down to the cluster's speeds.");
     } else if (metric.measured && theory.stepSeconds && choice.unit.isEmpty() && !spec.faults.empty()) {
         const QString predicted = durationText(*theory.stepSeconds);
         metric.notes = {tr("%1 without faults").arg(predicted), tr("no faults: %1").arg(predicted),
@@ -251,6 +254,9 @@ HeadlineMetrics measuredMetrics(const RunStore& store, const RunVerdict& verdict
         verdict.ofWholeRun && report && report->steps > 0 && !isBranch(store))
         if (const auto seconds = predictedSeconds(store.prediction(), *report))
             theory.stepSeconds = *seconds / static_cast<double>(report->steps);
+    // Only a class is simulated again when its workers change.
+    if (store.spec().runOn != RunOn::Lab && store.places().isRegroupedAt(verdict.interval.end))
+        theory.stepSeconds.reset();
     return chosenMetrics(store.resolved(), measuredNumbers(store, verdict), theory);
 }
 

@@ -76,9 +76,8 @@ RaceSettings RaceSettings::with(const ResolvedRun& next) const {
 }
 
 RunSpec raceSpec(const RunSpec& base, const RaceSettings& settings, ScheduleChoice choice) {
-    RunSpec spec = base;
+    RunSpec spec = asSimulation(base);
     spec.name = raceName(choice).toStdString();
-    spec.runOn = RunOn::Virtual;
     StagesSpec stages;
     if (const StagesSpec* own = stagesOf(base)) stages = *own;
     stages.schedule = choice;

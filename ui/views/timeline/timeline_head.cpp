@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/settings/setting_words.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
@@ -111,6 +112,10 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
              theme.faultText,
              {}});
     }
+    if (const std::string slowed = slowdownLabel(scene_.store->spec()); !slowed.empty() && !scene_.predicted)
+        notes.push_back({{QString::fromStdString(slowed), tr("Real processes, slowed"), tr("Slowed")},
+                         theme.mutedText,
+                         tr("%1. These times do not measure this PC.").arg(QString::fromStdString(slowed))});
     if (notes.empty()) {
         const QString clock = scene_.store->virtualTime() ? tr("Simulated time") : tr("Wall-clock time");
         const QString length = tr("%1 shown").arg(durationText(scene_.window.length()));

@@ -30,10 +30,32 @@ QString capacityText(const LinkCapacities& capacities, NetworkLink link) {
     return capacity ? bandwidthText(*capacity) : QString();
 }
 
+/// A message within one computer is a copy in memory, whose rate would dwarf all else. So the track of such a
+/// link reaches up to the highest mean over an eighth of a step. Empty for other links.
+std::optional<double> sustainedPeak(const TimelineScene& scene, NetworkLink link) {
+    constexpr double kPartsOfStep = 8;
+    const RunStore& store = *scene.store;
+    const auto step = stepIndexAt(store.steps(), scene.window.begin);
+    if (!step || hasModelledLinks(store.spec()) || store.spec().runOn == RunOn::Lab ||
+        isOutside(store.spec()))
+        return std::nullopt;
+    const double steps = scene.window.length() / std::max(secondsOfStep(store.steps(), *step), 1e-9);
+    const int parts =
+        static_cast<int>(std::min<double>(kPartsOfStep * std::max(1.0, steps), scene.lanes().width()));
+    double peak = 0;
+    for (const bool outgoing : {true, false})
+        for (const double rate :
+             store.linkHistory().rates({link, outgoing}, scene.window.begin, scene.window.end, parts, {}))
+            peak = std::max(peak, rate);
+    return peak;
+}
+
 /// One value for each pixel.
 std::vector<double> visibleRates(const TimelineScene& scene, LinkDirection direction) {
+    const std::optional<double> capacity = scene.store->capacities().of(direction);
     return scene.store->linkHistory().rates(direction, scene.window.begin, scene.window.end,
-                                            scene.lanes().width(), scene.store->capacities().of(direction));
+                                            scene.lanes().width(),
+                                            capacity ? capacity : sustainedPeak(scene, direction.link));
 }
 
 /// `reach` is the height of `full`, negative for bars that go up from `origin`.

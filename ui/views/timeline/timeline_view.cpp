@@ -269,7 +269,12 @@ void TimelineView::onCursor() {
 }
 
 void TimelineView::followNow() {
-    const auto playhead = focus_.playhead() ? std::optional(focus_.playhead()->seconds) : std::nullopt;
+    std::optional<double> playhead;
+    if (const auto& head = focus_.playhead()) {
+        // The picture replays an earlier step slowly, but real workers are watched as they train.
+        const bool isLive = !run_.virtualTime() && !run_.over() && run_.state() == RunState::Running;
+        if (!isLive || head->mode != Playhead::Mode::Replay) playhead = head->seconds;
+    }
     setWindow(scene_.predicted ? TimeWindow{0, scene_.end()} : latestSteps(run_, playhead));
 }
 

@@ -15,7 +15,7 @@ BatchParts::BatchParts(const DiagramScene& scene) : scene_(scene) {
     if (spec.batchSplit == BatchSplit::Equal || !traitsOf(spec).unequalBatches) return;
     const auto& divisions = scene.run().all<BatchDivided>();
     if (divisions.empty()) {
-        if (spec.runOn == RunOn::Virtual)
+        if (hasModelledCompute(spec))
             samples_ = divideInProportion(replicaSpeeds(spec), meshOf(spec).data * spec.batch);
         return;
     }
@@ -30,7 +30,7 @@ BatchParts::BatchParts(const DiagramScene& scene) : scene_(scene) {
 
 QString BatchParts::textOf(int rank) const {
     if (samples_.empty()) return {};
-    if (scene_.hasRun()) rank = scene_.run().places().rankAt(rank, scene_.moment()).value;
+    rank = scene_.rankAt(rank);
     const MeshShape mesh = meshOf(scene_.spec());
     const int replica = rank / std::max(1, mesh.pipeline * mesh.tensor);
     if (rank < 0 || replica >= std::ssize(samples_)) return {};

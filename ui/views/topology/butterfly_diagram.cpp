@@ -61,6 +61,10 @@ void ButterflyDiagram::addRows(DiagramLayout& layout, const QRectF& area) {
     };
     const auto addLink = [&](int from, int to, bool twoWay) {
         const QRectF& row = rows_.back().box;
+        if (groupSize_ == 1) {
+            from = scene_.placeOf(from);
+            to = scene_.placeOf(to);
+        }
         layout.links.push_back(
             {{from, to}, {xOf(from), row.top() + 2}, {xOf(to), row.bottom() - 2}, {}, twoWay});
     };
@@ -73,7 +77,8 @@ void ButterflyDiagram::addRows(DiagramLayout& layout, const QRectF& area) {
             addLink(fold.rankAt(position), fold.rankAt(position ^ distance), false);
     }
     for (const DiagramNode& node : layout.nodes) {
-        const bool rests = node.rank >= plan().ranks || (folds && fold.waits(node.rank));
+        const int rank = groupSize_ == 1 ? scene_.rankAt(node.rank) : node.rank;
+        const bool rests = rank == kNone || (folds && fold.waits(rank));
         columns_.emplace_back(node.box.center(),
                               QPointF(node.box.center().x(), rests ? area.top() : rows_.back().box.bottom()));
     }

@@ -13,8 +13,7 @@ CollectiveDiagram::CollectiveDiagram(const DiagramScene& scene, ExchangePlan pla
     : Diagram(scene), plan_(std::move(plan)), replay_(scene) {}
 
 const ExchangePlan& CollectiveDiagram::plan() const {
-    const RunStore& run = scene_.run();
-    if (scene_.hasRun()) plan_.ranks = std::max(1, run.places().workersAt(scene_.moment()));
+    if (scene_.hasRun()) plan_.ranks = std::max(1, scene_.presentWorkers());
     return plan_;
 }
 

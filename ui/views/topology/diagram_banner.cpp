@@ -18,7 +18,7 @@ QString midSentence(const QString& sentence) {
 
 QStringList progressWordings(const DiagramScene& scene, bool predicting) {
     if (!scene.hasRun()) {
-        if (predicting && scene.spec().runOn == RunOn::Virtual) return {tr("Predicting the bottleneck…")};
+        if (predicting && hasModelledTimes(scene.spec())) return {tr("Predicting the bottleneck…")};
         return {tr("Not run yet. The bottleneck appears here once it has been measured."), tr("Not run yet")};
     }
     if (scene.run().state() == RunState::Preparing) {

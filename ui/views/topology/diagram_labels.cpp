@@ -294,7 +294,7 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     if (!busiest || (!scene.knowsBandwidth() && scene.machineOf(0) && scene.machineOf(0)->mbitPerS())) return;
     const bool limits = !scene.bottleneck.rank && scene.isBottleneck(busiest->link);
     const QString name = hasOthers ? tr("Other links:") : tr("Links:");
-    const double rate = scene.load.bytesPerSecond(busiest->link);
+    const double rate = scene.load.busiestBytesPerSecond();
     const LinkTerms terms = scene.links().between(
         busiest->link.from, busiest->link.to < scene.workers() ? busiest->link.to : busiest->link.from);
     constexpr double kSharedMargin = 1.1;

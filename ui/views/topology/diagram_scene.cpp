@@ -114,7 +114,7 @@ QString DiagramScene::nameOf(int rank) const {
 }
 
 bool DiagramScene::isPresent(int rank) const {
-    return !hasRun() || run().places().rankAt(rank, moment()).value != kNone;
+    return !hasRun() || rankAt(rank) != kNone;
 }
 
 bool DiagramScene::isByzantine(int rank) const {
@@ -142,7 +142,7 @@ const FaultHappened* DiagramScene::faultOf(LinkId link) const {
 
 double DiagramScene::speedOf(int rank) const {
     const WorkerOverride* own = clusterOverrideFor(cluster(), rank);
-    return own && spec().runOn == RunOn::Virtual && !clientsOf(spec()) ? own->speed : 1;
+    return own && hasModelledCompute(spec()) && !clientsOf(spec()) ? own->speed : 1;
 }
 
 bool DiagramScene::hasSlowNic(int rank) const {

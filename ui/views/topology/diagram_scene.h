@@ -51,6 +51,13 @@ struct DiagramScene {
     int servers() const { return serversOf(spec()); }
     /// The ranks of all workers, including those that joined later.
     std::vector<int> workerRanks() const;
+    // The algorithm's ranks at moment(). They differ from the picture's once workers have left or joined.
+    int presentWorkers() const { return hasRun() ? run().places().workersAt(moment()) : workers(); }
+    int placeOf(int rank) const {
+        return hasRun() ? run().places().placeOf(Rank{rank}, moment()).value : rank;
+    }
+    int rankAt(int place) const { return hasRun() ? run().places().rankAt(place, moment()).value : place; }
+    bool isRegrouped() const { return hasRun() && run().places().isRegroupedAt(moment()); }
     double unit() const { return theme.fontPixels * 1.25; }  ///< about the height of a line of text
     double maxNodeSize() const { return (onStage ? 4.6 : 3.2) * unit(); }
 

@@ -50,10 +50,19 @@ std::vector<ExchangeFrame::Transfer> transfersOfStep(const RunStore& run, int st
     std::vector<ExchangeFrame::Transfer> transfers;
     for (const Message& message : run.messages())
         if (message.step == step) transfers.push_back({message});
+    if (transfers.empty()) return {};
+    // A step that a lost worker has interrupted is repeated, and only its last attempt is whole.
+    const RankPlaces& places = run.places();
+    const double end = secondsOf(transfers.back().message.stamp.at);
+    std::erase_if(transfers, [&](const auto& transfer) {
+        return places.generationAt(secondsOf(transfer.message.stamp.at)) != places.generationAt(end);
+    });
     std::ranges::stable_sort(transfers, {}, [](const auto& transfer) { return transfer.message.begin; });
     std::map<std::pair<LinkId, int>, int> sentBefore;
     for (ExchangeFrame::Transfer& transfer : transfers) {
-        const LinkId link{transfer.message.from.value, transfer.message.to.value};
+        LinkId link{transfer.message.from.value, transfer.message.to.value};
+        if (places.isRegroupedAt(end))
+            link = {places.rankAt(link.from, end).value, places.rankAt(link.to, end).value};
         transfer.round = plan.roundOf(link, sentBefore[{link, transfer.message.bucket}]++);
     }
     return transfers;

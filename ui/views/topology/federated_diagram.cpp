@@ -388,7 +388,7 @@ class FederatedDiagram final : public Diagram {
             notes.push_back({{tr("Slowest: %1").arg(scene_.nameOf(*rank))}, LabelTone::Alert});
         if (scene_.cluster().clientsOnWorkers)
             notes.emplace_back(machineLinkWordings(), LabelTone::Pill);
-        else if (scene_.spec().runOn == RunOn::Virtual)
+        else if (hasModelledLinks(scene_.spec()))
             notes.emplace_back(clientLinkWordings(), LabelTone::Pill);
         for (int line = 0; line < std::min<int>(2, std::ssize(notes)); ++line) {
             const auto& [wordings, tone] = notes[static_cast<std::size_t>(line)];

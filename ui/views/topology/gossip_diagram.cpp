@@ -25,7 +25,7 @@ class GossipDiagram final : public Diagram {
     explicit GossipDiagram(const DiagramScene& scene)
         : Diagram(scene),
           algorithm_(std::get<GossipAlgorithm>(scene.spec().algorithm)),
-          graph_(algorithm_, presentWorkers()) {
+          graph_(algorithm_, allWorkers()) {
         if (scene.hasRun())
             eigenvalue_ = scene.run().prediction().secondEigenvalue;
         else
@@ -55,13 +55,15 @@ class GossipDiagram final : public Diagram {
     }
 
     QStringList title() const override {
-        const QString workers = countedText(graph_.workers(), tr("1 worker"), tr("%1 workers"));
+        const QString workers = countedText(scene_.presentWorkers(), tr("1 worker"), tr("%1 workers"));
         return {tr("Gossip on a %1 · %2").arg(graphName(), workers), tr("Gossip · %1").arg(workers),
                 tr("Gossip")};
     }
 
     QStringList status() const override {
-        if (!eigenvalue_ || graph_.workers() < 2 || graph_.workers() != scene_.workers()) return {};
+        if (!eigenvalue_ || graph_.workers() < 2 || graph_.workers() != scene_.workers() ||
+            scene_.isRegrouped())
+            return {};
         const QString sentence = agreementText(*eigenvalue_, graph_.connected());
         const QString value = sentence.section(QLatin1Char(':'), 0, 0);
         if (!graph_.connected()) return {sentence, tr("Not connected")};
@@ -84,7 +86,7 @@ class GossipDiagram final : public Diagram {
 
   protected:
     DiagramLayout arrange(const QRectF& whole) override {
-        if (presentWorkers() != graph_.workers()) graph_ = GossipLayout(algorithm_, presentWorkers());
+        if (allWorkers() != graph_.workers()) graph_ = GossipLayout(algorithm_, allWorkers());
         QRectF area = whole;
         keyRow_ = scene_.hasRun() && !scene_.theme.sparse ? takeKeyRow(area, scene_) : QRectF();
         placed_ = graph_.fit(area, std::max(1.35 * scene_.unit(), area.height() / 17));
@@ -92,17 +94,31 @@ class GossipDiagram final : public Diagram {
         // Lookups in the layout are linear, so a large graph lists groups at the place of their first worker.
         layout.nodes = groupIndices(graph_.workers(), kMaxNodes, scene_.outliers());
         for (DiagramNode& node : layout.nodes) node.box = nodeFor(node.rank).box;
-        for (const GossipEdge& edge : graph_.edges()) addLinks(edge, layout.links);
+        for (const GossipEdge& edge : presentEdges()) addLinks(edge, layout.links);
         return layout;
     }
 
   private:
     static constexpr int kMaxNodes = 256;
 
-    /// The graph is built anew whenever workers leave or join a run.
-    int presentWorkers() const {
-        if (!scene_.hasRun()) return scene_.workers();
-        return scene_.run().places().workersAt(scene_.moment());
+    int allWorkers() const { return static_cast<int>(scene_.workerRanks().size()); }
+
+    /// Every worker keeps its position, but the graph is built anew among those that are in the run.
+    std::vector<GossipEdge> presentEdges() const {
+        if (scene_.presentWorkers() == graph_.workers() && !scene_.isRegrouped()) return graph_.edges();
+        if (algorithm_.graph == GraphKind::Edges) {
+            std::vector<GossipEdge> edges = graph_.edges();
+            std::erase_if(edges, [this](const GossipEdge& edge) {
+                return !scene_.isPresent(edge.a) || !scene_.isPresent(edge.b);
+            });
+            return edges;
+        }
+        std::vector<GossipEdge> edges = GossipLayout(algorithm_, scene_.presentWorkers()).edges();
+        for (GossipEdge& edge : edges) {
+            const int a = scene_.placeOf(edge.a), b = scene_.placeOf(edge.b);
+            edge = {std::min(a, b), std::max(a, b)};
+        }
+        return edges;
     }
     bool isCrowded() const { return placed_.radius < 0.55 * scene_.unit() || graph_.workers() > kMaxNodes; }
 
@@ -143,8 +159,10 @@ class GossipDiagram final : public Diagram {
     }
 
     QColor colourOf(int worker, const WeightsProjected* weights) const {
-        if (!weights || worker >= std::ssize(weights->positions)) return {};
-        const float position = weights->positions[static_cast<std::size_t>(worker)];
+        if (!weights || !scene_.isPresent(worker)) return {};
+        const Rank rank = scene_.run().places().rankAt(worker, secondsOf(weights->stamp.at));
+        if (rank.value == kNone || rank.index() >= weights->positions.size()) return {};
+        const float position = weights->positions[rank.index()];
         if (!std::isfinite(position)) return {};
         return consensusColour(scene_.theme, scale_ > 0 ? position / scale_ : 0);
     }

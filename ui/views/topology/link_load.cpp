@@ -102,6 +102,7 @@ void LinkLoad::sumRates(const ClusterLinks& links) {
     for (const auto& [direction, rate] : sums) {
         const auto [kind, index] = direction.link;
         if (kind == NetworkLink::Kind::Medium) continue;
+        if (kind == NetworkLink::Kind::Machine) busiest_ = std::max(busiest_, rate);
         double& busier = (kind == NetworkLink::Kind::Uplink ? uplinks_ : shared_)[{index, index}];
         busier = std::max(busier, rate / links.terms(direction).bytesPerSecond);
     }

@@ -33,12 +33,15 @@ class LinkLoad {
     std::optional<double> sharedUtilisation(int rank) const;
     std::optional<double> uplinkUtilisation(int rack) const;  ///< the same for a shared uplink
     double bytesPerSecond(LinkId link) const;
+    /// The most that any machine sends or receives, to or from all of its peers together.
+    double busiestBytesPerSecond() const { return busiest_; }
 
   private:
     void sumRates(const ClusterLinks& links);
     std::optional<double> lookUp(const std::map<LinkId, double>& busy, LinkId key) const;
 
     bool knowsBandwidth_ = false;
+    double busiest_ = 0;
     std::map<LinkId, double> rates_, directed_, pairs_, nics_, shared_, uplinks_;
 };
 

@@ -43,8 +43,7 @@ class LocalSgdDiagram final : public Diagram {
 
     QStringList title() const override {
         const QString name = QString::fromStdString(std::string(traitsOf(scene_.spec()).title));
-        const int workers =
-            scene_.hasRun() ? scene_.run().places().workersAt(scene_.moment()) : scene_.workers();
+        const int workers = scene_.presentWorkers();
         return {tr("%1 · %2").arg(name, countedText(workers, tr("1 worker"), tr("%1 workers"))), name};
     }
 

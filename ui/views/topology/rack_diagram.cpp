@@ -77,7 +77,9 @@ void RackDiagram::fill(const Rack& rack, DiagramLayout& layout) const {
 }
 
 void RackDiagram::connect(DiagramLayout& layout) {
-    const std::vector<LinkId> links = plan().links();
+    std::vector<LinkId> links = plan().links();
+    for (LinkId& link : links) link = {scene_.placeOf(link.from), scene_.placeOf(link.to)};
+    std::ranges::sort(links);
     const auto portOf = [](const Rack& rack) {
         return DiagramNode{.box = boxAround({rack.racks.box.center().x(), rack.racks.box.top()}, 2, 2)};
     };

@@ -107,6 +107,8 @@ void RingDiagram::connectNeighbours(DiagramLayout& layout, double roundness) con
     std::vector<const DiagramNode*> present;
     for (const DiagramNode& node : layout.nodes)
         if (scene_.isPresent(node.rank)) present.push_back(&node);
+    // A worker that returns gets its own place back, but the last rank.
+    std::ranges::sort(present, {}, [this](const DiagramNode* node) { return scene_.rankAt(node->rank); });
     for (std::size_t i = 0; present.size() > 1 && i < present.size(); ++i) {
         const DiagramNode &from = *present[i], &to = *present[(i + 1) % present.size()];
         const QPointF way = to.box.center() - from.box.center();
@@ -141,8 +143,7 @@ void RingDiagram::placeBars(const DiagramLayout& layout, QSizeF size) {
 
 std::vector<std::vector<int>> RingDiagram::chunkSums() const {
     const int workers = plan().ranks, count = chunks();
-    std::vector sums(std::min(bars_.size(), static_cast<std::size_t>(workers)),
-                     std::vector(static_cast<std::size_t>(count), 1));
+    std::vector sums(bars_.size(), std::vector(static_cast<std::size_t>(count), 1));
     for (const ExchangeFrame::Transfer& transfer : frame().transfers) {
         const int chunk = count == 1 ? 0 : transfer.message.chunk;
         const std::size_t receiver = transfer.message.to.index();
@@ -161,6 +162,7 @@ void RingDiagram::paintBars(QPainter& painter, LabelPlacer& labels) const {
     const auto sums = chunkSums();
     painter.setPen(Qt::NoPen);
     for (std::size_t worker = 0; worker < sums.size(); ++worker) {
+        if (!scene_.isPresent(static_cast<int>(worker))) continue;
         const QRectF& box = bars_[worker];
         labels.reserve(box);
         const double pitch = box.width() / std::max(1, chunks()), radius = std::min(2.0, pitch / 4);
@@ -242,7 +244,7 @@ QString RingDiagram::tipAt(QPointF point) const {
     const auto sums = chunkSums();
     for (std::size_t worker = 0; worker < sums.size(); ++worker) {
         const QRectF& box = bars_[worker];
-        if (!box.contains(point) || chunks() == 0) continue;
+        if (!box.contains(point) || chunks() == 0 || !scene_.isPresent(static_cast<int>(worker))) continue;
         const int chunk =
             std::min(chunks() - 1, static_cast<int>((point.x() - box.left()) / box.width() * chunks()));
         return tr("%1, chunk %2: %3 of %4 gradients summed")

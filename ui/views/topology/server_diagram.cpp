@@ -236,8 +236,7 @@ QStringList ServerDiagram::title() const {
     const QString name = traits_.servers == 0 ? tr("MapReduce on a star")
                          : hubs_ == 1         ? tr("Parameter server")
                                               : tr("%1 parameter servers").arg(countText(hubs_));
-    const RunStore& run = scene_.run();
-    const int workers = scene_.hasRun() ? run.places().workersAt(scene_.moment()) : scene_.workers();
+    const int workers = scene_.presentWorkers();
     return {tr("%1 · %2").arg(name, countedText(workers, tr("1 worker"), tr("%1 workers"))), name};
 }
 

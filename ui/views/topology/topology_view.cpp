@@ -156,8 +156,12 @@ void TopologyView::rebuild() {
 }
 
 TopologyView::LayoutInputs TopologyView::layoutInputs() const {
-    const RunStore& run = scene().run();
-    return {scene().outliers(), run.places().workersAt(scene().moment()), invites_ && feed_.showsSettings()};
+    const RankPlaces& places = scene().run().places();
+    LayoutInputs inputs{
+        scene().outliers(), {}, places.workers() + places.joined(), invites_ && feed_.showsSettings()};
+    for (int rank = 0; scene().isRegrouped() && rank < scene().presentWorkers(); ++rank)
+        inputs.workers.push_back(scene().placeOf(rank));
+    return inputs;
 }
 
 void TopologyView::relayout() {

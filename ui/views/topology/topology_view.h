@@ -106,7 +106,8 @@ class TopologyView final : public Themed<QWidget> {
     /// What the layout depends on, apart from the size and the diagram's own state.
     struct LayoutInputs {
         std::vector<int> outliers;
-        int workers = 0;
+        std::vector<int> workers;  ///< their places by rank, if they have changed during the run
+        int places = 0;
         bool editable = false;
         bool operator==(const LayoutInputs&) const = default;
     };

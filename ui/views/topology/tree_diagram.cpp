@@ -89,9 +89,18 @@ DiagramLayout TreeDiagram::arrange(const QRectF& area) {
     DiagramLayout layout;
     for (const TreeSlot& slot : slots) {
         layout.nodes.push_back(slot.node);
-        if (slot.parent != kNone && scene_.isPresent(slot.node.rank))
+        if (scene_.isRegrouped() && subtreeSize_ == 1) {
+            // The survivors stay where they are, and form a new tree.
+            const int rank = scene_.rankAt(slot.node.rank);
+            if (rank <= 0) continue;
+            const DiagramNode& parent =
+                slots[static_cast<std::size_t>(scene_.placeOf(parentInTree(rank)))].node;
+            layout.links.push_back(
+                DiagramLink::between({slot.node.rank, parent.rank}, slot.node, parent, true));
+        } else if (slot.parent != kNone && scene_.isPresent(slot.node.rank)) {
             layout.links.push_back(DiagramLink::between(
                 slot.link, slot.node, slots[static_cast<std::size_t>(slot.parent)].node, true));
+        }
     }
     // An outlier must be found before the subtree that also holds it.
     std::stable_partition(layout.nodes.begin(), layout.nodes.end(),
@@ -109,7 +118,7 @@ void TreeDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
         labels.reserve(link);
     }
     paintWorkers(painter, labels);
-    if (const DiagramNode* root = layout().nodeOf(0); root && root->count == 1)
+    if (const DiagramNode* root = layout().nodeOf(scene_.placeOf(0)); root && root->count == 1)
         labels.paint(painter, scene_.theme,
                      {{plan().mapReduce ? tr("Driver") : tr("Root")},
                       root->box,

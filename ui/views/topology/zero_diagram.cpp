@@ -157,24 +157,19 @@ class ZeroDiagram final : public Diagram {
     bool isHybrid() const { return groupSize() > 1 && groupSize() < workers_ && workers_ % groupSize() == 0; }
     /// False while a lesson asks the student to predict them.
     bool showsBytes() const { return scene_.hasRun() || scene_.showsPredictions; }
-    /// Ranks are renumbered when a worker leaves.
-    int presentRankOf(int rank) const {
-        return scene_.hasRun() ? scene_.run().places().rankAt(rank, scene_.moment()).value : rank;
-    }
     const RankMemory* memoryOf(int rank) const {
-        const auto index = static_cast<std::size_t>(presentRankOf(rank));
+        const auto index = static_cast<std::size_t>(scene_.rankAt(rank));
         return state_ && index < state_->memory.size() ? &state_->memory[index] : nullptr;
     }
 
     void followWorld() {
-        const int workers =
-            scene_.hasRun() ? scene_.run().places().workersAt(scene_.moment()) : scene_.workers();
+        const int workers = scene_.presentWorkers();
         if (workers_ == std::max(1, workers)) return;
         workers_ = std::max(1, workers);
         RunSpec spec = scene_.spec();
         spec.workers = workers_;
         for (WorkerOverride& own : spec.cluster.overrides)
-            own.worker = presentRankOf(static_cast<int>(own.worker));
+            own.worker = scene_.rankAt(static_cast<int>(own.worker));
         std::erase_if(spec.cluster.overrides,
                       [this](const WorkerOverride& own) { return own.worker < 0 || own.worker >= workers_; });
         try {
@@ -269,7 +264,7 @@ class ZeroDiagram final : public Diagram {
         paintNodeText(painter, scene_, nameBox, name, TextStyle::Title, theme.text,
                       sharesLine ? Qt::AlignLeft | Qt::AlignVCenter : Qt::AlignCenter);
         if (memory) {
-            state_->bands.paint(painter, theme, bands, presentRankOf(node.rank) % groupSize(),
+            state_->bands.paint(painter, theme, bands, scene_.rankAt(node.rank) % groupSize(),
                                 state_->replay.momentOf(node.rank));
             const QString peak = bytesText(static_cast<double>(memory->peak));
             const QColor ink = overflows ? theme.faultText : theme.mutedText;
@@ -330,7 +325,7 @@ class ZeroDiagram final : public Diagram {
     QString layerTip(int rank, MemoryKind kind, int layer) const {
         const ShardLayout& shards = state_->replay.layout();
         const std::int64_t all = shards.layer(layer).size();
-        const std::int64_t own = shards.chunk(layer, Rank{presentRankOf(rank)}).size();
+        const std::int64_t own = shards.chunk(layer, Rank{scene_.rankAt(rank)}).size();
         const QString heading =
             tr("%1 of %2")
                 .arg(memoryName(kind),

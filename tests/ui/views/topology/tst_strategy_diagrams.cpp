@@ -4,6 +4,7 @@
 #include <QSignalSpy>
 #include <QTest>
 #include <memory>
+#include <set>
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/data/data_files.h"
@@ -307,12 +308,23 @@ class TestStrategyDiagrams final : public QObject {
         QCOMPARE(colourOf(1, 0.2, 0.5), Theme::light().backwardInput);
     }
 
-    void gossip_followsAWorkerThatLeaves() {
-        store_->apply(std::vector<Event>{startOf(specOf(GossipAlgorithm{}, 4)), WorldChanged{{}, 0, 0, 4}});
-        store_->apply(std::vector<Event>{WorldChanged{{.at = at(1)}, 1, 5, 3}});
-        view_->grab();
-        QCOMPARE(layout().nodes.size(), std::size_t{3});
-        QVERIFY(layout().linkOf({2, 0}));
+    void survivors_keepTheirPlaces_andAreLinkedAnew() {
+        const std::vector<AlgorithmSpec> algorithms{
+            GossipAlgorithm{}, AllReduceAlgorithm{}, AllReduceAlgorithm{.collective = Collective::Tree},
+            AllReduceAlgorithm{.collective = Collective::HalvingDoubling}};
+        for (const AlgorithmSpec& algorithm : algorithms) {
+            store_->apply(std::vector<Event>{startOf(specOf(algorithm, 4)), WorldChanged{{}, 0, 0, 4}});
+            view_->grab();
+            const double before = layout().nodeOf(3)->box.center().x();
+            store_->apply(std::vector<Event>{FaultHappened{{.rank = Rank{1}, .at = at(0.5)}, FaultKind::Kill},
+                                             WorldChanged{{.at = at(1)}, 1, 5, 3}});
+            view_->grab();
+            QCOMPARE(layout().nodes.size(), std::size_t{4});
+            QVERIFY(std::abs(layout().nodeOf(3)->box.center().x() - before) < 20);
+            std::set<int> linked;
+            for (const DiagramLink& link : layout().links) linked.insert({link.link.from, link.link.to});
+            QCOMPARE(linked, std::set<int>({0, 2, 3}));
+        }
     }
 
     void localSgd_showsThePlaceInThePeriod_andTheDrift() {

@@ -1,0 +1,108 @@
+#include <cstdio>
+#include <stdexcept>
+
+#include "app/bench/bench.h"
+#include "app/room/room.h"
+#include "engine/events/event_sink.h"
+#include "engine/results/time_shares.h"
+
+namespace rondo::cli::paced_bench {
+
+namespace {
+
+constexpr int kWorkers = 4;
+
+struct PacedCase {
+    const char* name;
+    RunSpec spec;
+};
+
+/// The speeds are those that the window's This PC starts with.
+RunSpec pacedRun(const AlgorithmSpec& algorithm) {
+    RunSpec spec;
+    spec.runOn = RunOn::Processes;
+    spec.workers = kWorkers;
+    spec.data = DigitsData{1280, 64};
+    spec.model = MlpModel{.hidden = {64}};
+    spec.algorithm = algorithm;
+    spec.cluster.paced = spec.cluster.shaped = true;
+    spec.cluster.deviceGflops = 0.05;
+    spec.cluster.link.gbitPerS = 0.05;
+    spec.stop = {.steps = isBrief() ? 2 : 20};
+    return spec;
+}
+
+RunSpec pacedPipeline(ScheduleChoice schedule) {
+    RunSpec spec = pacedRun(PipelineAlgorithm{});
+    *stagesOf(spec) = {.schedule = schedule, .microBatches = 8, .cut = CutBy::Time};
+    spec.model = MlpModel{.hidden = {48, 192, 192, 192}};
+    return spec;
+}
+
+std::vector<PacedCase> pacedCases() {
+    RunSpec fixed = pacedPipeline(ScheduleChoice::GPipe);
+    fixed.cluster.times = {.forwardMs = 6, .backwardInputMs = 6, .backwardWeightMs = 6, .updateMs = 2};
+    RunSpec federated = pacedRun(FederatedAlgorithm{});
+    *clientsOf(federated) = {.clients = 20, .fraction = 0.2};
+    std::vector<PacedCase> cases{{"ring", pacedRun(AllReduceAlgorithm{})},
+                                 {"1F1B", pacedPipeline(ScheduleChoice::OneFOneB)}};
+    if (isSmallest()) return cases;
+    cases.insert(cases.end(), {{"GPipe", pacedPipeline(ScheduleChoice::GPipe)},
+                               {"GPipe, fixed times", fixed},
+                               {"parameter server", pacedRun(ParameterServerAlgorithm{})},
+                               {"gossip", pacedRun(GossipAlgorithm{})},
+                               {"ZeRO-3", pacedRun(ZeroAlgorithm{.stage = 3})},
+                               {"FedAvg", federated}});
+    return cases;
+}
+
+Report reportOfRun(const RunSpec& spec) {
+    NullSink sink;
+    RunControl control(kWorkers, spec.runOn == RunOn::Virtual);
+    Report report = trainAsSet(spec, control, sink).report;
+    if (report.status != RunState::Finished) throw std::runtime_error(report.error);
+    return report;
+}
+
+std::string rowText(const boost::json::value& row) {
+    std::string text =
+        formatText("%-20s %9.1f %9.1f %+8.1f%%", row.at("name").as_string().c_str(),
+                   1e3 * numberAt(row, "simulated_step_seconds"), 1e3 * numberAt(row, "paced_step_seconds"),
+                   100 * (numberAt(row, "ratio") - 1));
+    if (!row.at("paced_bubble").is_null())
+        text += formatText(" %15.1f%% %12.1f%%", 100 * numberAt(row, "simulated_bubble"),
+                           100 * numberAt(row, "paced_bubble"));
+    return text + (row.at("same_weights").as_bool() ? "" : "  The weights differ!");
+}
+
+}  // namespace
+
+static boost::json::object run() {
+    boost::json::array results;
+    for (const auto& [name, spec] : pacedCases()) {
+        std::fprintf(stderr, "%s …\n", name);
+        const Report simulated = reportOfRun(asSimulation(spec)), paced = reportOfRun(spec);
+        results.push_back(
+            {{"name", name},
+             {"simulated_step_seconds", simulated.seconds / static_cast<double>(simulated.steps)},
+             {"paced_step_seconds", paced.seconds / static_cast<double>(paced.steps)},
+             {"ratio", paced.seconds / simulated.seconds},
+             {"simulated_bubble", jsonNumber(timeSharesOf(simulated).bubble)},
+             {"paced_bubble", jsonNumber(timeSharesOf(paced).bubble)},
+             {"same_weights", paced.weightsSha256 == simulated.weightsSha256}});
+    }
+    return {{"workers", kWorkers}, {"results", std::move(results)}};
+}
+
+static std::string describe(const boost::json::value& r) {
+    std::string text = "                     simulated     paced     error simulated bubble  paced bubble\n";
+    for (const auto& row : r.at("results").as_array()) text += rowText(row) + '\n';
+    return text + formatText(
+                      "Milliseconds per step of %d workers: in simulated time, and on paced and shaped "
+                      "processes.",
+                      kWorkers);
+}
+
+const Measurement measurement{run, describe};
+
+}  // namespace rondo::cli::paced_bench

@@ -1,0 +1,103 @@
+// Real processes that are slowed down to a cluster. How close their times come is measured by `bench paced`.
+#include <QJsonObject>
+#include <QTest>
+
+#include "tests/support/exhaustive.h"
+#include "tests/support/programs/programs.h"
+#include "tests/support/test_main.h"
+
+namespace tst_paced_processes {
+
+using namespace rondo::test;
+
+namespace {
+
+QStringList run(const QStringList& settings) {
+    QStringList arguments{"run", kRuns + "welcome.json", "--json"};
+    const QStringList small{"workers=3",
+                            "batch=12",
+                            "data.train=360",
+                            "data.test=60",
+                            "evaluate_every=0",
+                            R"(stop={"steps":3})",
+                            R"(model={"kind":"mlp","hidden":[16,16]})",
+                            R"(cluster={"device_gflops":0.05,"link":{"gbit_per_s":0.05}})"};
+    for (const QString& setting : small + settings) arguments << "--set" << setting;
+    return arguments;
+}
+
+const QStringList kSlowed{"run_on=processes", "cluster.paced=true", "cluster.shaped=true"};
+const QString kFedAvg = R"(algorithm={"kind":"federated","clients":6,"fraction":0.5})";
+
+}  // namespace
+
+class TestPacedProcesses : public QObject {
+    Q_OBJECT
+  private Q_SLOTS:
+    void pacedRun_hasTheWeightsAndThePredictionOfItsSimulation_data() {
+        QTest::addColumn<QStringList>("settings");
+        const QString pipeline = R"(algorithm={"kind":"pipeline","schedule":"zb_h1","micro_batches":4})";
+        QTest::newRow("ring") << QStringList{};
+        QTest::newRow("server") << QStringList{R"(algorithm={"kind":"parameter_server"})"};
+        QTest::newRow("gossip") << QStringList{R"(algorithm={"kind":"gossip"})"};
+        QTest::newRow("FedAvg") << QStringList{kFedAvg};
+        QTest::newRow("ZeRO") << QStringList{R"(algorithm={"kind":"zero","stage":3})", "accumulation=2"};
+        QTest::newRow("pipeline") << QStringList{pipeline};
+        QTest::newRow("fixed times") << QStringList{
+            pipeline, R"(cluster.times={"forward_ms":3,"backward_input_ms":3,"message_ms":1})"};
+        QTest::newRow("split by speed")
+            << QStringList{"batch_split=speed", R"(cluster.overrides=[{"worker":1,"speed":0.5}])"};
+        QTest::newRow("compression") << QStringList{R"(compression={"kind":"top_k"})", "accumulation=3"};
+    }
+    void pacedRun_hasTheWeightsAndThePredictionOfItsSimulation() {
+        SKIP_UNLESS_SAMPLED(3);
+        QFETCH(QStringList, settings);
+        const Outcome simulated = call(run(settings + QStringList{"run_on=simulated"}));
+        const Outcome paced = call(run(settings + kSlowed));
+        QVERIFY2(simulated.code == 0, qPrintable(simulated.err));
+        QVERIFY2(paced.code == 0, qPrintable(paced.err));
+        QCOMPARE(paced.json()["weights_sha256"], simulated.json()["weights_sha256"]);
+        QCOMPARE(paced.json()["predicted"].toObject()["seconds"].toDouble(),
+                 simulated.json()["predicted"].toObject()["seconds"].toDouble(-1));
+        // No load can make it faster than its sleeps.
+        QVERIFY(paced.json()["seconds"].toDouble() > 0.8 * simulated.json()["seconds"].toDouble());
+    }
+
+    void speedsThatNoComputerReaches_areNotPassedOffAsKept() {
+        const Outcome outcome =
+            call(run(kSlowed + QStringList{"cluster.device_gflops=1e6", "cluster.link.gbit_per_s=1e5",
+                                           "cluster.link.latency_us=0", "stop.steps=10"}));
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonObject bottleneck = outcome.json()["bottleneck"].toObject();
+        QCOMPARE(bottleneck["kind"].toString(), QString("cpu"));
+        QVERIFY(bottleneck["text"].toString().startsWith("This PC cannot keep up"));
+    }
+
+    void impossibleSettings_areRefusedWithTheirCause_data() {
+        QTest::addColumn<QStringList>("settings");
+        QTest::addColumn<QString>("cause");
+        QTest::newRow("threads") << QStringList{"run_on=threads", "cluster.paced=true"}
+                                 << "cluster.paced: pacing needs run_on processes";
+        QTest::newRow("clients share a process")
+            << kSlowed + QStringList{kFedAvg, "workers=2"} << "workers: 2, expected at least 3";
+        QTest::newRow("clients with a memory share one")
+            << kSlowed + QStringList{kFedAvg, "algorithm.correction=scaffold"}
+            << "workers: 3, expected at least 6";
+        QTest::newRow("message time without shaping")
+            << QStringList{"run_on=processes", "cluster.paced=true", "cluster.times.message_ms=1"}
+            << "needs cluster.shaped";
+    }
+    void impossibleSettings_areRefusedWithTheirCause() {
+        QFETCH(QStringList, settings);
+        QFETCH(QString, cause);
+        const Outcome outcome = call(run(settings));
+        QCOMPARE(outcome.code, 2);
+        QVERIFY2(outcome.err.contains(cause), qPrintable(outcome.err));
+    }
+};
+
+RONDO_TEST(TestPacedProcesses)
+
+}  // namespace tst_paced_processes
+
+#include "tst_paced_processes.moc"

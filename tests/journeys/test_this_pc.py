@@ -1,0 +1,101 @@
+"""From Home to real workers on this PC. Usage: test_this_pc.py BUILD
+
+With RONDO_SCREENSHOTS=FOLDER, it saves a picture of each run there.
+"""
+import os
+import re
+import signal
+import subprocess
+import unittest
+from pathlib import Path
+
+from journey import Journey
+from PIL import ImageGrab
+
+
+def is_running(process):
+    try:
+        return Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
+class ThisPc(Journey):
+    def screenshot(self, name):
+        if folder := os.environ.get("RONDO_SCREENSHOTS"):
+            ImageGrab.grab(xdisplay=self.environment["DISPLAY"]).save(Path(folder) / f"{name}.png")
+
+    def step(self):
+        found = self.widgets(r".*[Ss]lowed.*(step|round) \d+.*", "TopBar")
+        return int(re.search(r"(?:step|round) (\d+)", found[0]["text"] + found[0]["accessibleDescription"])[1]) if found else 0
+
+    def await_steps(self, more):
+        first = self.until(self.step, "a step")
+        self.until(lambda: self.step() >= first + more, f"{more} more steps")
+
+    def watch(self, name, steps):
+        """Starts a run, and returns once loss, bandwidth and timeline are on the screen."""
+        self.click("Run", "TopBar")
+        self.await_steps(steps)
+        for view in ("CurveCanvas", "TopologyView", "TimelineView"):
+            self.assertTrue([each for each in self.widgets(path=f"/{view}(#\\w+)?$") if min(each["box"][2:]) > 100], view)
+        self.screenshot(name)
+
+    def stop(self):
+        self.click("Stop", "TopBar")
+        self.find(r"(Stopped|Finished) \(slowed\).*", "TopBar")
+        return self.replay(max(self.recordings(), key=os.path.getmtime))
+
+    def process_of(self, worker):
+        """Selects a worker of the ring with the keyboard, and reads its popover."""
+        picture = self.find(path="/TopologyView$")
+        self.xdotool("mousemove", picture["box"][0] + 12, picture["box"][1] + picture["box"][3] // 2, "click", 1)
+        self.xdotool("key", "Up", "Up", ("Up", "Right", "Down", "Left")[worker], "Return")
+        self.find(f"Worker {worker}", "Popover")
+        return int(re.search(r"\d+", self.find(r"Process id \d+.*", "Popover")["accessibleDescription"])[0])
+
+    def test_four_strategies_and_a_kill(self):
+        self.expected_problems = [re.compile(r"From step \d+ on, the run has [23] workers instead of [34] \(worker-[12] .*")]
+        self.start()
+        self.click("New experiment.*")
+        self.click("This PC")
+        self.watch("ring", 6)
+
+        self.click("Pause", "TopBar")  # so that a slow machine does not miss the end
+        first = self.process_of(1)
+        self.screenshot("popover")
+        self.click("Kill", "Popover")
+        self.xdotool("key", "Escape")
+        self.click("Resume", "TopBar")
+        self.until(lambda: not is_running(first), "the end of worker 1's process")
+        self.await_steps(3)
+        self.screenshot("ring-killed")
+
+        self.click("Pause", "TopBar")
+        os.kill(self.process_of(2), signal.SIGKILL)
+        self.xdotool("key", "Escape")
+        last = self.process_of(3)
+        self.xdotool("key", "Escape")
+        self.click("Resume", "TopBar")
+        self.await_steps(3)
+        self.screenshot("ring-killed-twice")
+        report = self.stop()
+        self.assertEqual([(fault["kind"], fault["worker"]) for fault in report["faults"]], [("kill", 1), ("kill", 2)])
+        self.until(lambda: not is_running(last), "the end of the other processes")
+
+        for tile, kind in (("Param. server", "parameter_server"), ("Federated", "federated"), ("Pipeline", "pipeline")):
+            self.click(re.escape(tile), "StrategyTiles")
+            self.watch(kind, 3)
+            settings = self.stop()["spec"]
+            self.assertEqual((settings["run_on"], settings["cluster"]["paced"], settings["algorithm"]["kind"]), ("processes", True, kind))
+
+        self.click("Run", "TopBar")
+        self.await_steps(1)
+        workers = [int(each) for each in subprocess.run(["pgrep", "-s", str(self.rondo.pid), "^worker-"], capture_output=True).stdout.split()]
+        self.assertEqual(len(workers), 4)
+        self.rondo.kill()
+        self.until(lambda: not any(map(is_running, workers)), "the end of the workers after that of the window")
+
+
+if __name__ == "__main__":
+    unittest.main()

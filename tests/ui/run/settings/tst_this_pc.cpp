@@ -1,0 +1,113 @@
+// This PC: real processes, at speeds at which a run can be watched.
+#include <QTest>
+
+#include "engine/results/step_preview.h"
+#include "engine/settings/run_spec_json.h"
+#include "tests/support/exhaustive.h"
+#include "tests/support/places.h"
+#include "tests/support/test_main.h"
+#include "ui/run/settings/presets.h"
+#include "ui/run/settings/settings_document.h"
+#include "ui/run/settings/this_pc.h"
+
+namespace tst_this_pc {
+
+using namespace rondo;
+using namespace rondo::ui;
+
+class TestThisPc : public QObject {
+    Q_OBJECT
+    static void chooseThisPc(SettingsDocument& document) {
+        document.change("run_on", boost::json::value(kThisPc), false);
+    }
+
+  private Q_SLOTS:
+    void everyStrategy_canBeFollowed_andLastsAbout20Seconds_data() {
+        QTest::addColumn<int>("strategy");
+        QTest::addColumn<bool>("thisPcFirst");
+        for (int strategy = 0; strategy < static_cast<int>(Strategy::Serving); ++strategy)
+            for (const bool first : {true, false})
+                if (static_cast<Strategy>(strategy) != Strategy::LargeModel)
+                    QTest::addRow("strategy %d, %s", strategy, first ? "afterwards" : "before")
+                        << strategy << first;
+    }
+    void everyStrategy_canBeFollowed_andLastsAbout20Seconds() {
+        QFETCH(int, strategy);
+        QFETCH(bool, thisPcFirst);
+        SettingsDocument document;
+        document.startNew();
+        if (thisPcFirst) chooseThisPc(document);
+        document.chooseStrategy(static_cast<Strategy>(strategy));
+        if (!thisPcFirst) chooseThisPc(document);
+        QVERIFY2(document.problems().empty(), qPrintable(document.problemText()));
+        const RunSpec& spec = document.validSpec();
+        QVERIFY(spec.runOn == RunOn::Processes && spec.cluster.paced && spec.cluster.shaped);
+        const Prediction prediction = predict(document.resolved());
+        const double seconds = prediction.seconds.value(),
+                     step = seconds / static_cast<double>(*prediction.steps);
+        QVERIFY2(seconds >= 12 && seconds <= 35 && step >= 0.1 && step <= 1.5,
+                 qPrintable(QString("%1 s in steps of %2 s").arg(seconds).arg(step)));
+    }
+
+    void itsSpeedsStay_forOtherStrategies_andForTheSimulation() {
+        SettingsDocument document;
+        document.startNew();
+        const RunSpec before = document.validSpec();
+        chooseThisPc(document);
+        const ClusterSpec slowed = document.validSpec().cluster;
+        QCOMPARE(slowed.deviceGflops / slowed.link.gbitPerS,
+                 before.cluster.deviceGflops / before.cluster.link.gbitPerS);
+        document.undoStack().undo();
+        QVERIFY(document.validSpec() == before);
+        document.undoStack().redo();
+        document.chooseStrategy(Strategy::ParameterServer);
+        QVERIFY(document.validSpec().cluster == slowed);
+        const RunSpec real = document.validSpec();
+        document.change("run_on", "simulated", false);
+        QVERIFY(document.validSpec() == asSimulation(real));
+    }
+
+    void aClassAndServing_areNotSlowed() {
+        SettingsDocument document;
+        document.startNew();
+        chooseThisPc(document);
+        document.chooseStrategy(Strategy::Serving);
+        QVERIFY(document.problems().empty() && !isSlowed(document.validSpec()));
+        document.chooseStrategy(Strategy::AllReduce);
+        QVERIFY(document.validSpec().cluster.paced);
+        document.change("run_on", "class", false);
+        QVERIFY(document.problems().empty() && !isSlowed(document.validSpec()));
+    }
+
+    void eachClientOfARound_getsAProcess() {
+        SettingsDocument document;
+        document.startNew();
+        chooseThisPc(document);
+        document.chooseStrategy(Strategy::Federated);
+        document.change("algorithm.fraction", 0.5, false);
+        QCOMPARE(document.validSpec().workers, 10);
+        document.change("workers", 3, false);
+        QVERIFY(document.problems().empty() && !isSlowed(document.validSpec()));
+        QVERIFY(document.adjustment().contains("Simulated"));
+    }
+
+    void everyExample_staysValid() {
+        int index = 0;
+        for (const Preset& preset : findPresets(QString::fromStdString(test::sourcePath("resources/runs")))) {
+            if (index++ % 6 != 0 && !test::exhaustive()) continue;
+            SettingsDocument document;
+            if (!document.open(preset.file, true)) continue;
+            const bool wasValid = document.problems().empty();
+            chooseThisPc(document);
+            QVERIFY2(!wasValid || document.problems().empty(),
+                     qPrintable(preset.file + document.problemText()));
+        }
+        QVERIFY(index > 0);
+    }
+};
+
+RONDO_TEST(TestThisPc)
+
+}  // namespace tst_this_pc
+
+#include "tst_this_pc.moc"
