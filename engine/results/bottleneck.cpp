@@ -111,7 +111,7 @@ class TrainingDiagnosis {
             explained += prediction_.delay->stepSeconds;
         }
         if (const double lag = lagBehindPace(); lag >= kLagAsCause * step_) return cannotKeepUp(lag);
-        const double coreWait = considerCoreWait(step_ - explained);
+        const double coreWait = idlesByDesign() ? 0 : considerCoreWait(step_ - explained);
         const bool waitsUnmeasured = sharesCores() && !measured_.coreWait;
         if (simulatesClass() && !outrunsSimulation) {
             if (traits_.mesh.pipeline == 1) considerStraggler(0);
@@ -119,12 +119,14 @@ class TrainingDiagnosis {
         } else if (!waitsUnmeasured && (!hasModelledTimes(spec_) || !hasDelay)) {
             // A stage's time depends on when it gets a core at least as much as on its layers.
             if (!sharesCores() || traits_.mesh.pipeline == 1) considerStraggler(coreWait);
-            const bool idlesAnyway = traits_.mesh.pipeline > 1 && !competeForCores();
-            considerWaiting(step_ - busiest_ - explained - (idlesAnyway ? 0 : coreWait));
+            considerWaiting(step_ - busiest_ - explained - coreWait);
         }
         Bottleneck found = longestCause(outrunsSimulation);
         if (waitsUnmeasured && found.kind == BottleneckKind::None)
             return {.cause = sharedCoresText() + ", and the time that they wait for one was not measured."};
+        if (idlesByDesign() && !spec_.cluster.paced && measured_.coreWait >= kLagAsCause &&
+            found.remark.empty())
+            found.remark = "The stages also wait for a core, because this PC is busy.";
         if (lagBehindPace() >= kLagAsRemark * step_)
             found.remark = "This PC barely keeps up with the chosen speeds, which costs " +
                            formatPercent(lagBehindPace() / step_) + '.';
@@ -204,6 +206,12 @@ class TrainingDiagnosis {
         const double computing = std::accumulate(computing_.begin(), computing_.end(), 0.0);
         return sharesCores() && computing > kBusyFraction * static_cast<double>(*prediction_.cores) * step_;
     }
+    /// True if the bubble takes half of a step or more on any computer, and this one has cores enough.
+    bool idlesByDesign() const {
+        const StagesSpec* stages = stagesOf(spec_);
+        return stages && stages->flushes() && stages->microBatches < traits_.mesh.pipeline &&
+               !competeForCores();
+    }
     std::string sharedCoresText() const {
         return counted(std::ssize(computing_), "worker") + " share " + counted(*prediction_.cores, "core");
     }
@@ -212,11 +220,13 @@ class TrainingDiagnosis {
     double considerCoreWait(double left) {
         if (!prediction_.cores || !measured_.coreWait || spec_.cluster.paced) return 0;
         const double seconds = std::min(*measured_.coreWait * step_, std::max(0.0, left));
-        longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds,
-                           competeForCores()
-                               ? sharedCoresText() + ", so they take turns on the CPU"
-                               : "The workers wait for a core, because other threads or programs "
-                                 "also need the CPU"});
+        std::string cause =
+            "The workers wait for a core, because other threads or programs also need the CPU";
+        if (competeForCores())
+            cause = sharedCoresText() + ", so they take turns on the CPU";
+        else if (sharesCores())
+            cause = sharedCoresText() + " with each other and with other programs, so they wait for the CPU";
+        longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds, cause});
         return seconds;
     }
 
@@ -311,6 +321,9 @@ class TrainingDiagnosis {
         // The gain from bandwidth is less than the time in transfers, which includes their latency.
         const bool bandwidth = delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
                                prediction_.delay->cause == delay.cause;
+        // Workers' waits for a core overlap in ways that only roughly add up.
+        constexpr double kMostOfStep = 0.75;
+        if (delay.kind == BottleneckKind::Cpu && fraction > kMostOfStep) return "This costs most of the time";
         const char* lead = bandwidth ? "Limited bandwidth costs " : "This costs ";
         std::string cost =
             (delay.kind == BottleneckKind::Bubble ? "It takes " : lead) + percentOfTime(fraction);

@@ -28,6 +28,7 @@ struct PastReader {
     std::optional<std::int64_t> firstStep = {}, workersChangedAt = {};
     std::int64_t steps = 0;
     bool pooledRows = false;
+    bool hasClients = false, renumbered = false;
 
     void take(const Event& event) {
         std::visit(Overloaded{
@@ -36,13 +37,18 @@ struct PastReader {
                        },
                        [this](const RunEnded& e) { pooledRows = recordedSchema(e).poolsPrivateRows(); },
                        [this](const RunBranched& e) { branches.push_back(e); },
-                       [this](const FaultHappened& e) { faults.push_back(e); },
+                       [this](const ClientsDescribed&) { hasClients = true; },
+                       [this](const FaultHappened& e) {
+                           // The branch has the first workers, for whom a later rank means another one.
+                           if (hasClients || !renumbered) faults.push_back(e);
+                       },
                        [this](const StepCompleted& e) {
                            steps = std::int64_t{e.step} + 1;
                            if (!firstStep) firstStep = steps;
                        },
                        [this](const WorldChanged& e) {
                            if (e.generation > 0 && !workersChangedAt) workersChangedAt = e.firstStep;
+                           renumbered = renumbered || (started && e.workers != started->workers);
                        },
                        [this](const Span& e) {
                            if (e.step == 0)

@@ -262,6 +262,9 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     report.steps = world_->totals().stepsCompleted();
     measure(std::move(shared.finishedWorlds), world_->numberedFigures(), world_->totals().samplesTrained());
     prediction_ = class_->finish(report, world_->figures());
+    // The run's time includes the recovery, which must not be taken for a computer that cannot keep up.
+    if (spec_.cluster.paced && world_->generation() > 0)
+        prediction_.seconds = prediction_.stepSeconds = std::nullopt;
     if (!failure) {
         World::Weights weights = world_->takeWeights();
         result_.weights = std::move(weights.whole);

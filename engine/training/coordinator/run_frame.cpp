@@ -481,7 +481,8 @@ std::string RunFrame::withKilledWorkers(const std::string& why) const {
         lost += "worker " + std::to_string(fault.stamp.rank.value) + " was killed before step " +
                 std::to_string(fault.step) + ", ";
     }
-    if (workers == 0 || traits_.hasClients()) return why;
+    const bool saysSo = why.find("cannot continue without") != std::string::npos;
+    if (workers == 0 || traits_.hasClients() || saysSo) return why;
     // The number of workers never changes on threads and in virtual time.
     const bool fixedWorkers = !cutsModel(spec_) && !traits_.sharding &&
                               (spec_.runOn == RunOn::Threads || spec_.runOn == RunOn::Virtual);

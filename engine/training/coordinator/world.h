@@ -159,6 +159,7 @@ class World {
     std::optional<Checkpoint> checkpointWithoutWorkers();
 
     std::int64_t plannedSteps() const { return planned_; }
+    std::uint32_t generation() const { return generation_; }
     const StepTotals& totals() const { return *totals_; }
     FiguresOfRanks figures() const;
     WorldFigures numberedFigures() const { return {static_cast<int>(spec_.workers), figures(), numbers_}; }

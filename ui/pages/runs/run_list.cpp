@@ -176,9 +176,9 @@ void RunList::themeChanged() {
     table_->setColumnHidden(RunListModel::Changed, theme().sparse);
     folder_->setVisible(!theme().sparse);
     const int em = theme().fontPixels;
-    table_->setColumnWidth(RunListModel::Name, (theme().sparse ? 18 : 26) * em);
-    table_->setColumnWidth(RunListModel::Date, 11 * em);
-    table_->setColumnWidth(RunListModel::Place, 12 * em);
+    table_->setColumnWidth(RunListModel::Name, (theme().sparse ? 18 : 21) * em);
+    table_->setColumnWidth(RunListModel::Date, 10 * em);
+    table_->setColumnWidth(RunListModel::Place, 11 * em);
     table_->setColumnWidth(RunListModel::Accuracy, 6 * em);
     table_->setColumnWidth(RunListModel::End, 7 * em);
     table_->setColumnWidth(RunListModel::Size, 6 * em);

@@ -170,9 +170,10 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
 
 QVariant RunListModel::headerData(int section, Qt::Orientation orientation, int role) const {
     if (orientation != Qt::Horizontal) return {};
-    const QString names[] = {tr("Name"),     tr("Started"), tr("Ran on"), tr("Changes from the previous run"),
+    const QString names[] = {tr("Name"),     tr("Started"), tr("Ran on"), tr("Changes"),
                              tr("Accuracy"), tr("Status"),  tr("Size")};
     if (role == Qt::DisplayRole) return names[section];
+    if (role == Qt::ToolTipRole && section == Changed) return tr("What differs from the previous run");
     if (role == Qt::TextAlignmentRole) return runAlignment(section);
     return {};
 }
