@@ -236,10 +236,13 @@ class TrainingDiagnosis {
         constexpr std::int64_t kMinSteps = 8;
         if (!spec_.cluster.paced || !measured_.coreWait) return 0;
         const double overrun = *measured_.coreWait * step_;
-        const bool comparable =
-            isRegular() || (measured_.faults.empty() && measured_.steps == prediction_.steps);
-        if (!comparable || measured_.steps < kMinSteps || !predictedStep() || traits_.skipsSteps())
-            return overrun;
+        if (!measured_.faults.empty() || measured_.steps < kMinSteps || traits_.skipsSteps()) return overrun;
+        if (measured_.steps == prediction_.steps && prediction_.seconds && predictionHolds())
+            return std::max(overrun, step_ - *prediction_.seconds / steps_);
+        const StagesSpec* stages = stagesOf(spec_);
+        const bool changesOverTime =
+            std::holds_alternative<DgcCompression>(spec_.compression) || (stages && stages->freezeLayers > 0);
+        if (!isRegular() || changesOverTime || !predictedStep()) return overrun;
         return std::max(overrun, step_ - *predictedStep());
     }
 

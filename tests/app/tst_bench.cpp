@@ -79,8 +79,8 @@ class TestBench : public QObject {
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonArray runs = outcome.json()["results"].toArray();
         QCOMPARE(runs.size(), exhaustive() ? 8 : 2);
-        for (const QJsonValue& run : runs)
-            QVERIFY(run["same_weights"].toBool() && run["ratio"].toDouble() > 0);
+        for (const auto& run : runs)
+            QVERIFY(run.toObject()["same_weights"].toBool() && run.toObject()["ratio"].toDouble() > 0);
         QVERIFY(runs[1]["paced_bubble"].toDouble() > 0);
     }
 

@@ -91,7 +91,8 @@ class ThisPc(Journey):
 
         self.click("Run", "TopBar")
         self.await_steps(1)
-        workers = [int(each) for each in subprocess.run(["pgrep", "-s", str(self.rondo.pid), "^worker-"], capture_output=True).stdout.split()]
+        listed = subprocess.run(["pgrep", "-s", str(self.rondo.pid), "^worker-"], capture_output=True, check=True).stdout
+        workers = [int(each) for each in listed.split()]
         self.assertEqual(len(workers), 4)
         self.rondo.kill()
         self.until(lambda: not any(map(is_running, workers)), "the end of the workers after that of the window")

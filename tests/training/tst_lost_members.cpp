@@ -158,6 +158,31 @@ class TestLostMembers : public QObject {
         QCOMPARE(pauses, 1);
     }
 
+    void workerThatReturns_getsItsNumberBack() {
+        struct Numbers final : EventSink {
+            std::vector<std::vector<std::int32_t>> byGeneration;
+            void publish(std::span<Event> batch) override {
+                for (const Event& event : batch)
+                    if (const auto* placed = std::get_if<WorkersPlaced>(&event))
+                        byGeneration.push_back(placed->numbers);
+            }
+        } numbers;
+        Coordinated run(runOf(AllReduceAlgorithm{}));
+        const MemberId leaver = run.pool.workers()[1];
+        run.pool.onCommand = [&](MemberId member, const RankCommand& order) {
+            if (member != run.pool.workers()[0]) return;
+            if (std::holds_alternative<EvaluationOver>(order) && numbers.byGeneration.size() == 1)
+                run.inbox.post({leaver, MemberLost{"", MemberLost::How::Left}});
+            if (std::holds_alternative<BeginWorld>(order) && numbers.byGeneration.size() == 2)
+                run.inbox.post({leaver, MemberJoined{}});
+        };
+        const Report report =
+            coordinateTraining(run.spec, run.control, numbers, run.pool, run.inbox, {}).report;
+        QCOMPARE(QString::fromStdString(report.error), QString());
+        QVERIFY(numbers.byGeneration ==
+                decltype(numbers.byGeneration)({{0, 1, 2, 3}, {0, 2, 3}, {0, 2, 3, 1}}));
+    }
+
     void remainingMembers_trainInTheLargestWorldThatTheSettingsAllow() {
         RunSpec spec = runOf(AllReduceAlgorithm{.collective = Collective::Hierarchical});
         spec.cluster.groups.size = 2;
