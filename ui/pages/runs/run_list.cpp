@@ -178,7 +178,7 @@ void RunList::themeChanged() {
     const int em = theme().fontPixels;
     table_->setColumnWidth(RunListModel::Name, (theme().sparse ? 18 : 21) * em);
     table_->setColumnWidth(RunListModel::Date, 10 * em);
-    table_->setColumnWidth(RunListModel::Place, 11 * em);
+    table_->setColumnWidth(RunListModel::Place, 12 * em);
     table_->setColumnWidth(RunListModel::Accuracy, 6 * em);
     table_->setColumnWidth(RunListModel::End, 7 * em);
     table_->setColumnWidth(RunListModel::Size, 6 * em);
