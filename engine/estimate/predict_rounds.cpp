@@ -176,7 +176,8 @@ std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::
     std::vector<std::string> titles;
     for (const std::string& name : names) {
         const bool isNumber = name.find_first_not_of("0123456789") == std::string::npos;
-        titles.push_back(isNumber ? "client " + (name.empty() ? std::to_string(titles.size()) : name) : name);
+        const std::string label = name.empty() ? std::to_string(titles.size()) : name;
+        titles.push_back(isNumber ? "client " + label : label);
     }
     return titles;
 }

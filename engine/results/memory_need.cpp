@@ -125,7 +125,7 @@ std::vector<MemoryNeed> memoryFor(const RunSpec& spec) {
 }
 
 std::optional<Problem> whyProcessesDoNotFit(const RunSpec& spec, double free) {
-    // A process has about 100 MB resident, but shares nine tenths of that with the others.
+    // A process's proportional set size: most of its resident memory is shared libraries.
     constexpr double kOwnBytesOfProcess = 10e6;
     if (!ranksAreProcesses(spec) || spec.runOn == RunOn::Lab) return std::nullopt;
     const auto sum = [](const std::vector<MemoryNeed>& needs) {

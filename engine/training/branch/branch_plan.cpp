@@ -39,7 +39,7 @@ struct PastReader {
                        [this](const RunBranched& e) { branches.push_back(e); },
                        [this](const ClientsDescribed&) { hasClients = true; },
                        [this](const FaultHappened& e) {
-                           // The branch has the first workers, for whom a later rank means another one.
+                           // After renumbering, a rank would name the wrong worker in the branch.
                            if (hasClients || !renumbered) faults.push_back(e);
                        },
                        [this](const StepCompleted& e) {

@@ -162,7 +162,7 @@ struct CheckpointFormat : PlainJson {
         newer(io, "epsilon", epsilon);
     }
     static void fields(auto& io, MaybeConst<WorldFigures> auto& world) {
-        auto& [workers, ranks, numbers] = world;  // a resumed run numbers its workers anew
+        auto& [workers, ranks, numbers] = world;  // a resumed run renumbers its workers
         io("workers", workers);
         io("ranks", ranks);
     }

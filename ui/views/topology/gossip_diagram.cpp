@@ -103,7 +103,7 @@ class GossipDiagram final : public Diagram {
 
     int allWorkers() const { return static_cast<int>(scene_.workerRanks().size()); }
 
-    /// Every worker keeps its position, but the graph is built anew among those that are in the run.
+    /// Every worker keeps its position, but the graph is rebuilt among those that are in the run.
     std::vector<GossipEdge> presentEdges() const {
         if (scene_.presentWorkers() == graph_.workers() && !scene_.isRegrouped()) return graph_.edges();
         if (algorithm_.graph == GraphKind::Edges) {
