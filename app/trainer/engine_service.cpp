@@ -14,6 +14,7 @@
 #include "app/trainer/run_files.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/atomic_file.h"
+#include "engine/base/platform/priority.h"
 #include "engine/data/data_files.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/settings/run_spec_json.h"
@@ -255,6 +256,8 @@ void EngineService::begin(const StartRun& start) {
     thread_ =
         std::thread([this, spec = *spec, branch = std::move(branch), events = std::move(events),
                      control = control_, options = std::move(options), ended = std::move(ended)]() mutable {
+            // The window's frames come first. Real runs keep their priority, since their times are measured.
+            if (spec.runOn == RunOn::Virtual && !options.phones) platform::lowerPriority();
             Outcome outcome;
             try {
                 outcome = std::make_shared<const TrainingResult>(

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "engine/base/platform/cores.h"
+#include "engine/base/platform/priority.h"
 #include "engine/base/scope_exit.h"
 
 namespace rondo {
@@ -32,12 +33,14 @@ auto deeperShare() {
 class SharedTask::Pool {
   public:
     /// It is never destroyed, so that no exit waits for its threads. A forked process begins with a new one.
+    /// Threads inherit their priority and cannot raise it, so those with a low one have a pool of their own.
     static Pool& instance() {
-        static Pool* pool = [] {
-            ::pthread_atfork(nullptr, nullptr, [] { pool = new Pool; });
-            return new Pool;
+        static Pool* pools = [] {
+            ::pthread_atfork(nullptr, nullptr, [] { pools = new Pool[2]; });
+            return new Pool[2];
         }();
-        return *pool;
+        thread_local const bool isLow = platform::hasLowPriority();
+        return pools[isLow ? 1 : 0];
     }
 
     /// A single task is left to its owner, which would otherwise only wait for another thread to do it.

@@ -5,6 +5,7 @@
 #include <QJsonValue>
 #include <utility>
 
+#include "engine/base/platform/priority.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::ui {
@@ -37,6 +38,8 @@ void SweepTrainer::launch(const RunSpec& spec, const QString& command, const QSt
     if (!settings.open(QIODevice::WriteOnly) || settings.write(text) != text.size() || !settings.flush())
         return Q_EMIT failed(settings.errorString());
     process_.start(engine_, QStringList{command, settings.fileName(), "--json"} + options, folder);
+    if (process_.pid() > 0 && spec.runOn == RunOn::Virtual)
+        platform::lowerPriority(static_cast<pid_t>(process_.pid()));
 }
 
 void SweepTrainer::onExit(const ChildProcess::Exit& exit) {
