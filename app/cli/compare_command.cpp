@@ -7,6 +7,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/results/run_comparison.h"
+#include "engine/results/run_names.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -226,10 +227,35 @@ json::object jsonOf(const Comparisons& all, const std::vector<std::string>& file
     return out;
 }
 
-std::string headOf(const std::string& letter, const RecordedRun& run) {
-    std::string text = letter + "  " + run.file + ": " + run.spec.name + '\n';
-    if (!run.report.error.empty()) text += wrapped(run.report.error, "   ");
-    for (const std::string& note : run.notes) text += wrapped(note, "   ");
+/// What compare introduces a run with.
+struct RunHead {
+    std::string file;
+    RunSpec spec;  ///< with the faults that the user injected
+    std::vector<std::string> notes;
+};
+
+/// A run without a name is called after its strategy. Runs with the same name are told apart by their
+/// changes.
+std::string headsOf(const std::vector<RunHead>& heads) {
+    std::vector<RunSpec> runs(heads.size());
+    std::ranges::transform(heads, runs.begin(), &RunHead::spec);
+    const std::vector<std::string> changes = namesOfRuns(runs);
+    std::string text;
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+        const auto hasThisStrategy = [&](const RunSpec& other) {
+            return strategyTitle(other) == strategyTitle(runs[i]);
+        };
+        std::string name = runs[i].name;
+        const bool isAmbiguous = std::ranges::count(runs, name, &RunSpec::name) > 1;
+        const bool isUntitled = name == RunSpec().name;
+        if (isUntitled)
+            name = std::ranges::all_of(runs, hasThisStrategy) || changes[i].empty() ? strategyTitle(runs[i])
+                                                                                    : "";
+        if ((isUntitled || isAmbiguous) && !changes[i].empty())
+            name += (name.empty() ? "" : " · ") + changes[i];
+        text += letterOf(i) + "  " + heads[i].file + ": " + name + '\n';
+        for (const std::string& note : heads[i].notes) text += wrapped(note, "   ");
+    }
     return text;
 }
 
@@ -245,10 +271,12 @@ int compareCommand(const CompareOptions& options) {
     std::vector<std::string> files{options.a, options.b};
     files.insert(files.end(), options.more.begin(), options.more.end());
     Comparisons all;
-    std::string heads;
+    std::vector<RunHead> heads;
     json::array notes;
     const auto introduce = [&](const RecordedRun& run) {
-        heads += headOf(letterOf(all.size()), run);
+        heads.push_back({run.file, withLiveFaults(run.spec, run.report.faults), run.notes});
+        if (!run.report.error.empty())
+            heads.back().notes.insert(heads.back().notes.begin(), run.report.error);
         for (const std::string& note : run.notes) notes.emplace_back(run.file + ": " + note);
     };
     const RecordedRun first = readRun(files.front());
@@ -259,7 +287,7 @@ int compareCommand(const CompareOptions& options) {
         introduce(other);
     }
     if (!options.json) {
-        print(withoutCommands(heads + '\n' + textOf(all), '\n'));
+        print(withoutCommands(headsOf(heads) + '\n' + textOf(all), '\n'));
         return kDone;
     }
     json::object out = jsonOf(all, files);

@@ -8,6 +8,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/results/learning_checks.h"
+#include "engine/settings/setting_words.h"
 
 namespace rondo {
 
@@ -63,9 +64,7 @@ class MetricClause {
 };
 
 std::string answerSentence(std::string text) {
-    if (text.front() >= 'a' && text.front() <= 'z')
-        text.front() = static_cast<char>(std::toupper(text.front()));
-    return text + '.';
+    return capitalised(std::move(text)) + '.';
 }
 
 /// "with the median", "without compression"
@@ -94,13 +93,6 @@ std::string flawClause(RunFlaw flaw, const RunSpec& spec) {
             break;
     }
     return {};
-}
-
-std::string joinedWithAnd(const std::vector<std::string>& parts) {
-    std::string text;
-    for (std::size_t i = 0; i < parts.size(); ++i)
-        text += (i == 0 ? "" : i + 1 == parts.size() ? " and " : ", ") + parts[i];
-    return text;
 }
 
 /// ": a factor of 2.6", where a ratio says more than the two values.

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/results/run_names.h"
 #include "engine/settings/released_names.h"
 
 namespace rondo {
@@ -211,8 +212,9 @@ json::object pairsJson(const std::vector<FigurePair>& pairs) {
 }  // namespace
 
 RunComparison compareRuns(const RecordedRun& a, const RecordedRun& b) {
-    return {settingDifferences(a.spec, b.spec), figuresOf(a, b), phasesOf(a, b), weightsOf(a, b),
-            timesOf(a, b)};
+    return {
+        settingDifferences(withLiveFaults(a.spec, a.report.faults), withLiveFaults(b.spec, b.report.faults)),
+        figuresOf(a, b), phasesOf(a, b), weightsOf(a, b), timesOf(a, b)};
 }
 
 json::object toJson(const RunComparison& comparison) {

@@ -198,7 +198,8 @@ std::string listName(const boost::json::array& items) {
     return text;
 }
 
-/// Acronyms and names keep their capitals.
+}  // namespace
+
 std::string asCommonNoun(std::string label) {
     constexpr std::array kNames{"Krum", "Adam", "Nesterov", "Gaussian", "Dirichlet", "Poisson", "Top-k"};
     const auto isCapital = [](char letter) { return letter >= 'A' && letter <= 'Z'; };
@@ -209,7 +210,20 @@ std::string asCommonNoun(std::string label) {
     return label;
 }
 
-}  // namespace
+std::string capitalised(std::string text) {
+    if (!text.empty() && text.front() >= 'a' && text.front() <= 'z')
+        text.front() = static_cast<char>(std::toupper(text.front()));
+    return text;
+}
+
+std::string joinedWithAnd(const std::vector<std::string>& parts) {
+    std::string text;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        if (i > 0) text += i + 1 == parts.size() ? " and " : ", ";
+        text += parts[i];
+    }
+    return text;
+}
 
 std::string genericPath(std::string_view path) {
     const std::size_t dot = path.find('.');
@@ -231,9 +245,7 @@ std::string optionName(std::string_view path, std::string_view option) {
         if (name.option == option && name.path == generic) return name.label;
     std::string words(option);
     std::ranges::replace(words, '_', ' ');
-    if (!words.empty())
-        words.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(words.front())));
-    return words;
+    return capitalised(words);
 }
 
 std::string valueName(const FormRow& row, const boost::json::value& value) {
@@ -255,6 +267,9 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
     if (const auto* ring = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
         row.path == "algorithm.kind" && ring && ring->collective == Collective::Ring)
         return "the ring";
+    if (row.path == "workers" && value.is_int64() &&
+        std::holds_alternative<PipelineAlgorithm>(spec.algorithm) && !serves(spec))
+        return counted(value.get_int64(), "stage");
     const std::string text = value.is_string() ? std::string(value.get_string()) : prettyPrint(value);
     std::string shown = asCommonNoun(valueName(row, value));
     for (const auto& [path, option, pattern] : kSettingPhrases) {

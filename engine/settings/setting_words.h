@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "engine/settings/form.h"
 
@@ -19,6 +20,12 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
 std::string placeName(const RunSpec& spec);
 /// "Real processes, slowed to 0.05 GFLOP/s and 50 Mbit/s"; empty unless the run is on slowed processes.
 std::string slowdownLabel(const RunSpec& spec);
+/// A label within a sentence. Acronyms and names keep their capitals.
+std::string asCommonNoun(std::string label);
+std::string capitalised(std::string text);
+/// "a, b and c"
+std::string joinedWithAnd(const std::vector<std::string>& parts);
+
 /// "micro-batch" for "micro-batches".
 std::string singularNoun(std::string noun);
 /// The path with `*` for each list index: "faults.*.kind".

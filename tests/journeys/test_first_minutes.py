@@ -58,7 +58,7 @@ class GettingStarted(InTheLab):
         self.await_end_of_run()
         self.assertGreaterEqual(self.correct_predictions(), 5)
         kept = self.recordings()
-        self.assertEqual([self.replay(file)["steps"] for file in kept], [60, 60], "the run on the screen and the one for the chart")
+        self.assertEqual([self.replay(file)["steps"] for file in kept], [60], "its copy for the chart is gone")
 
         self.move("Workers")
         self.find(".*3 workers.*4 workers.*", "PresetHint")

@@ -52,7 +52,7 @@ class OwnDemo(Journey):
         two, one = (float(number) / 1000 for number in re.findall(r"([\d.]+)\sms", answer))
         for shown, alternative in zip((one, two), json.loads(printed)["alternatives"], strict=False):
             self.assertAlmostEqual(shown / alternative["values"][0], 1, delta=0.006)
-        self.find(path="StepPairView")
+        self.find(path="/TimelineView$")
 
         self.xdotool("key", "F5")
         self.find("Press Page Down.*", "narration")

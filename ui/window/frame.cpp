@@ -81,12 +81,11 @@ bool Frame::hasSidePane() const {
 }
 
 void Frame::fillMenu(QMenu& menu) {
-    constexpr std::array kDigits{Qt::Key_1, Qt::Key_2, Qt::Key_3, Qt::Key_7, Qt::Key_6, Qt::Key_4, Qt::Key_5};
     const QTabBar& tabs = *parts_.bar->placeTabs();
     for (int i = 0; i < tabs.count(); ++i) {
         const auto place = static_cast<Place>(i);
         QAction* entry = menu.addAction(tabs.tabText(i), this, [this, place] { showPlace(place); });
-        QList<QKeySequence> keys{QKeyCombination(Qt::AltModifier, kDigits[static_cast<std::size_t>(i)])};
+        QList<QKeySequence> keys{QKeyCombination(Qt::AltModifier, static_cast<Qt::Key>(Qt::Key_1 + i))};
         if (place == Place::Home) keys << QKeySequence(Qt::CTRL | Qt::Key_Home);
         entry->setShortcuts(keys);
     }

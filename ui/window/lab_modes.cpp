@@ -14,6 +14,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
+#include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/settings_files.h"
@@ -32,18 +33,21 @@ LabModes::LabModes(Parts parts)
                                    parts_.starter, parts_.kept, parts_.program},
                                   this)),
       strip_(new VerdictStrip({parts_.lab, parts_.hint, parts_.panels.get<TopologyView>(), parts_.comparison,
-                               *pair_, parts_.kept, *answers_, parts_.document, parts_.store, parts_.focus})),
+                               *pair_, parts_.kept, *answers_, parts_.starter, parts_.document, parts_.store,
+                               parts_.focus})),
       runner_(new ExampleRunner(
           {parts_.form.questionPage(), parts_.hint, parts_.document, parts_.controller, parts_.starter,
            parts_.series, parts_.leftover, parts_.kept, *answers_, parts_.panels.get<CuriousPanel>()},
           this)),
       modes_{outside_, pair_} {
     connect(&parts_.files, &SettingsFiles::baselineWanted, runner_, &ExampleRunner::runBaseline);
-    connect(&parts_.panels.get<StepPairView>(), &StepPairView::pairCompleted, this, &LabModes::offerStepPair);
+    connect(&parts_.starter, &RunStarter::starting, this, &LabModes::showLiveRun);
     connect(answers_, &ExampleAnswers::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
-    connect(strip_, &VerdictStrip::outdatedChanged, &parts_.panels, &PanelTabs::setOutdated);
-    connect(strip_, &VerdictStrip::outdatedChanged, &parts_.transport, &Transport::setOutdated);
+    connect(strip_, &VerdictStrip::agreementChanged, this, [this](FormAgreement agreement) {
+        parts_.panels.setOutdated(agreement == FormAgreement::ResultsFaded);
+        parts_.transport.setAgreement(agreement);
+    });
     connectTransitions();
     for (const LabMode* mode : modes_) connect(mode, &LabMode::changed, this, &LabModes::refresh);
     connect(&parts_.controller, &RunController::stateChanged, this, &LabModes::refresh);
@@ -132,18 +136,16 @@ void LabModes::showDemo(bool isReplaced) {
     parts_.kept.setQuestion(demo.problems.empty() ? demo.question : ExampleQuestion());
     parts_.form.setExample(demo, isReplaced);
     parts_.hint.set(demo);
-    if (!isReplaced) return;
-    hasOfferedStepPair_ = false;
-    runner_->reset();
+    if (isReplaced) runner_->reset();
 }
 
-/// Only once, so that a user who goes back to the timeline can stay there.
-void LabModes::offerStepPair() {
+/// Both runs has nothing to show of a run until it has ended.
+void LabModes::showLiveRun() {
     LowerTabs& tabs = *parts_.panels.tabs();
-    QWidget* view = &parts_.panels.get<StepPairView>();
-    if (parts_.lab.isCompact() && parts_.kept.question().isAboutSpeed() && tabs.currentIndex() == 0 &&
-        tabs.indexOf(view) >= 0 && !std::exchange(hasOfferedStepPair_, true))
-        tabs.bringToFront(view);
+    const QWidget* pair = &parts_.panels.get<StepPairView>();
+    if (parts_.panels.featured().widget == pair) parts_.panels.feature({});
+    QWidget* timeline = &parts_.panels.get<TimelineView>();
+    if (tabs.currentWidget() == pair && tabs.indexOf(timeline) >= 0) tabs.bringToFront(timeline);
 }
 
 void LabModes::onOutsideShown() {

@@ -67,7 +67,7 @@ class LabModes final : public QObject {
     void beginExperiment(const QString& name);
     void onReplaced();
     void showDemo(bool isReplaced);
-    void offerStepPair();
+    void showLiveRun();
     void onOutsideShown();
     void resetPanels();
     void describeForm(LabLook& look) const;
@@ -79,7 +79,7 @@ class LabModes final : public QObject {
     VerdictStrip* const strip_;
     ExampleRunner* const runner_;
     const std::array<LabMode*, 2> modes_;  ///< above the form, the lowest first
-    bool hidesDemo_ = false, hasOfferedStepPair_ = false;
+    bool hidesDemo_ = false;
     bool nextServes_ = false;  ///< the task in the form, as it was shown last
 };
 

@@ -234,8 +234,7 @@ namespace {
 
 void showShortcuts(QWidget& window) {
     const std::pair<QString, QString> keys[] = {
-        {tr("Alt+1 to Alt+5"), tr("Go to Home, Course, Lab, Class or Runs")},
-        {tr("Alt+6, Alt+7"), tr("Go to Cluster or Planner")},
+        {tr("Alt+1 to Alt+7"), tr("Go to the pages, in the order of the top bar")},
         {tr("Planner: Ctrl+Enter"), tr("Open the selected plan in the Lab")},
         {tr("Ctrl+K"), tr("Search examples, lessons and the glossary")},
         {tr("Space"), tr("Run, pause or resume")},

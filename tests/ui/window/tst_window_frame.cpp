@@ -40,8 +40,8 @@ using namespace rondo::ui;
 
 namespace {
 
-constexpr std::array kPlaces{Place::Home, Place::Course,  Place::Lab,    Place::Class,
-                             Place::Runs, Place::Cluster, Place::Planner};  // by shortcut
+constexpr std::array kPlaces{Place::Home,    Place::Course, Place::Lab, Place::Planner,
+                             Place::Cluster, Place::Class,  Place::Runs};
 
 struct Listeners : QObject {
     static int of(const QAction& action) {

@@ -35,7 +35,7 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
         const QString recording = std::exchange(trainingFile_, {});
         const bool repeats = isRepeat(outcome.spec);
-        add({outcome, recording});
+        add({outcome, recording, true});
         if (!repeats) Q_EMIT addedInBackground(recording);
     });
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
@@ -72,6 +72,10 @@ const ExampleAnswers::Result* ExampleAnswers::current() const {
 }
 
 void ExampleAnswers::add(Result result) {
+    // A run in slow motion has caught up with its copy, which Runs need not list as well.
+    if (const Result* old = resultOf(result.outcome.spec);
+        old && old->isFromBackground && !result.recording.isEmpty() && old->recording != result.recording)
+        QFile::remove(old->recording);
     std::erase_if(results_,
                   [&](const Result& old) { return isSameRun(old.outcome.spec, result.outcome.spec); });
     results_.push_back(std::move(result));

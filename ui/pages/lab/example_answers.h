@@ -30,6 +30,7 @@ class ExampleAnswers final : public QObject {
     struct Result {
         RunOutcome outcome;
         QString recording = {};
+        bool isFromBackground = false;
     };
     ExampleAnswers(Parts parts, QObject* parent);
 

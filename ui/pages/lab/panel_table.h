@@ -53,8 +53,9 @@ struct Panel {
     std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< the copy's minimum size
     std::function<Sheet()> sheet;                               ///< its data, for a spreadsheet
     std::function<void(const QString& name)> showSection = {};
-    std::function<void(bool on)> setCompact = {};  ///< leaves out what an example's question does not need
-    bool needsRun = false;                         ///< it is empty without one
+    std::function<void(bool on)> setCompact = {};    ///< leaves out what an example's question does not need
+    std::function<void(bool on)> setPreparing = {};  ///< a run is about to begin
+    bool needsRun = false;                           ///< it is empty without one
     bool followsSettings = false;  ///< it never shows results of other settings as if they were the form's
     bool showsOutside = false;     ///< it needs no model, so it can show a script or trace
 };
@@ -77,6 +78,8 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
         made.setPreview = [widget](const ResolvedRun& next) { widget->setPreview(next.spec()); };
     if constexpr (requires { widget->setInvites(true); })
         made.setInvites = [widget](bool toRun) { widget->setInvites(toRun); };
+    if constexpr (requires { widget->setPreparing(true); })
+        made.setPreparing = [widget](bool on) { widget->setPreparing(on); };
     if constexpr (requires { widget->setPaused(true); })
         made.setPaused = [widget](bool on) { widget->setPaused(on); };
     if constexpr (requires { widget->setShowsPredictions(true); })

@@ -63,7 +63,9 @@ void RunPicture::refresh() {
         const QStringList names = kept_.previousNames(store_, hides);
         const QString name = names.size() > 2 ? names[1] : names.last();
         add(previous->excerpt, name.left(1).toUpper() + name.mid(1));
-        if (store_.hasRun()) label = differenceLabel(store_.spec(), previous->spec, hides, kept_.question());
+        if (store_.hasRun())
+            label =
+                differenceLabel(settingsAsRun(store_), previous->settingsAsRun(), hides, kept_.question());
         if (label.isEmpty()) label = tr("This run");
     }
     add({std::shared_ptr<void>(), &store_}, label);  // the window owns the store

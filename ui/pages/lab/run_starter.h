@@ -48,6 +48,8 @@ class RunStarter final : public QObject {
     void prepare(const std::function<void()>& begin);
     /// Whether a run can start: none is under way, and no class is watched.
     bool mayBegin() const;
+    /// Whether Rondo chose the settings of the latest run, such as a baseline or a branch.
+    bool isForComparison() const { return forComparison_; }
     const RunSpec& latest() const { return latest_; }
     /// Says that the settings in the form are not those of the run; empty if they are.
     QString note() const;

@@ -58,9 +58,8 @@ void StepPairView::takeStep() {
     for (const int rank : ranksOfStepPair(store_, origin, seconds))
         lanes.rows.push_back({.lane = sliceLane(store_, rank, origin, seconds)});
     if (lanes.rows.empty() || seconds <= 0) return;
-    steps_.push_back({store_.started()->unixMilliseconds, store_.spec(), std::move(lanes)});
+    steps_.push_back({store_.started()->unixMilliseconds, settingsAsRun(store_), std::move(lanes)});
     update();
-    if (steps_.size() == 2) Q_EMIT pairCompleted();
 }
 
 std::vector<const StepPairView::Step*> StepPairView::shownSteps() const {
@@ -118,7 +117,8 @@ void StepPairView::paintEvent(QPaintEvent* /*event*/) {
     paintTimelinePicture(painter, shown, unlabelled, 1, theme());
     for (std::size_t i = 0; i < steps.size(); ++i) {
         const TimelineRun& run = shown.runs[i];
-        const RunSpec &spec = steps[i]->spec, &other = i == 0 ? store_.spec() : steps[0]->spec;
+        const RunSpec& spec = steps[i]->spec;
+        const RunSpec other = i == 0 ? settingsAsRun(store_) : steps[0]->spec;
         const QString label = differenceLabel(spec, other, focus_.liarsHidden(), kept_.question()),
                       plain = i == 0 ? tr("Previous run") : tr("This run"),
                       time = durationText(steps[i]->lanes.seconds);

@@ -21,9 +21,6 @@ class StepPairView final : public Themed<QWidget> {
     /// The lanes with their places: none, the previous run's alone, or those of both runs.
     TimelinePicture picture() const;
 
-  Q_SIGNALS:
-    void pairCompleted();
-
   private:
     struct Step {
         qint64 begun = 0;  ///< identifies the run

@@ -60,9 +60,10 @@ void Transport::setOutside(const std::optional<Outside>& outside) {
     if (std::exchange(outside_, outside) != outside) refresh();
 }
 
-void Transport::setOutdated(bool on) {
-    outdated_ = on;
+void Transport::setAgreement(FormAgreement agreement) {
+    agreement_ = agreement;
     refreshStatus();
+    refreshName();
 }
 
 void Transport::restrictToOutside() {
@@ -119,16 +120,18 @@ void Transport::refreshStatus() {
         const bool isLive = store_.result() && !store_.over() && store_.result()->steps > 0;
         return bar_->setStatus({isLive ? tr("Live · step %L1").arg(store_.result()->steps) : tr("Running")});
     }
-    if (outdated_ && !controller_.busy()) return bar_->setStatus({tr("Not run yet")});
+    if (agreement_ == FormAgreement::ResultsFaded && !controller_.busy())
+        return bar_->setStatus({tr("Not run yet")});
     bar_->setStatus(runStatus(controller_, store_, series_.text()));
 }
 
-/// The form's settings name the run, unless the run on screen is a class's, a lesson's or part of a series.
+/// The form's settings name the run, unless the picture shows another one.
 void Transport::refreshName() {
     if (outside_) return bar_->runName()->setName(outside_->name, false);
     if (!leftoverRun_.isEmpty()) return bar_->runName()->setName(leftoverRun_, false);
     const bool lesson = lessonRun_ && controller_.source() == RunController::Source::Live;
-    const bool foreign = store_.hasRun() && (lesson || controller_.watching() || series_.underWay());
+    const bool foreign = store_.hasRun() && (lesson || controller_.watching() || series_.underWay() ||
+                                             agreement_ == FormAgreement::ShowsOtherRun);
     bar_->runName()->setName(foreign ? QString::fromStdString(store_.spec().name) : document_.name(),
                              !foreign);
 }

@@ -3,6 +3,7 @@
 #include <QMainWindow>
 #include <utility>
 
+#include "ui/pages/lab/form_agreement.h"
 #include "ui/pages/top_bar.h"
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/sources/run_controller.h"
@@ -28,8 +29,8 @@ class Transport final : public QObject {
     /// Sets the speed now or, during a live run, as soon as that has ended. It applies to all further runs,
     /// until the user chooses another. Each of them speeds up once its first step has been shown.
     void setNextSpeed(double factor);
-    /// Whether the run on the screen has other settings than the name beside its status.
-    void setOutdated(bool on);
+    void setAgreement(FormAgreement agreement);
+
     /// A script or trace, which has no live run to pause or step through.
     struct Outside {
         QString name;
@@ -67,7 +68,8 @@ class Transport final : public QObject {
     TopBar* bar_;
     QString leftoverRun_;
     std::optional<Outside> outside_;
-    bool lessonRun_ = false, speedInUse_ = false, outdated_ = false;
+    bool lessonRun_ = false, speedInUse_ = false;
+    FormAgreement agreement_ = FormAgreement::Agrees;
     double nextSpeed_ = 0;
     std::pair<QString, double> speedOfRecording_;  ///< its file, and the speed that the user chose for it
 };

@@ -4,6 +4,7 @@
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/run_pair.h"
+#include "ui/pages/lab/run_starter.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/comparison/run_column.h"
 #include "ui/views/panels/preset_hint.h"
@@ -70,16 +71,25 @@ void VerdictStrip::showSideBySide() {
     }
 }
 
-QStringList VerdictStrip::outdatedWordings() const {
+FormAgreement VerdictStrip::agreement() const {
+    if (!differs_) return FormAgreement::Agrees;
+    const bool asks = parts_.lab.isCompact() && !parts_.answers.isDisturbed();
+    if (asks || (!parts_.picture.showsRun() && parts_.store.over())) return FormAgreement::ResultsFaded;
+    return parts_.picture.showsRun() ? FormAgreement::ShowsOtherRun : FormAgreement::Agrees;
+}
+
+QStringList VerdictStrip::outdatedWordings(FormAgreement agreement) const {
     const auto shown = parts_.answers.shownSpec();
+    if (!shown || agreement == FormAgreement::Agrees) return {};
     const RunSpec& wanted = parts_.document.validSpec();
     const ExampleQuestion& question = parts_.kept.question();
-    if (!shown || isSameRun(*shown, wanted) || question.measures(Metric::ReconstructionError)) return {};
-    const QString plain = tr("The faded results are for the previous settings.");
+    const QString results =
+        agreement == FormAgreement::ResultsFaded ? tr("The faded results") : tr("These results");
+    const QString plain = tr("%1 are for the previous settings.").arg(results);
     const QString before = differencePhrase(*shown, wanted, parts_.focus.liarsHidden(), question),
                   next = differencePhrase(wanted, *shown, parts_.focus.liarsHidden(), question);
     if (before.isEmpty() || next.isEmpty()) return {plain};
-    const QString named = tr("The faded results are those with %1.").arg(before);
+    const QString named = tr("%1 are those with %2.").arg(results, before);
     if (!parts_.store.over()) return {named, plain};
     return {tr("%1 Press Run to get those with %2.").arg(named, next), named, plain};
 }
@@ -93,7 +103,10 @@ void VerdictStrip::compareRuns() {
                    ? ChangeOutcome::of(runs->second.run->outcome(), runs->first.run->outcome(),
                                        parts_.kept.question(), parts_.focus.liarsHidden())
                    : ChangeOutcome();
-    outdated_ = outdatedWordings();
+    const auto shown = parts_.answers.shownSpec();
+    differs_ = shown && !isSameRun(*shown, parts_.document.validSpec()) && !isOutside(parts_.store.spec()) &&
+               !parts_.kept.question().measures(Metric::ReconstructionError);
+    outdated_.clear();
     refresh();
 }
 
@@ -126,15 +139,19 @@ void VerdictStrip::refresh() {
     const ExampleAnswers& answers = parts_.answers;
     // A worker that the user has slowed down becomes the subject.
     const bool showsRun = parts_.picture.showsRun(), asks = parts_.lab.isCompact() && !answers.isDisturbed();
-    const bool faded = !outdated_.isEmpty() && (asks || (!showsRun && parts_.store.over()));
-    const bool isOutdated = faded && (asks ? !answers.comparesRuns() : parts_.line.note().isEmpty());
+    const FormAgreement now = agreement();
+    if (outdated_.isEmpty() || now != agreement_) outdated_ = outdatedWordings(now);
+    // A baseline or a branch differs from the form on purpose, so its outcome matters more.
+    const bool isOnPurpose = now == FormAgreement::ShowsOtherRun && parts_.starter.isForComparison();
+    const bool isOutdated = now != FormAgreement::Agrees && !isOnPurpose &&
+                            (asks ? !answers.comparesRuns() : parts_.line.note().isEmpty());
     // The grade of an exercise matters more than its speed.
     const bool compares = showsRun && !outcome_.wordings.isEmpty() && verdict.kind != VerdictKind::Grade;
     sideBySide_.setEnabled(asks ? answers.comparesRuns() && canStandSideBySide(answers.reference()) &&
                                       canStandSideBySide(answers.current())
                                 : showsRun && !outcome_.wordings.isEmpty());
-    // A predicted gain would give away the answer before the first change.
-    const bool spoils = asks && answers.count() < 2 && isAboutSpeed(verdict.kind);
+    // A remedy would give away the answer before the first change.
+    const bool spoils = asks && answers.count() < 2;
     // On a projector, the answer for all alternatives needs the whole line.
     const bool needsRoom =
         asks && answers.comparesRuns() && !answers.reference() && parts_.lab.theme().sparse;
@@ -153,7 +170,7 @@ void VerdictStrip::refresh() {
         parts_.line.setVerdict(verdict.wordings, verdict.alert ? Tone::Alert : Tone::Plain);
     else
         parts_.line.setVerdict({}, Tone::Plain);
-    if (std::exchange(wasOutdated_, faded) != faded) Q_EMIT outdatedChanged(faded);
+    if (std::exchange(agreement_, now) != now) Q_EMIT agreementChanged(now);
 }
 
 }  // namespace rondo::ui

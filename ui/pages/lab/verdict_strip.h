@@ -3,6 +3,7 @@
 #include <QAction>
 #include <QObject>
 
+#include "ui/pages/lab/form_agreement.h"
 #include "ui/views/comparison/outcome.h"
 
 namespace rondo::ui {
@@ -14,6 +15,7 @@ class LabPage;
 class PresetHint;
 class RemedyButton;
 class RunPair;
+class RunStarter;
 class SettingsDocument;
 class TopologyView;
 struct DiagramBanner;
@@ -32,6 +34,7 @@ class VerdictStrip final : public QObject {
         RunPair& pair;
         KeptRuns& kept;
         ExampleAnswers& answers;
+        const RunStarter& starter;
         const SettingsDocument& document;
         const RunStore& store;
         const Focus& focus;
@@ -42,13 +45,13 @@ class VerdictStrip final : public QObject {
     void setStandsInForPicture(bool on);
 
   Q_SIGNALS:
-    /// Whether the results on the screen belong to other settings than the form shows.
-    void outdatedChanged(bool outdated);
+    void agreementChanged(rondo::ui::FormAgreement agreement);
 
   private:
     void compareRuns();
     void showSideBySide();
-    QStringList outdatedWordings() const;
+    FormAgreement agreement() const;
+    QStringList outdatedWordings(FormAgreement agreement) const;
     void showAnswer(const DiagramBanner& verdict);
     void refresh();
 
@@ -56,8 +59,10 @@ class VerdictStrip final : public QObject {
     QAction sideBySide_;
     RemedyButton* button_;
     ChangeOutcome outcome_;
-    QStringList outdated_;  ///< the words that say so
-    bool standsIn_ = false, wasOutdated_ = false;
+    FormAgreement agreement_ = FormAgreement::Agrees;
+    QStringList outdated_;  ///< the words for it
+    bool differs_ = false;  ///< the run on the screen has other settings than the form
+    bool standsIn_ = false;
 };
 
 }  // namespace rondo::ui

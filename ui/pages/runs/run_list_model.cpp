@@ -80,8 +80,8 @@ QString RunListModel::differenceOf(std::size_t row) const {
                                      [](const RecordedRun& run) { return run.spec != nullptr; });
     if (before == runs_.end()) return kNotInFile;
     QString& words = differences_[{spec.get(), before->spec.get()}];
-    if (words.isEmpty()) words = differenceWords(*spec, *before->spec);
-    if (words.isEmpty()) words = tr("same settings");
+    if (words.isEmpty()) words = differenceLabel(*spec, *before->spec, false);
+    if (words.isEmpty()) words = isSameRun(*spec, *before->spec) ? tr("Same settings") : kNotInFile;
     return words;
 }
 

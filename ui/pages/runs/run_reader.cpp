@@ -6,6 +6,7 @@
 #include "engine/events/recording.h"
 #include "engine/events/recording_ends.h"
 #include "engine/results/report.h"
+#include "engine/results/run_names.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/views/curves/kept_runs.h"
@@ -36,6 +37,7 @@ void readFigures(RecordedRun& run) {
     run.end = ends->ended->state;
     const auto report = readReport(ends->ended->report);
     if (!report) return;
+    if (run.spec) run.spec = std::make_shared<const RunSpec>(withLiveFaults(*run.spec, report->faults));
     run.accuracy = report->testAccuracy;
     if (report->serving) run.latencyMs = report->serving->latencyMs.p95;
 }

@@ -21,13 +21,13 @@ struct RecordedRun {
     QDateTime changed;
 
     bool read = false;
-    QString problem;  ///< why nothing could be read
-    QString name;     ///< in its settings
-    std::shared_ptr<const RunSpec> spec;
-    QString algorithm;            ///< how its ranks are connected, in words
-    qint64 begun = 0;             ///< milliseconds since 1970
-    std::optional<RunState> end;  ///< how it ended
-    bool over = false;            ///< no program was still recording it
+    QString problem;                      ///< why nothing could be read
+    QString name;                         ///< in its settings
+    std::shared_ptr<const RunSpec> spec;  ///< with the faults that the user injected
+    QString algorithm;                    ///< how its ranks are connected, in words
+    qint64 begun = 0;                     ///< milliseconds since 1970
+    std::optional<RunState> end;          ///< how it ended
+    bool over = false;                    ///< no program was still recording it
     std::optional<double> accuracy;
     std::optional<double> latencyMs;  ///< within which 95 % were answered, of a run that answers requests
 

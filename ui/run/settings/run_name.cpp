@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "engine/model/large/gpu.h"
-#include "engine/model/named_models.h"
+#include "engine/results/run_names.h"
 #include "engine/spec/data_paths.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/field_text.h"
@@ -15,39 +15,6 @@
 #include "ui/tr.h"
 
 namespace rondo::ui {
-
-QString strategyTitleOf(const RunSpec& spec) {
-    const AlgorithmTraits traits = traitsOf(spec);
-    const QString variant = optionLabel("algorithm." + std::string(traits.variantKey), traits.variant);
-    switch (strategyOf(spec)) {
-        case Strategy::AllReduce:
-            return tr("%1 all-reduce").arg(variant);
-        case Strategy::ParameterServer:
-            return traits.synchrony == Synchrony::Synchronous    ? tr("Parameter server")
-                   : traits.synchrony == Synchrony::Asynchronous ? tr("Async parameter server")
-                                                                 : tr("SSP parameter server");
-        case Strategy::Gossip:
-            return tr("Gossip (%1)").arg(variant.toLower());
-        case Strategy::MapReduce:
-            return tr("MapReduce (%1)").arg(variant.toLower());
-        case Strategy::Pipeline:
-            return tr("%1 pipeline").arg(variant);
-        case Strategy::Hybrid:
-            return tr("3D parallelism");
-        case Strategy::Federated:
-            return tr("FedAvg");
-        case Strategy::FedSgd:
-            return tr("FedSGD");
-        case Strategy::Zero:
-            return tr("ZeRO-%1").arg(traits.sharding->stage);
-        case Strategy::LargeModel: {
-            const auto model = languageModelOf(spec.model);
-            return QString::fromUtf8(model ? titleOf(*model) : traits.title);
-        }
-        default:
-            return QString::fromStdString(std::string(traits.title));
-    }
-}
 
 namespace {
 
@@ -147,7 +114,7 @@ void addTrainingFeatures(const RunSpec& spec, QStringList& features) {
 
 /// All that is notable about a run, most important first.
 QStringList namePartsOf(const RunSpec& spec) {
-    QStringList parts{strategyTitleOf(spec), runSizeText(spec)};
+    QStringList parts{QString::fromStdString(strategyTitle(spec)), runSizeText(spec)};
     DataSpec data = spec.data;
     QStringList files;
     changePaths(data, [&](const std::string& path) {

@@ -10,9 +10,6 @@ namespace rondo::ui {
 /// an attack, which a lecturer may be hiding from the class.
 QString automaticName(const RunSpec& spec);
 
-/// The first part of that name: "Ring all-reduce".
-QString strategyTitleOf(const RunSpec& spec);
-
 /// Where a run's name comes from, which decides how long it lasts.
 enum class NameSource {
     Automatic,  ///< follows every change

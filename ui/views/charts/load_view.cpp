@@ -58,6 +58,10 @@ LoadView::LoadView(const RunStore& store, Focus& focus, QWidget* parent)
     });
 }
 
+void LoadView::setPreparing(bool on) {
+    if (std::exchange(isPreparing_, on) != on) update();
+}
+
 void LoadView::setKept(const KeptRuns& kept) {
     kept_ = &kept;
     connect(&kept, &KeptRuns::listChanged, this, [this] {
@@ -174,10 +178,10 @@ void LoadView::paintBand(QPainter& painter, Band band, const PlotFrame& frame) c
                      width() - 2 * margin, header);
     headerOf(band).paint(painter, row, theme());
     if (store_.serving().empty())
-        return paintEmptyPlot(
-            painter, QRectF(margin, frame.area.top(), row.width(), frame.area.height()),
-            store_.hasRun() ? tr("Waiting for the first response") : tr("Press Run to see this curve."),
-            theme());
+        return paintEmptyPlot(painter, QRectF(margin, frame.area.top(), row.width(), frame.area.height()),
+                              store_.hasRun() || isPreparing_ ? tr("Waiting for the first response")
+                                                              : tr("Press Run to see this curve."),
+                              theme());
     frame.paintAxes(
         painter, theme(),
         [last](double seconds, double step) {

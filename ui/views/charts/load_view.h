@@ -24,6 +24,7 @@ class LoadView final : public Themed<QWidget> {
     LoadView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     /// Also draws the previous run; `kept` must outlive the view.
     void setKept(const KeptRuns& kept);
+    void setPreparing(bool on);
     /// A row for each stretch of the run.
     Sheet sheet() const;
     QSize sizeHint() const override { return {theme().space(85), theme().space(85)}; }
@@ -53,6 +54,7 @@ class LoadView final : public Themed<QWidget> {
     const KeptRuns* kept_ = nullptr;
     Focus& focus_;
     QStringList previousNames_;
+    bool isPreparing_ = false;
 };
 
 }  // namespace rondo::ui

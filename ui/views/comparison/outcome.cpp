@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/shared_budget.h"
+#include "engine/results/run_names.h"
 
 namespace rondo::ui {
 
@@ -25,7 +26,7 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(MachineSeconds, complete && a.spec.requests == b.spec.requests);
     add(RequestsPerSecond, complete);
     add(BackdoorAccuracy, complete);
-    add(StepsToTarget, reached && clientsOf(a.spec));
+    add(StepsToTarget, reached && clientsOf(a.spec) && clientsOf(b.spec));
     add(SecondsToTarget, reached);
     // A run under attack is often stopped as soon as it has collapsed.
     add(TestAccuracy, !reached && !serving && (complete || a.spec.defence != b.spec.defence));
@@ -94,7 +95,12 @@ ChangeOutcome ChangeOutcome::of(const RunOutcome& changed, const RunOutcome& pre
             ? question.measure
             : measureBetween(changed, previous);
     if (measure.empty()) return {};
-    return of(measure, {{now.toStdString(), changed}, {before.toStdString(), previous}});
+    ChangeOutcome outcome = of(measure, {{now.toStdString(), changed}, {before.toStdString(), previous}});
+    const bool isExample = !question.phraseFor(changed.spec, previous.spec).empty();
+    if (const std::string caveat = sideEffectSentence(changed.spec, previous.spec);
+        !caveat.empty() && !isExample)
+        for (QString& wording : outcome.wordings) wording += u' ' + QString::fromStdString(caveat);
+    return outcome;
 }
 
 }  // namespace rondo::ui

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "engine/results/run_names.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -35,8 +36,8 @@ QString speedHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
                          : tr("A %1 takes about equally long in both runs.").arg(unit);
     const KeptRun &fast = *speedup > 1 ? b : a, &slow = *speedup > 1 ? a : b;
     const QString times = quantityLabel(ratio, Quantity::Times);
-    QString winner = differencePhrase(fast.spec, slow.spec, hideAttack),
-            loser = differencePhrase(slow.spec, fast.spec, hideAttack);
+    QString winner = differencePhrase(fast.settingsAsRun(), slow.settingsAsRun(), hideAttack),
+            loser = differencePhrase(slow.settingsAsRun(), fast.settingsAsRun(), hideAttack);
     // Two runs of a script may also differ in their code.
     if (winner.isEmpty() || loser.isEmpty() || isOutside(a.spec) || isOutside(b.spec)) {
         winner = &fast == &a ? tr("A") : tr("B");
@@ -87,7 +88,8 @@ ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQue
     std::ranges::sort(chart.xs);
     for (const KeptRun* run : {&a, &b}) {
         const QString letter = run == &a ? tr("A") : tr("B");
-        const QString label = differenceLabel(run->spec, (run == &a ? b : a).spec, hideAttack, question);
+        const QString label =
+            differenceLabel(run->settingsAsRun(), (run == &a ? b : a).settingsAsRun(), hideAttack, question);
         ChartSeries& series = chart.series.emplace_back(
             ChartSeries{label.isEmpty() ? letter : tr("%1 · %2").arg(letter, label), {}});
         for (const double seconds : chart.xs) series.values.push_back(accuracyAt(run->accuracy, seconds));
@@ -101,7 +103,9 @@ QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
     if (ofA.isEmpty() && ofB.isEmpty()) return tr("The settings are the same.");
     if (ofA.isEmpty() || ofB.isEmpty())
         return tr("Only %1 has %2.").arg(ofA.isEmpty() ? tr("B") : tr("A"), ofA + ofB);
-    return tr("Settings: %1 vs. %2.").arg(ofA, ofB);
+    return tr("Settings: %1 vs. %2. %3")
+        .arg(ofA, ofB, QString::fromStdString(sideEffectSentence(a, b)))
+        .trimmed();
 }
 
 QString pairWeightsText(const RunStore& a, const RunStore& b) {

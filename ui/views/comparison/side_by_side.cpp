@@ -146,7 +146,8 @@ void SideBySide::onLoaded() {
     showAccuracy(pairAccuracyChart(*a, *b, question_, hideAttack));
     const bool secret = hideAttack && (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
     if (!secret && question_.phraseFor(a->spec, b->spec).empty())
-        headlines.prepend(headlines.first() + u' ' + pairSettingsText(a->spec, b->spec));
+        headlines.prepend(headlines.first() + u' ' +
+                          pairSettingsText(a->settingsAsRun(), b->settingsAsRun()));
     headline_->setWordings(headlines);
     QStringList results =
         pairResultWordings(*a, *b, pairWeightsText(columns_[0]->store(), columns_[1]->store()));

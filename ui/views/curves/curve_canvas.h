@@ -26,9 +26,10 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     struct Settings {
         PlotOptions options;
         bool logarithmic = false;
-        bool shapeOnly = false;  ///< the model does not learn, so progress is plotted instead
-        QString axisTitle;       ///< written below the plots, if no control names the axis
-        bool fewPlots = false;   ///< at most two, and high enough to be read
+        bool shapeOnly = false;    ///< the model does not learn, so progress is plotted instead
+        QString axisTitle;         ///< written below the plots, if no control names the axis
+        bool fewPlots = false;     ///< at most two
+        bool isPreparing = false;  ///< a run is about to begin
     };
     /// Everything that is drawn, laid out for the present size.
     struct Scene {

@@ -118,9 +118,8 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
     const double stripHeight = std::max(header + labels + 3 * line, space.height() / 3);
     const bool rateStrip =
         sideBySide && space.height() >= 2 * stripHeight && std::erase(quantities, CurveQuantity::Rate) > 0;
-    const double fit =
-        sideBySide ? space.width() / theme().space(58)
-                   : (space.height() - labels) / (header + (settings_.fewPlots ? 6 : 2.5) * line + gap);
+    const double fit = sideBySide ? space.width() / theme().space(58)
+                                  : (space.height() - labels) / (header + 2 * line + gap);
     quantities.resize(std::clamp<std::size_t>(static_cast<std::size_t>(std::max(0.0, fit)), 1,
                                               theme().sparse || settings_.fewPlots
                                                   ? std::min<std::size_t>(2, quantities.size())

@@ -91,11 +91,10 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
     if (scene_.current.empty() && scene_.compared.empty()) {
         const QRectF well(QPointF(chart.header.left(), area.top()),
                           QPointF(chart.header.right(), area.bottom()));
-        paintEmptyPlot(painter, well,
-                       store_.over()     ? tr("The run ended before its first step.")
-                       : store_.hasRun() ? tr("Waiting for the first step")
-                                         : tr("Press Run to see this curve."),
-                       theme());
+        QString reason = tr("Press Run to see this curve.");
+        if (store_.hasRun() || settings_.isPreparing) reason = tr("Waiting for the first step");
+        if (store_.over()) reason = tr("The run ended before its first step.");
+        paintEmptyPlot(painter, well, reason, theme());
     }
     if (!store_.steps().empty() && &chart == &scene_.charts.front()) {
         const auto pixelOf = [&](double seconds) { return chart.frame.xOf(xOfMoment(seconds)); };

@@ -73,6 +73,7 @@ void CurvePlot::themeChanged() {
 void CurvePlot::setKept(const KeptRuns& kept) {
     kept_ = &kept;
     canvas_->setKept(kept);
+    connect(&kept, &KeptRuns::changed, this, &CurvePlot::apply);
     connect(&kept, &KeptRuns::previousForgotten, this, [this] {
         chosenAxis_.reset();
         apply();
@@ -101,6 +102,8 @@ void CurvePlot::setBranchAction(QAction& branch) {
     branch_ = addLink({}, branch);
     branch_->setObjectName(QStringLiteral("branchLink"));
     branch_->setAccessibleName(tr("Branch from here"));
+    branchAction_ = &branch;
+    connect(&branch, &QAction::enabledChanged, this, &CurvePlot::fitBranchLink);
     canvas_->setBranchAction(branch);
     fitBranchLink();
 }
@@ -108,7 +111,7 @@ void CurvePlot::setBranchAction(QAction& branch) {
 /// The link is shortened, and then left out, if the other controls need its room.
 void CurvePlot::fitBranchLink() {
     if (!branch_) return;
-    branch_->show();
+    branch_->setVisible(branchAction_->isEnabled());
     for (const QString& text : {tr("Branch from here"), tr("Branch")}) {
         branch_->setText(text);
         controls_->layout()->invalidate();
@@ -123,6 +126,10 @@ void CurvePlot::resizeEvent(QResizeEvent*) {
 
 void CurvePlot::setPreview(const RunSpec& next) {
     if (std::exchange(nextIsShapeOnly_, next.weights.modelled) != next.weights.modelled) apply();
+}
+
+void CurvePlot::setPreparing(bool on) {
+    if (std::exchange(isPreparing_, on) != on) apply();
 }
 
 void CurvePlot::setCompact(bool on) {
@@ -158,7 +165,25 @@ bool CurvePlot::isShapeOnly() const {
     return store_.hasRun() ? store_.spec().weights.modelled : nextIsShapeOnly_;
 }
 
+std::vector<const RunSpec*> CurvePlot::drawnRuns() const {
+    std::vector<const RunSpec*> runs;
+    if (store_.hasRun()) runs.push_back(&store_.spec());
+    if (!kept_) return runs;
+    if (const auto previous = kept_->previous(store_)) runs.push_back(&previous->spec);
+    for (const KeptRuns::Entry& entry : kept_->entries())
+        if (entry.shown) runs.push_back(&entry.run->spec);
+    return runs;
+}
+
+bool CurvePlot::mixesStepsAndRounds() const {
+    const std::vector<const RunSpec*> runs = drawnRuns();
+    const auto inRounds = std::ranges::count_if(runs, [](const RunSpec* run) { return clientsOf(*run); });
+    return inRounds > 0 && inRounds < std::ssize(runs);
+}
+
 Along CurvePlot::automaticAxis() const {
+    // An epoch has the same samples in all runs, whereas Rondo may have given them other hardware.
+    if (mixesStepsAndRounds()) return Along::Epochs;
     // A change to the cluster leaves the loss of every step as it was, so only time shows its effect.
     const auto previous = kept_ ? kept_->previous(store_) : nullptr;
     if (!previous || !store_.hasRun()) return Along::Steps;
@@ -178,8 +203,10 @@ Along CurvePlot::automaticAxis() const {
 void CurvePlot::offerAxes() {
     const RunSpec* spec = store_.hasRun() ? &store_.spec() : nullptr;
     axis_->clear();
-    axis_->addItem(spec && traitsOf(*spec).hasClients() ? tr("Rounds") : tr("Steps"),
-                   static_cast<int>(Along::Steps));
+    const std::vector<const RunSpec*> runs = drawnRuns();
+    if (!mixesStepsAndRounds())
+        axis_->addItem(!runs.empty() && clientsOf(*runs.front()) ? tr("Rounds") : tr("Steps"),
+                       static_cast<int>(Along::Steps));
     axis_->addItem(tr("Seconds"), static_cast<int>(Along::Seconds));
     if (!spec || !isOutside(*spec)) axis_->addItem(tr("Epochs"), static_cast<int>(Along::Epochs));
     if (!spec || !isRealJob(spec->origin)) axis_->addItem(tr("Bytes"), static_cast<int>(Along::Bytes));
@@ -189,12 +216,14 @@ void CurvePlot::apply() {
     const bool shapeOnly = isShapeOnly();
     const QSignalBlocker quiet(axis_);
     offerAxes();
-    const Along wanted = shapeOnly ? Along::Seconds : chosenAxis_ ? *chosenAxis_ : automaticAxis();
+    const bool offersChosen = chosenAxis_ && axis_->findData(static_cast<int>(*chosenAxis_)) >= 0;
+    Along wanted = offersChosen ? *chosenAxis_ : automaticAxis();
+    if (shapeOnly) wanted = Along::Seconds;
     axis_->setCurrentIndex(std::max(0, axis_->findData(static_cast<int>(wanted))));
     const auto along = static_cast<Along>(axis_->currentData().toInt());
     axis_->setVisible(!shapeOnly && !exported_);
     for (QToolButton* toggle : {log_, smooth_})
-        toggle->setVisible(!shapeOnly && !exported_ && !theme().sparse);
+        toggle->setVisible(!shapeOnly && !exported_ && !theme().sparse && !drawnRuns().empty());
     fitBranchLink();
     const QString title = along != Along::Seconds ? axis_->currentText()
                           : store_.virtualTime()  ? tr("Simulated time")
@@ -203,7 +232,8 @@ void CurvePlot::apply() {
                           log_->isChecked(),
                           shapeOnly,
                           exported_ || shapeOnly || compact_ ? title : QString(),
-                          compact_});
+                          compact_,
+                          isPreparing_});
 }
 
 }  // namespace rondo::ui

@@ -34,6 +34,7 @@ class CurvePlot final : public Themed<QWidget> {
     /// The same, and also at the time cursor.
     void setBranchAction(QAction& branch);
     void setPreview(const RunSpec& next);
+    void setPreparing(bool on);
     /// Leaves out the controls, and shows fewer and larger plots.
     void setCompact(bool on);
 
@@ -62,6 +63,8 @@ class CurvePlot final : public Themed<QWidget> {
     void fitBranchLink();
     void makeControls();
     bool isShapeOnly() const;
+    std::vector<const RunSpec*> drawnRuns() const;
+    bool mixesStepsAndRounds() const;
     Along automaticAxis() const;
     void offerAxes();
     void apply();
@@ -69,12 +72,13 @@ class CurvePlot final : public Themed<QWidget> {
     const RunStore& store_;
     const KeptRuns* kept_ = nullptr;
     std::optional<Along> chosenAxis_;
-    bool nextIsShapeOnly_ = false, exported_ = false, compact_ = false;
+    bool nextIsShapeOnly_ = false, exported_ = false, compact_ = false, isPreparing_ = false;
     CurveCanvas* canvas_;
     QWidget* controls_;
     QComboBox* axis_;
     QToolButton *log_, *smooth_;
     QPushButton* branch_ = nullptr;
+    const QAction* branchAction_ = nullptr;
 };
 
 }  // namespace rondo::ui

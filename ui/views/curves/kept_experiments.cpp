@@ -4,11 +4,30 @@
 #include <map>
 #include <utility>
 
+#include "engine/results/run_names.h"
 #include "ui/kit/run_style.h"
 #include "ui/run/store/run_excerpt.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
+
+namespace {
+
+bool isComplete(const KeptRun& run) {
+    return run.ending.state != RunState::Stopped;
+}
+
+/// A simulation that was stopped early is the beginning of a complete one with the same settings.
+bool repeatEachOther(const KeptRun& a, const KeptRun& b) {
+    if (!isSameRun(a.spec, b.spec) || a.faults.size() != b.faults.size() ||
+        !isSameRun(a.settingsAsRun(), b.settingsAsRun()))
+        return false;
+    if (a.spec.runOn == RunOn::Virtual && !isOutside(a.spec) && isComplete(a) != isComplete(b)) return true;
+    return std::ranges::all_of(std::array{Metric::Seconds, Metric::Steps, Metric::TrainLoss},
+                               [&](Metric metric) { return a.metrics[metric] == b.metrics[metric]; });
+}
+
+}  // namespace
 
 void KeptRuns::archive() {
     removed_.clear();
@@ -36,6 +55,11 @@ void KeptRuns::forgetPrevious() {
 
 void KeptRuns::setRemembers(bool on) {
     if (std::exchange(remembers_, on) != on) forgetPrevious();
+}
+
+void KeptRuns::setQuestion(const ExampleQuestion& question) {
+    question_ = question;
+    named_.clear();
 }
 
 void KeptRuns::setHidesAttack(bool on) {
@@ -91,7 +115,7 @@ void KeptRuns::follow(const RunStore& store) {
     connect(&store, &RunStore::changed, this, [this, &store](const RunStore::Changes& changes) {
         if (changes.reset) storeIsForeign_ = false;
         if (changes.state && store.over() && !storeIsForeign_ && remembers_) remember(store);
-        if (changes.reset || changes.state) relist();
+        if (changes.reset || changes.state || changes.has<FaultHappened>()) relist();
     });
 }
 
@@ -107,15 +131,15 @@ void KeptRuns::remember(const RunStore& store) {
 }
 
 void KeptRuns::record(KeptRun run) {
-    const auto isRepeated = [&run](const auto& other) {
-        return isSameRun(other->spec, run.spec) &&
-               std::ranges::all_of(
-                   std::array{Metric::Seconds, Metric::Steps, Metric::TrainLoss},
-                   [&](Metric metric) { return other->metrics[metric] == run.metrics[metric]; });
-    };
     if (std::ranges::count(history_, run.begun, &KeptRun::begun) > 0) return;
-    if (const auto twin = std::ranges::find_if(history_, isRepeated); twin != history_.end()) {
-        if ((*twin)->begun > run.begun) return drop(run.begun);
+    const auto twin =
+        std::ranges::find_if(history_, [&](const auto& other) { return repeatEachOther(*other, run); });
+    if (twin != history_.end()) {
+        // The run that the user has watched is preferred to its copy from the background.
+        const auto rank = [this](const KeptRun& one) {
+            return std::tuple(isComplete(one), latest_ && latest_->begun == one.begun, one.begun);
+        };
+        if (rank(**twin) > rank(run)) return drop(run.begun);
         drop((*twin)->begun);
     }
     const auto later = std::ranges::upper_bound(history_, run.begun, {}, &KeptRun::begun);
@@ -138,34 +162,74 @@ std::shared_ptr<const KeptRun> KeptRuns::previous(const RunStore& store) const {
     return run && (!store.hasRun() || run->spec.origin == store.spec().origin) ? run : nullptr;
 }
 
+namespace {
+
+RunSpec settingsToName(RunSpec spec, bool hideAttack) {
+    spec.name.clear();
+    if (!hideAttack) return spec;
+    spec.attack = NoAttack{};
+    spec.liars = {};
+    return spec;
+}
+
+}  // namespace
+
+void KeptRuns::nameRuns() {
+    std::vector<RunSpec> runs;
+    const auto add = [&](RunSpec spec) {
+        spec = settingsToName(std::move(spec), hidesAttack_);
+        if (std::ranges::count(runs, spec) == 0) runs.push_back(std::move(spec));
+    };
+    for (const auto& run : history_) add(run->settingsAsRun());
+    if (followed_ && followed_->hasRun()) add(settingsAsRun(*followed_));
+    if (runs != named_) names_ = namesOfRuns(runs, question_);
+    named_ = std::move(runs);
+}
+
+QString KeptRuns::nameAmongRuns(const RunSpec& settingsAsRun) const {
+    const auto found = std::ranges::find(named_, settingsToName(settingsAsRun, hidesAttack_));
+    if (found == named_.end()) return {};
+    return QString::fromStdString(names_[static_cast<std::size_t>(found - named_.begin())]);
+}
+
 QStringList KeptRuns::previousNames(const RunStore& store, bool hideAttack) const {
     const QString plain = tr("previous run");
     const auto before = previous(store);
     if (!before || !store.hasRun()) return {plain};
-    const QString label = differenceLabel(before->spec, store.spec(), hideAttack, question_);
+    const RunSpec earlier = before->settingsAsRun(), now = settingsAsRun(store);
+    const QString label = differenceLabel(earlier, now, hideAttack, question_);
+    if (label.isEmpty())
+        return isSameRun(earlier, now) ? QStringList{tr("previous run: same settings"), plain}
+                                       : QStringList{plain};
+    const QString name = hideAttack == hidesAttack_ ? nameAmongRuns(earlier) : QString();
     // The verdict may quote a complete run of these settings, which was made in the background.
-    const bool wasStopped = before->ending.state == RunState::Stopped;
-    if (!label.isEmpty())
-        return {tr("%1 (%2)").arg(label, wasStopped ? tr("stopped early") : plain), label, plain};
-    if (before->spec.attack != store.spec().attack || before->spec.liars != store.spec().liars)
-        return {plain};
-    return {tr("previous run: same settings"), plain};
+    const QString role = isComplete(*before) ? plain : tr("stopped early");
+    return {tr("%1 (%2)").arg(name.isEmpty() ? label : name, role), label, plain};
+}
+
+std::shared_ptr<const KeptRun> KeptRuns::inHistory(const std::shared_ptr<const KeptRun>& run) const {
+    const auto twin =
+        std::ranges::find_if(history_, [&](const auto& other) { return repeatEachOther(*other, *run); });
+    return twin == history_.end() || (*twin)->begun == run->begun ? run : *twin;
 }
 
 void KeptRuns::relist() {
     constexpr int kCurrentId = std::numeric_limits<int>::max();
+    nameRuns();
     std::vector<Entry> pair;
-    const auto add = [&](int id, int slot, const std::shared_ptr<const KeptRun>& run, const RunSpec& other,
-                         const QString& plain) {
-        const QString label = differenceLabel(run->spec, other, hidesAttack_, question_);
+    const auto add = [&](int id, int slot, const std::shared_ptr<const KeptRun>& run, const QString& plain) {
+        const QString name = nameAmongRuns(run->settingsAsRun());
         if (!has(*run))
-            pair.push_back({id, slot, label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()),
-                            true, false, run});
+            pair.push_back({id, slot, name.isEmpty() ? plain : tr("%1 (%2)").arg(name, plain.toLower()), true,
+                            false, run});
     };
     if (const auto before = followed_ && followed_->hasRun() ? previous(*followed_) : nullptr) {
-        add(kCurrentId - 1, RunStyle::kPreviousSlot, before, followed_->spec(), tr("Previous run"));
-        if (latest_ && latest_->isIn(*followed_) && followed_->over())
-            add(kCurrentId, RunStyle::kCurrentSlot, latest_, before->spec, tr("This run"));
+        const bool isOver = latest_ && latest_->isIn(*followed_) && followed_->over();
+        // A run that has been repeated on the screen is listed twice on purpose.
+        const bool isRepeated = isOver && repeatEachOther(*before, *latest_);
+        add(kCurrentId - 1, RunStyle::kPreviousSlot, isRepeated ? before : inHistory(before),
+            tr("Previous run"));
+        if (isOver) add(kCurrentId, RunStyle::kCurrentSlot, latest_, tr("This run"));
     }
     listed_ = entries_;
     listHistory(pair);
@@ -173,25 +237,27 @@ void KeptRuns::relist() {
     Q_EMIT listChanged();
 }
 
-/// Each run is named by what sets it apart from the latest run that has other settings.
 void KeptRuns::listHistory(const std::vector<Entry>& pair) {
     constexpr int kFirstId = std::numeric_limits<int>::max() - 2 * static_cast<int>(kMost);
+    QStringList names;
+    for (const auto& run : history_) names << nameAmongRuns(run->settingsAsRun());
     for (std::size_t i = history_.size(); i-- > 0 && listed_.size() + pair.size() < kMost;) {
         const KeptRun& run = *history_[i];
         const bool isShown = followed_ && run.isIn(*followed_);
-        const bool isInPair =
-            std::ranges::any_of(pair, [&](const Entry& one) { return one.run->begun == run.begun; });
+        const bool isInPair = std::ranges::any_of(pair, [&](const Entry& one) {
+            return one.run->begun == run.begun || (isComplete(*one.run) && repeatEachOther(*one.run, run));
+        });
         if (has(run) || isInPair || (isShown && history_.size() == 1)) continue;
-        const auto other = std::find_if(history_.rbegin(), history_.rend(),
-                                        [&](const auto& one) { return !isSameRun(one->spec, run.spec); });
-        const QString label =
-            other == history_.rend() ? QString() : differenceLabel(run.spec, (*other)->spec, hidesAttack_);
         const QString plain = isShown ? tr("This run") : tr("Run %1").arg(i + 1);
+        QString name = names[static_cast<qsizetype>(i)];
+        if (name.isEmpty())
+            name = plain;
+        else if (isShown || names.count(name) > 1)
+            name = tr("%1 (%2)").arg(name, plain.toLower());
         listed_.insert(
             listed_.begin() + std::ssize(entries_),
-            {kFirstId + static_cast<int>(i), isShown ? RunStyle::kCurrentSlot : RunStyle::kPreviousSlot,
-             label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()), isShown, false,
-             history_[i]});
+            {kFirstId + static_cast<int>(i), isShown ? RunStyle::kCurrentSlot : RunStyle::kPreviousSlot, name,
+             isShown, false, history_[i]});
     }
 }
 
@@ -206,14 +272,16 @@ int KeptRuns::keepListed(int id) {
 std::optional<std::pair<KeptRuns::Entry, KeptRuns::Entry>> KeptRuns::latestPair() const {
     if (!followed_ || !followed_->over() || !latest_ || !latest_->isIn(*followed_)) return std::nullopt;
     const auto before = previous(*followed_);
+    if (!before) return std::nullopt;
     const auto entryOf = [this](const KeptRun& run) {
         return std::ranges::find_if(listed_, [&](const Entry& entry) {
             return entry.run->begun == run.begun && entry.run->spec == run.spec;
         });
     };
-    if (!before || entryOf(*before) == listed_.end() || entryOf(*latest_) == listed_.end())
-        return std::nullopt;
-    return std::pair(*entryOf(*before), *entryOf(*latest_));
+    auto earlier = entryOf(*before);
+    if (earlier == listed_.end()) earlier = entryOf(*inHistory(before));
+    if (earlier == listed_.end() || entryOf(*latest_) == listed_.end()) return std::nullopt;
+    return std::pair(*earlier, *entryOf(*latest_));
 }
 
 }  // namespace rondo::ui

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/results/run_names.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/store/outside_facts.h"
@@ -104,6 +105,7 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     run.algorithm = algorithmWords(run.spec);
     run.status = statusWords(store);
     run.begun = store.started()->unixMilliseconds;
+    run.faults.assign(store.faults().begin(), store.faults().end());
     run.forks = forksOf(store.all<RunBranched>());
     run.stepsPerEpoch = ui::stepsPerEpoch(store);
     if (hasLoss(store)) {
@@ -144,6 +146,10 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     return run;
 }
 
+RunSpec KeptRun::settingsAsRun() const {
+    return withLiveFaults(spec, faults);
+}
+
 QString KeptRun::textOf(Metric metric) const {
     const QString text = metricText(metric, metrics[metric].value_or(0));
     return metric == Metric::PeakMemory && exceedsMemory() ? tr("%1 (does not fit)").arg(text) : text;
@@ -157,6 +163,7 @@ void KeptRun::takeServing() {
 
 bool differInBatch(const RunOutcome& a, const RunOutcome& b) {
     constexpr double kTolerance = 0.02;
+    if (traitsOf(a.spec).hasClients() != traitsOf(b.spec).hasClients()) return true;  // a round is no step
     const auto batchOf = [](const MetricValues& of) {
         return of[Metric::SamplesPerSecond].value_or(0) * of[Metric::StepSeconds].value_or(0);
     };

@@ -31,7 +31,7 @@ std::vector<KeptRuns::Group> groupsOf(const std::vector<KeptRuns::Entry>& entrie
     };
     std::map<std::string, Found> found;
     for (std::size_t i = 0; i < entries.size(); ++i) {
-        const RunSpec& spec = entries[i].run->spec;
+        const RunSpec spec = entries[i].run->settingsAsRun();
         if (!entries[i].run->forks.empty()) continue;  // a branch had other settings before its fork
         auto [it, fresh] = found.try_emplace(keyOf(spec));
         if (fresh) it->second.first = i;
@@ -94,7 +94,7 @@ QString KeptRuns::nameFor(const KeptRun& run) const {
     const auto same = std::find_if(entries_.begin(), entries_.end(),
                                    [&](const Entry& e) { return e.run->spec.name == run.spec.name; });
     if (same == entries_.end()) return freeName(name);
-    const QString difference = differenceWords(run.spec, same->run->spec);
+    const QString difference = differenceWords(run.settingsAsRun(), same->run->settingsAsRun());
     return freeName(difference.isEmpty() ? name : name + QStringLiteral(" · ") + difference);
 }
 

@@ -40,6 +40,7 @@ struct KeptRun {
     std::vector<Fork> forks;                                  ///< of a branch
     // Comparison files do not store these.
     RunEnding ending = {.state = RunState::Stopped};
+    std::vector<FaultHappened> faults;
     // Only the previous run has these, so that other views than the curves can draw it.
     std::shared_ptr<const RunStore> excerpt;  ///< see excerptOf()
     std::vector<ServingPoint> servingPoints;
@@ -59,7 +60,9 @@ struct KeptRun {
     /// The value of a metric that the run has, and whether its memory fits.
     QString textOf(Metric metric) const;
     bool exceedsMemory() const { return memoryCapacity && metrics[Metric::PeakMemory] > memoryCapacity; }
-    RunOutcome outcome() const { return {spec, metrics, ending}; }
+    /// With the faults that the user injected.
+    RunSpec settingsAsRun() const;
+    RunOutcome outcome() const { return {settingsAsRun(), metrics, ending}; }
     Lineage lineage() const { return {forks, spec, begun}; }
     /// By throughput if the batches differ, and else by step time; empty if that is unknown.
     std::optional<double> speedupOver(const KeptRun& other) const;
@@ -143,15 +146,17 @@ class KeptRuns final : public QObject {
 
     /// The latest kMost runs of this experiment that are over, oldest first.
     const std::vector<std::shared_ptr<const KeptRun>>& history() const { return history_; }
-    /// Adds a run to it. Of two with the same settings and results, the later one stays.
+    /// Adds a run to it. Of two that repeat each other, the more complete or else the later one stays.
     void record(KeptRun run);
     void clearHistory();
 
+    /// The name of these settings among the runs of this experiment; empty if nothing sets them apart.
+    QString nameAmongRuns(const RunSpec& settingsAsRun) const;
     /// The names of previous() for a legend, longest first.
     QStringList previousNames(const RunStore& store, bool hideAttack) const;
     /// The question of the example that is this experiment. Its controls have the words for the runs.
     const ExampleQuestion& question() const { return question_; }
-    void setQuestion(const ExampleQuestion& question) { question_ = question; }
+    void setQuestion(const ExampleQuestion& question);
 
     /// Forgets the previous run and the one in the store, because the next belongs to another experiment.
     void forgetPrevious();
@@ -181,7 +186,10 @@ class KeptRuns final : public QObject {
   private:
     void regroup();  ///< after each change of the entries
     void relist();
+    void nameRuns();
     void listHistory(const std::vector<Entry>& pair);
+    /// The run of history() that stands for this one, or else the run itself.
+    std::shared_ptr<const KeptRun> inHistory(const std::shared_ptr<const KeptRun>& run) const;
     void drop(qint64 begun);
     /// Keeps a run that is only listed, and returns its new ID. Any other ID is returned as it is.
     int keepListed(int id);
@@ -202,6 +210,8 @@ class KeptRuns final : public QObject {
     std::vector<Experiment> earlier_;
     std::shared_ptr<const KeptRun> latest_, beforeLatest_;
     std::vector<std::shared_ptr<const KeptRun>> history_;
+    std::vector<RunSpec> named_;  ///< the runs of history() and of the store
+    std::vector<std::string> names_;
     bool storeIsForeign_ = false;  ///< the followed store's run began in an earlier experiment
 };
 
@@ -211,15 +221,17 @@ bool differInBatch(const RunOutcome& a, const RunOutcome& b);
 /// How the ranks of a run are connected, and what compresses their gradients.
 QString algorithmWords(const RunSpec& spec);
 
-/// The settings in which `spec` differs from `other`, with the values of `spec`: "workers 8", "no attack".
-/// The name is ignored.
+/// The settings of a store's run, with the faults that the user injected.
+RunSpec settingsAsRun(const RunStore& store);
+
+/// What the user changed to get from `other` to `spec`: "8 workers", "no attack".
 QStringList differencesOf(const RunSpec& spec, const RunSpec& other);
 /// The same in one line; with more than three differences, the first three and "…".
 QString differenceWords(const RunSpec& spec, const RunSpec& other);
 
 /// What sets `spec` apart from `other`, to follow "with" in a sentence: "the median", "8 workers". Empty if
 /// nothing does. The words of the question's controls take precedence.
-QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack,
+QString differencePhrase(const RunSpec& spec, const RunSpec& other, bool hideAttack,
                          const ExampleQuestion& question = {});
 /// The same as a label: "Median", "8 workers".
 QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack,

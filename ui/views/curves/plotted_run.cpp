@@ -237,13 +237,13 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
         families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
     const auto before =
         store.hasRun() && !ofCurrent && current.names == unlabelled ? kept.previous(store) : nullptr;
-    if (const QString label =
-            before ? differenceLabel(store.spec(), before->spec, hideAttack, kept.question()) : QString();
-        !label.isEmpty())
-        current.names.prepend(label);
+    const RunSpec own = before ? settingsAsRun(store) : RunSpec();
+    const QString label =
+        before ? differenceLabel(own, before->settingsAsRun(), hideAttack, kept.question()) : QString();
+    if (!label.isEmpty()) current.names.prepend(label);
+    const QString name = label.isEmpty() ? QString() : kept.nameAmongRuns(own);
     if (ofCurrent || current.names != unlabelled)
-        current.names.prepend(tr("%1 (this run)").arg(current.names.first()));
-
+        current.names.prepend(tr("%1 (this run)").arg(name.isEmpty() ? current.names.first() : name));
     if (ghost) {
         ghost->isPrevious = true;
         runs.insert(runs.begin(), *std::move(ghost));

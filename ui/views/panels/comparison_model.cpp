@@ -117,7 +117,11 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     const auto value = figure(run, column);
     if (!value) return isToTarget(column) && !run.accuracy.empty() ? tr("never") : kNoFigure;
     const auto metric = metricInColumn(column);
-    return metric ? run.textOf(*metric) : figureText(column, *value);
+    const QString text = metric ? run.textOf(*metric) : figureText(column, *value);
+    if (!clientsOf(run.spec)) return text;
+    if (metric == Metric::StepSeconds) return tr("%1 per round").arg(text);
+    const bool countsRounds = metric == Metric::Steps || column == StepsToTarget;
+    return countsRounds ? countedText(std::llround(*value), tr("1 round"), tr("%1 rounds")) : text;
 }
 
 bool ComparisonModel::applies(int column) const {

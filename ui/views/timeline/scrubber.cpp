@@ -71,7 +71,6 @@ void Scrubber::takeKeyboard() {
 
 void Scrubber::setCompact(bool on) {
     compact_ = on;
-    unit_->setVisible(!on);
     QSizePolicy keepsPlace = release_->sizePolicy();
     keepsPlace.setRetainSizeWhenHidden(true);
     release_->setSizePolicy(keepsPlace);
@@ -156,6 +155,7 @@ void Scrubber::refresh() {
     if (!byMessage->isEnabled() && byMessage->isChecked()) units_.actions().at(1)->setChecked(true);
     const double begin = forkSeconds(store_), length = end() - begin;
     setEnabled(length > 0);
+    unit_->setVisible(!compact_ && length > 0);
     unit_->setText(units_.checkedAction()->text());
     release_->setText(store_.over() ? tr("Whole run") : tr("Live"));
     const bool moves = focus_.playhead() && !isHeld();

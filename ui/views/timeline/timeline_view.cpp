@@ -72,6 +72,10 @@ void TimelineView::setInvites(bool toRun) {
     update();
 }
 
+void TimelineView::setPreparing(bool on) {
+    if (std::exchange(isPreparing_, on) != on) update();
+}
+
 void TimelineView::mirror(const TimelineView& shown) {
     scene_.exported = true;
     if (width() < 60 * scene_.theme.fontPixels) scene_.legendLines = 2;
@@ -355,7 +359,7 @@ QString TimelineView::emptyNote() const {
     if (predictor_.pending()) return tr("Predicting a step.");
     if (scene_.predicted || !run_.hasRun()) {
         QString what = tr("The timeline shows when each worker computes, transfers data and waits.");
-        if (!invites_) return what;
+        if (!invites_ || isPreparing_) return what;
         const bool real = scene_.predicted && shown_.preview()->spec().runOn != RunOn::Virtual;
         return what + u'\n' +
                (real ? tr("Press Run to measure it, or choose the simulated cluster to see a prediction.")

@@ -36,6 +36,7 @@ class TimelineView final : public Themed<QWidget> {
     void setShowsPredictions(bool shows);
     /// Whether the empty timeline invites the user to press Run.
     void setInvites(bool toRun);
+    void setPreparing(bool on);
     /// Shows the same time and selection as `shown`, without controls, for an exported image.
     void mirror(const TimelineView& shown);
     QSize pictureSize() const;
@@ -146,7 +147,7 @@ class TimelineView final : public Themed<QWidget> {
     std::optional<NetworkLink> busiestLink_;
     std::vector<NetworkLink> addedLinks_;  ///< the latest is last
     std::size_t lanesLaidOut_ = 0;
-    bool invites_ = true;
+    bool invites_ = true, isPreparing_ = false;
     bool tipShown_ = false;
     std::optional<double> shownCursor_;
     std::optional<Playhead> shownPlayhead_;

@@ -108,7 +108,7 @@ class TestPlannerPage final : public QObject {
         folder_ = std::make_unique<test::WindowFolder>();
         window_ = test::activeWindow(*folder_);
         QVERIFY(!window_->findChild<PlannerPage*>());
-        press(Qt::Key_7, Qt::AltModifier);
+        press(Qt::Key_4, Qt::AltModifier);
         QCOMPARE(window_->place(), Place::Planner);
     }
     void cleanup() { window_.reset(); }

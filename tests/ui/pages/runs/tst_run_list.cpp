@@ -116,7 +116,7 @@ class TestRunList final : public QObject {
         write("broken", "hello", 3);
         show();
         QCOMPARE(texts(RunListModel::Name), QStringList({"broken", "lesson", "Ring", "Ring"}));
-        QCOMPARE(texts(RunListModel::Changed), QStringList({"–", "same settings", "workers 8", "–"}));
+        QCOMPARE(texts(RunListModel::Changed), QStringList({"–", "Same settings", "8 workers", "–"}));
         QCOMPARE(texts(RunListModel::Accuracy), QStringList({"–", "–", "–", percentText(0.5)}));
         QCOMPARE(texts(RunListModel::End),
                  QStringList({"unreadable", "interrupted", "finished", "finished"}));

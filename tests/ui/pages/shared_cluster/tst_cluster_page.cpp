@@ -287,7 +287,7 @@ class TestClusterPage final : public QObject {
         window_->close();
         window_.reset();
         window_ = test::activeWindow(*folder_);
-        press(Qt::Key_6, Qt::AltModifier);
+        press(Qt::Key_5, Qt::AltModifier);
         QVERIFY(cluster().document().common().cluster.machines == 7 && window_->isWindowModified());
         QVERIFY(test::comesToShow(page(), "Tiresias"));
 

@@ -116,19 +116,19 @@ class tst_baseline : public QObject {
         QTest::newRow("name") << "name=Other"
                               << "";
         QTest::newRow("number") << "batch=64"
-                                << "batch size 64";
+                                << "batch size of 64";
         QTest::newRow("choice") << "algorithm.collective=tree"
-                                << "collective Tree";
+                                << "tree";
         QTest::newRow("another kind") << "algorithm.kind=gossip"
-                                      << "Gossip (Ring)";
+                                      << "gossip (ring)";
         QTest::newRow("another kind, of some mode") << "algorithm.kind=parameter_server algorithm.mode=async"
-                                                    << "Parameter server (Async)";
+                                                    << "async parameter server";
         QTest::newRow("optional") << "stop.epochs=3"
-                                  << "epochs 3";
+                                  << "3 epochs";
         QTest::newRow("several") << "batch=64 seed=2"
-                                 << "seed 2, batch size 64";
+                                 << "seed of 2, batch size of 64";
         QTest::newRow("many") << "batch=64 seed=2 workers=3 evaluate_every=7"
-                              << "seed 2, workers 3, batch size 64, …";
+                              << "seed of 2, 3 workers, batch size of 64, …";
     }
     void difference_isNamedAsInTheForm() {
         QFETCH(QString, change);
