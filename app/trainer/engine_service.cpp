@@ -14,8 +14,10 @@
 #include "app/trainer/run_files.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/atomic_file.h"
+#include "engine/base/json/read_json.h"
 #include "engine/base/platform/priority.h"
 #include "engine/data/data_files.h"
+#include "engine/results/demo_file.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -29,6 +31,16 @@ namespace {
 
 Problems checkOutputsOf(const RunSpec& spec, const std::vector<OutputFile>& outputs) {
     return checkOutputs(outputs, replacesFiles(outputs) ? inputsOf(spec) : std::vector<InputFile>());
+}
+
+/// A recorder's thread has the priority of the thread that creates it.
+Result<std::unique_ptr<Recorder>> createRecorder(const std::string& file, const RunSpec& spec,
+                                                 bool givesWay) {
+    const auto create = [&] {
+        if (givesWay) platform::lowerPriority();
+        return Recorder::create(file, recorded(spec));
+    };
+    return std::async(std::launch::async, create).get();
 }
 
 Result<BranchPlan> planOfCommand(const StartRun& start, const RunSpec& changed) {
@@ -235,15 +247,19 @@ void EngineService::begin(const StartRun& start) {
     } catch (const BadInput& problem) {
         return refuse(problem.what());
     }
+    // The window's frames come before a simulation. Real runs keep their priority, since their times are
+    // measured.
+    const bool givesWay = spec->runOn == RunOn::Virtual && !start.phones;
     std::unique_ptr<Recorder> recorder;
     if (!start.recordFile.empty()) {
         const Problems problems = checkOutputsOf(*spec, {{"", start.recordFile}});
-        auto created = problems.empty() ? Recorder::create(start.recordFile, recorded(*spec)) : problems;
+        auto created = problems.empty() ? createRecorder(start.recordFile, *spec, givesWay) : problems;
         if (created)
             recorder = std::move(*created);
         else
             warn("This run is not being recorded: " + created.error());
     }
+    if (recorder && !start.phones) recorder->attachDemo(demoTextIn(readJson(start.spec).value));
     running_ = *spec;
     // A large model trains nothing and is run for its timeline, which comes in one burst.
     events_.setLossless(traitsOf(running_).represented.has_value());
@@ -254,10 +270,9 @@ void EngineService::begin(const StartRun& start) {
     std::promise<Outcome> ended;
     outcome_ = ended.get_future().share();
     thread_ =
-        std::thread([this, spec = *spec, branch = std::move(branch), events = std::move(events),
+        std::thread([this, givesWay, spec = *spec, branch = std::move(branch), events = std::move(events),
                      control = control_, options = std::move(options), ended = std::move(ended)]() mutable {
-            // The window's frames come first. Real runs keep their priority, since their times are measured.
-            if (spec.runOn == RunOn::Virtual && !options.phones) platform::lowerPriority();
+            if (givesWay) platform::lowerPriority();
             Outcome outcome;
             try {
                 outcome = std::make_shared<const TrainingResult>(

@@ -57,6 +57,7 @@ int runCommand(const RunOptions& options) {
         control.stop();
     });
     RunOutputs outputs(output, recorded(spec));
+    outputs.attachDemoOf(settingsFile(options.settings.file));
     const TrainingOptions watched = outputs.watching(training);
     const TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
                                        : trainAsSet(spec, control, outputs.events(), watched);

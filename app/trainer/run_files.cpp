@@ -11,6 +11,7 @@
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
 #include "engine/quantization/fused_layers.h"
+#include "engine/results/demo_file.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/example_versions.h"
 #include "engine/training/checkpoint/model_data.h"
@@ -96,6 +97,13 @@ RunOutputs::RunOutputs(const OutputOptions& options, WhenFull whenFull) : option
     if (progress_) sinks.push_back(progress_.get());
     if (recorder_) sinks.push_back(recorder_.get());
     events_.emplace(std::move(sinks));
+}
+
+void RunOutputs::attachDemoOf(const std::string& file) {
+    std::error_code unknown;
+    // A pipe can be read only once.
+    if (!recorder_ || !file.ends_with(".json") || !std::filesystem::is_regular_file(file, unknown)) return;
+    if (const auto settings = loadDemoJson(file)) recorder_->attachDemo(demoTextIn(*settings));
 }
 
 TrainingOptions RunOutputs::watching(TrainingOptions training) {

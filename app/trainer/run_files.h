@@ -35,6 +35,8 @@ class RunOutputs {
   public:
     /// Throws BadInput if the recording can't be written.
     explicit RunOutputs(const OutputOptions& options, WhenFull whenFull = WhenFull::Drop);
+    /// The recording keeps the demo of this settings file, if it has one.
+    void attachDemoOf(const std::string& file);
     EventSink& events() { return *events_; }
     /// `training`, changed so that finish() learns of a checkpoint that could not be written.
     TrainingOptions watching(TrainingOptions training);

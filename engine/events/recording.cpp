@@ -63,9 +63,11 @@ struct Recorder::Impl {
             bool ended = false;
             if (writer.pendingBytes() == 0) closeBy = Clock::now() + kBlockTime;
             queue.drain(batch);
-            for (const Event& event : batch) {
-                if (std::holds_alternative<RunStarted>(event))
+            for (Event& event : batch) {
+                if (auto* started = std::get_if<RunStarted>(&event)) {
                     healthy = healthy && checked(out->replaceContents());
+                    addDemoTo(started->spec);
+                }
                 writer.add(event);
                 ended = ended || std::holds_alternative<RunEnded>(event);
                 if (writer.pendingBytes() >= kBlockBytes) healthy = healthy && write(writer.takeBlock());
@@ -73,6 +75,12 @@ struct Recorder::Impl {
             if (ended || Clock::now() >= closeBy) healthy = healthy && write(writer.takeBlock());
         }
         if (healthy) write(writer.takeBlock());
+    }
+
+    void addDemoTo(std::string& settings) {
+        const std::lock_guard lock(mutex);
+        if (!demo.empty() && settings.ends_with('}'))
+            settings.insert(settings.size() - 1, ",\"demo\":" + demo);
     }
 
     bool write(const std::string& block) { return checked(out->write(block)); }
@@ -91,7 +99,7 @@ struct Recorder::Impl {
     const std::string file;
     const std::unique_ptr<StreamedFile> out;
     mutable std::mutex mutex;
-    std::string problem;
+    std::string problem, demo;
     std::thread thread;  // last: it uses everything above
 };
 
@@ -107,6 +115,12 @@ Result<std::unique_ptr<Recorder>> Recorder::create(const std::string& file, When
 
 bool isBeingRecorded(const std::string& file) {
     return StreamedFile::isBeingWritten(file);
+}
+
+void Recorder::attachDemo(std::string json) {
+    constexpr std::size_t kMaxDemoBytes = 64U << 10;
+    const std::lock_guard lock(impl_->mutex);
+    if (json.size() <= kMaxDemoBytes) impl_->demo = std::move(json);
 }
 
 std::uint64_t Recorder::dropped() const {

@@ -25,6 +25,9 @@ class Recorder final : public EventSink {
     static Result<std::unique_ptr<Recorder>> create(const std::string& file,
                                                     WhenFull whenFull = WhenFull::Drop);
     ~Recorder() override;  ///< calls finish()
+    /// Stores the `demo` object of the run's settings with them. Call it before RunStarted is published.
+    void attachDemo(std::string json);
+
     using EventSink::publish;
     std::uint64_t dropped() const override;
     void publish(std::span<Event> batch) override;

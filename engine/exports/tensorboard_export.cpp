@@ -185,8 +185,9 @@ class TensorboardExport final : public RunExport {
 
     /// TensorBoard works out the columns of its table from the sessions and scalars of all runs.
     void startSession(const std::string& spec) {
-        const JsonText json = readJson(spec);
+        JsonText json = readJson(spec);
         if (!json || !json.value.is_object()) return;
+        json.value.get_object().erase("demo");
         std::string message;
         pbf_builder<SessionStart> session(message);
         addHparams(session, "", json.value);

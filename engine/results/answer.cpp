@@ -5,8 +5,11 @@
 #include <cmath>
 #include <limits>
 
+#include "engine/algorithms/pipeline/pipeline_theory.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
+#include "engine/data/data_files.h"
+#include "engine/estimate/predict.h"
 #include "engine/results/learning_checks.h"
 #include "engine/settings/setting_words.h"
 
@@ -204,6 +207,24 @@ std::vector<std::string> wordingsOfMany(std::span<const Metric> measure, std::sp
     return wordings;
 }
 
+/// Theory gives the time of a step, but not the number of steps to an accuracy.
+MetricValues theoryBeside(const MetricValues& measured, const Report& report) {
+    if (report.predicted.empty() || report.branch) return {};
+    Prediction prediction;
+    readPrediction(report.predicted, prediction);
+    MetricValues theory = MetricValues::predictedBy(prediction);
+    theory[Metric::Seconds] = predictedSeconds(prediction, report);
+    if (const auto step = theory[Metric::StepSeconds], steps = measured[Metric::StepsToTarget]; step && steps)
+        theory[Metric::SecondsToTarget] = *step * *steps;
+    try {
+        if (const auto form = measured[Metric::Bubble] ? bubbleTheory(resolveRun(report.spec)) : std::nullopt)
+            theory[Metric::Bubble] = form->value;
+    } catch (const BadInput&) {
+        return theory;  // the run's data files have changed since
+    }
+    return theory;
+}
+
 }  // namespace
 
 RunEnding RunEnding::of(const Report& report) {
@@ -215,7 +236,8 @@ RunEnding RunEnding::of(const Report& report) {
 }
 
 RunOutcome RunOutcome::of(const Report& report) {
-    return {report.spec, MetricValues::measuredIn(report), RunEnding::of(report)};
+    const MetricValues measured = MetricValues::measuredIn(report);
+    return {report.spec, measured, RunEnding::of(report), {}, theoryBeside(measured, report)};
 }
 
 std::optional<double> RunOutcome::operator[](Metric metric) const {

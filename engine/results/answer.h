@@ -29,6 +29,7 @@ struct RunOutcome {
     MetricValues metrics;
     RunEnding ending = {};
     std::vector<RunOutcome> repeats = {};  ///< the same settings with other seeds
+    MetricValues theory = {};
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.

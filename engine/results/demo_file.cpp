@@ -1,6 +1,7 @@
 #include "engine/results/demo_file.h"
 
 #include <algorithm>
+#include <boost/json/serialize.hpp>
 #include <filesystem>
 
 #include "engine/base/quantity.h"
@@ -76,6 +77,8 @@ void checkDemoShape(json::value demo, Problems& problems) {
                    {"lesson", Text, kMaxParagraph},
                    {"speed", Number},
                    {"samples", Boolean},
+                   {"formula", Boolean},
+                   {"next"},
                    {"field"},
                    {"title"},
                    {"subtitle"},
@@ -215,6 +218,11 @@ Result<json::value> loadDemoJson(const std::string& file) {
         (*settings).get_object()["demo"] = entry;
     }
     return settings;
+}
+
+std::string demoTextIn(const json::value& settings) {
+    const json::value* demo = settings.is_object() ? settings.get_object().if_contains("demo") : nullptr;
+    return demo && demo->is_object() ? json::serialize(*demo) : std::string();
 }
 
 ExampleQuestion readDemo(const json::value& demo, const RunSpec& settings, Problems& problems) {

@@ -343,9 +343,13 @@ std::vector<std::string> namesOfRuns(std::span<const RunSpec> runs, const Exampl
 std::string listOfChanges(std::span<const std::string> phrases) {
     constexpr std::size_t kMaxListed = 3;
     std::string list;
-    for (std::string_view phrase : phrases.first(std::min(phrases.size(), kMaxListed))) {
+    for (std::string phrase : phrases.first(std::min(phrases.size(), kMaxListed))) {
+        // "a learning rate of 0.1" becomes "learning rate 0.1".
+        if (const std::size_t of = phrase.rfind(" of ");
+            of != std::string::npos && (phrase.starts_with("a ") || phrase.starts_with("an ")))
+            phrase.erase(of, 3);
         for (const std::string_view article : {"the ", "a ", "an "})
-            if (phrase.starts_with(article)) phrase.remove_prefix(article.size());
+            if (phrase.starts_with(article)) phrase.erase(0, article.size());
         list.append(list.empty() ? "" : ", ").append(phrase);
     }
     return phrases.size() > kMaxListed ? list + ", …" : list;

@@ -28,7 +28,7 @@ std::string sideEffectSentence(const RunSpec& a, const RunSpec& b);
 /// does. The words of the question's controls take precedence.
 std::vector<std::string> namesOfRuns(std::span<const RunSpec> runs, const ExampleQuestion& question = {});
 
-/// "8 workers, learning rate of 0.1". The phrases lose their articles, and a long list ends with "…".
+/// "8 workers, learning rate 0.1". The phrases lose their articles, and a long list ends with "…".
 std::string listOfChanges(std::span<const std::string> phrases);
 
 }  // namespace rondo

@@ -282,8 +282,9 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
     if (value.is_bool()) return label;
     if (!row.choices.empty()) return shown;
     if (row.editor == FormRow::Editor::Pairs) return counted(value.as_array().size(), "edge");
-    if (row.editor == FormRow::Editor::Integer && label.ends_with('s'))
-        return text + ' ' + (value == 1 ? singularNoun(label) : label);
+    const bool isCount =
+        row.editor == FormRow::Editor::Integer || row.editor == FormRow::Editor::OptionalInteger;
+    if (isCount && label.ends_with('s')) return text + ' ' + (value == 1 ? singularNoun(label) : label);
     if (row.unit == "×") shown = text;
     if (row.unit == "Gbit/s") shown = formatBandwidth(value.to_number<double>());
     const char* article = label.ends_with('s') ? "" : label.find_first_of("aeio") == 0 ? "an " : "a ";

@@ -111,7 +111,7 @@ class TestBranchFromHere final : public QObject {
         runBranch(2);
 
         const CurveCanvas::Scene& scene = curves().scene();
-        QCOMPARE(scene.current.names.first(), "learning rate of 0.01 (this run)");
+        QCOMPARE(scene.current.names.first(), "learning rate 0.01 (this run)");
         QCOMPARE(scene.compared.at(0).names.first(), "original: learning rate 0.1");
         const auto &branch = scene.current[CurveQuantity::Loss].line,
                    &parent = scene.compared[0][CurveQuantity::Loss].line;

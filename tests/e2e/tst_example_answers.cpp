@@ -18,6 +18,7 @@
 #include "ui/pages/lab/lower_tabs.h"
 #include "ui/pages/lab/run_starter.h"
 #include "ui/run/settings/question_page.h"
+#include "ui/views/comparison/answer_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -48,7 +49,12 @@ class TestExampleAnswers final : public QObject {
             60'000);
     }
     bool choose(const QString& name) const { return clickInForm(window_->setup(), name) && settles(); }
-    QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
+    AnswerView& chart() const { return window_->panels().get<AnswerView>(); }
+    QString verdict() const {
+        QCoreApplication::processEvents();
+        return chart().isVisible() ? chart().figure().wordings.value(0)
+                                   : window_->findChild<PresetHint*>()->verdict();
+    }
     bool explains() const { return window_->findChild<QLabel*>("exampleWhy")->isVisible(); }
     bool curvesAreFaded() const { return window_->panels().get<CurvePlot>().graphicsEffect() != nullptr; }
     void open(const QString& name) const {
@@ -121,6 +127,11 @@ class TestExampleAnswers final : public QObject {
         QVERIFY(choose("Run all"));
         QCOMPARE(bars(), QStringList({"3", "5", "8"}));
         QVERIFY2(verdict().contains("with a few") && verdict().contains("with many"), qPrintable(verdict()));
+        QVERIFY(chart().isVisible() && !window_->panels().get<CurvePlot>().isVisible());
+        QCOMPARE(chart().sheet().rows.size(), 6U);
+        QCOMPARE(chart().figure().seriesNames, QStringList({"One", "Two"}));
+        QCOMPARE(textProblems(*window_), QStringList());
+        QVERIFY(clickOn(*window_, "Network") && window_->panels().get<TopologyView>().isVisible());
         for (const auto& [name, steps] : {std::pair("Many", 8), {"Few", 3}, {"Some", 5}}) {
             QVERIFY(choose(name));
             QTRY_COMPARE(window_->store().result()->steps, steps);
@@ -135,7 +146,11 @@ class TestExampleAnswers final : public QObject {
 
     void repeats_runInTheBackground_withoutRecordings() {
         SKIP_UNLESS_EXHAUSTIVE();
-        QVERIFY(settles() && choose("Run all"));
+        QVERIFY(settles());
+        boost::json::value demo = window_->document().demo();
+        demo.at("controls").as_array().pop_back();
+        window_->document().setDemo(demo);
+        QVERIFY(choose("Run all"));
         const QStringList recordings = window_->controller().recordings().newestFirst();
         QVERIFY(choose("Repeat with 3 seeds"));
         QCOMPARE(verdict(),

@@ -103,7 +103,7 @@ class TestExamplePage final : public QObject {
         QVERIFY(clickOn(*window_, "Byzantine clients"));
         QVERIFY(window_->controller().busy() && ends());
         QVERIFY2(verdict().startsWith("The model learnt nothing"), qPrintable(verdict()));
-        QTRY_COMPARE(button().text(), QString("Use the median"));
+        QVERIFY2(!button().isVisible(), "a remedy would give the answer away");
         QCOMPARE(window_->messages().count(), 0);
         keepPicture(*window_, "attack");
         QVERIFY(clickInForm(window_->setup(), "Median"));

@@ -1,5 +1,8 @@
 // Whatever the user does, the form, the picture and the legend agree, or the Lab says that they do not.
+#include <sys/resource.h>
+
 #include <QComboBox>
+#include <QDir>
 #include <QTest>
 #include <random>
 
@@ -152,6 +155,31 @@ class TestLabAgreement final : public QObject {
         QVERIFY(axis->findText("Steps") < 0 && axis->findText("Rounds") < 0);
         QCOMPARE(window_->panels().get<CurvePlot>().canvas().scene().legend.texts(),
                  QStringList({"FedAvg (this run)", "Ring (previous run)"}));
+    }
+
+    void onlySimulations_haveALowerPriority() {
+        const auto nicenessByThread = [this] {
+            QMap<QString, int> niceness;
+            for (const QString& id :
+                 QDir(QString("/proc/%1/task").arg(controller().enginePid())).entryList({"[0-9]*"}))
+                niceness[id] = ::getpriority(PRIO_PROCESS, id.toUInt());
+            return niceness;
+        };
+        const int own = ::getpriority(PRIO_PROCESS, 0);
+        if (own > 0) QSKIP("The tests have a low priority themselves.");
+        QVERIFY(startSlowRun());
+        const QMap<QString, int> simulated = nicenessByThread();
+        QVERIFY(std::ranges::max(simulated.values()) > own);
+        QVERIFY(finishRun());
+        window_->document().change("run_on", "threads", false);
+        window_->document().change("stop.steps", 1'000'000, false);
+        QVERIFY(startSlowRun() && waitFor([this] { return !window_->store().steps().empty(); }));
+        QMap<QString, int> added = nicenessByThread();
+        for (const QString& id : simulated.keys()) added.remove(id);
+        QVERIFY(added.size() >= 4);
+        QCOMPARE(std::ranges::max(added.values()), own);
+        controller().stop();
+        QVERIFY(finishRun());
     }
 
     void aLiveFault_namesItsRun() {

@@ -5,6 +5,8 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
+#include "tests/support/window/on_screen.h"
+#include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/experiment_runs.h"
@@ -13,9 +15,11 @@
 #include "ui/pages/lab/step_pair_view.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/run/settings/question_page.h"
+#include "ui/views/comparison/answer_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
+#include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace tst_own_demo {
@@ -178,6 +182,59 @@ class TestOwnDemo final : public QObject {
         };
         QVERIFY(std::abs(widthOf(1) / widthOf(0) * slow / (window_->store().result()->seconds / 4) - 1) <
                 0.02);
+    }
+
+    void controls_doNotAskToSave_butOtherEditsDo() {
+        window_->openFile(write(demo_));
+        SettingsDocument& document = window_->document();
+        QVERIFY(clickInForm(window_->setup(), "4") && document.validSpec().workers == 4);
+        QVERIFY(!document.dirty());
+        document.change("batch", 16, false);
+        QVERIFY(document.dirty());
+        document.undoStack().undo();
+        QVERIFY(!document.dirty());
+        document.rename("Mine");
+        QVERIFY(document.dirty() && settles());
+    }
+
+    void aSecondSlider_becomesTheAxis_withTheoryBesideTheMeasurements() {
+        window_->openFile(write(
+            R"(, "cluster": {"device_gflops": 1000, "link": {"gbit_per_s": 1000, "latency_us": 1000}}, "demo": {"question": "Which?",
+            "measure": ["step_seconds"], "controls": [{"path": "algorithm.collective", "values": ["ring", "tree"]},
+            {"path": "workers", "values": [2, 3, 4, 8]}]})"));
+        QVERIFY(settles() && clickInForm(window_->setup(), "Run all") && settles());
+        settleLayouts();
+        const AnswerView& view = window_->panels().get<AnswerView>();
+        const AnswerFigure& figure = view.figure();
+        QVERIFY(view.isVisible() && figure.hasLines);
+        QCOMPARE(figure.seriesNames, QStringList({"Ring", "Tree"}));
+        QCOMPARE(figure.series[0].names, QStringList({"2", "3", "4", "8"}));
+        // Latency dominates: a ring of 8 needs 2 · 7 messages in a row, and a tree 2 · 3.
+        for (const auto& [series, messages] : {std::pair(0U, 14), {1U, 6}})
+            for (const auto valueOf : {&AnswerChart::value, &AnswerChart::theory})
+                QCOMPARE(qRound(1000 * (figure.series[series].*valueOf)(3, Metric::StepSeconds).value_or(0)),
+                         messages);
+        QCOMPARE(window_->kept().listed().size(), 8U);
+        QCOMPARE(textProblems(*window_), QStringList());
+
+        QVERIFY(run());
+        QVERIFY(window_->panels().get<TimelineView>().isVisible() && !view.isVisible());
+    }
+
+    void compare_chartsItsRuns_outsideADemo() {
+        window_->openFile(write({}));
+        QVERIFY(run());
+        window_->document().chooseStrategy(Strategy::ParameterServer);
+        QVERIFY(run());
+        window_->panels().show({"compare"});
+        QVERIFY(clickOn(*window_->panels().tabs(), "Chart"));
+        const AnswerView& view = window_->panels().get<AnswerView>();
+        QVERIFY(view.isVisible());
+        QCOMPARE(view.figure().series.at(0).names,
+                 QStringList({"Ring (previous run)", "Parameter server (this run)"}));
+        QVERIFY(view.figure().wordings.value(0).contains("with the parameter server"));
+        window_->panels().show({"compare"});
+        QTRY_VERIFY(window_->panels().tabs()->isVisible() && !view.isVisible());
     }
 
     void aMaximisedPicture_isNarratedUpToItsResult() {

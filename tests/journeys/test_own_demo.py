@@ -55,17 +55,22 @@ class OwnDemo(Journey):
         self.find(path="/TimelineView$")
 
         self.xdotool("key", "F5")
+        self.find(re.escape(QUESTION), "slideQuestion")
+        self.assertEqual(self.widgets(path="TopBar|AlternativeBars|PresetHint"), [])
+        self.xdotool("key", "space")
+        self.find("Forward pass.*", "narration")
+        self.click("1", "AlternativeBars")  # the keys must not stay with this control
         self.find("Press Page Down.*", "narration")
-        self.assertEqual(self.widgets(path="TopBar"), [])
-        self.find(re.escape(QUESTION), "exampleQuestion")
         said = []
         while "Every worker has the new parameters" not in said:
-            self.xdotool("key", "Next")
+            self.xdotool("key", ("Next", "Right", "space", "Down")[len(said) % 4])
             said.append(self.find(".+", "#narration$")["text"])
             self.assertLess(len(said), 20, said)
         self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said[:-1])),
                          ["Forward pass", "Backward pass", "Push", "Update", "Pull"])
-        self.xdotool("key", "Next", "Prior")
+        self.xdotool("key", "Next")
+        self.find(".*1 server.*2 servers.*4 servers.*", "answerSentence")
+        self.xdotool("key", "Next", "Prior", "Left")
         self.find(re.escape(said[-2]), "narration")
         self.xdotool("key", "Escape")
         self.find("Run", "TopBar")

@@ -1,5 +1,7 @@
 """Narrated steps as PDF and GIF, read by Poppler and Pillow: test_slides.py BUILD [unittest's arguments]"""
+import json
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -8,6 +10,8 @@ from pathlib import Path
 from depth import exhaustive_only
 from exported import run
 from PIL import Image, ImageChops, ImageSequence, ImageStat
+
+RUNS = Path(__file__).resolve().parents[2] / "resources/runs"
 
 
 class Slides(unittest.TestCase):
@@ -20,8 +24,10 @@ class Slides(unittest.TestCase):
         return [" ".join(page.split()) for page in subprocess.check_output(command, text=True).split("\f")[:-1]]
 
     def narration(self, preset, *changes, options=()):
-        """The sentence of each page. The text of the pictures above them is in `pictures`."""
-        run("rondo-cli", "run", preset, "--record", self.recording, *(f"--set={change}" for change in ("stop.steps=6", *changes)))
+        """The sentence of each stop. The text of the pictures above them is in `pictures`. The settings have no demo."""
+        settings = self.folder / "settings.json"
+        shutil.copy(RUNS / f"{preset}.json", settings)
+        run("rondo-cli", "run", settings, "--record", self.recording, *(f"--set={change}" for change in ("stop.steps=6", *changes)))
         run("rondo", self.recording, "--export-animation", self.pdf, *options)
         self.pictures = self.text(0, 458)
         return self.text(460, 80)
@@ -71,10 +77,38 @@ class Slides(unittest.TestCase):
             self.assertEqual("alone" in said, "alone" in expected)
             self.assertNotIn("Every worker has", said)
 
-    def test_gpipe_has_a_page_for_each_clock_cycle(self):
-        said = self.narration("pipeline-gpipe", "algorithm.micro_batches=2")
-        self.assertEqual(len(said), 2 * (2 + 4 - 1) + 1)
-        self.assertEqual(said[2], "Stages 1 and 2 run the forward passes of micro-batches 1 and 0; stages 0 and 3 are idle")
+    def test_a_pipeline_fills_drains_and_ends_on_its_bubble(self):
+        said = self.narration("pipeline-gpipe", "algorithm.micro_batches=6", "batch=96")
+        self.assertEqual([line.split(":")[0] for line in said if ":" in line[:15]], ["Fill", "Fill", "Steady state", "Drain"])
+        self.assertLessEqual(len(said), 8)
+        # A forward pass takes 1 ms and a backward pass 2 ms, so stage 0 idles for 3 · (1 + 2) ms, and a step takes 27 ms.
+        self.assertIn("idle for 9 ms", " ".join(said))
+        self.assertIn("33% of the step", " ".join(said))
+        self.assertRegex(said[-1], r"33% of a step.*\(p − 1\) / \(m \+ p − 1\) = 33% for p = 4, m = 6")
+        self.assertTrue(all("Stage 3" in picture and "fc1" not in picture for picture in self.pictures))
+
+    @exhaustive_only
+    def test_a_pipeline_is_only_said_to_do_what_it_does(self):
+        for changes, present, absent in ((["algorithm.micro_batches=1"], "only one stage is busy", "Steady state"),
+                                         (["algorithm.schedule=1f1b"], "after only 1 of its 8 forward passes", "no steady"),
+                                         (["algorithm.schedule=pipedream"], "never flushes", "Drain")):
+            said = " ".join(self.narration("pipeline-gpipe", *changes))
+            self.assertIn(present, said)
+            self.assertNotIn(absent, said)
+
+    def test_a_demo_asks_compresses_and_answers(self):
+        changes = ("--set=stop.steps=4", "--set=compression.density=0.01")
+        report = json.loads(run("rondo-cli", "run", "top-k", "--record", self.recording, "--json", *changes).stdout)
+        answer = json.loads(run("rondo-cli", "run", "top-k", "--answer", "--json", *changes).stdout)
+        run("rondo", self.recording, "--export-animation", self.pdf)
+        pages = self.text(0, 1000)
+        self.assertIn(answer["question"], pages[0])
+        # Each kept value takes four bytes, and so does its index.
+        dense, sparse = 4 * report["parameters"] / 1000, 8 * round(report["parameters"] / 100) / 1000
+        self.assertIn(f"top-k keeps the largest 1% of the values, which turns {dense:.3g} kB into {sparse:.3g} kB", pages[3])
+        self.assertIn("What is sent of a gradient", pages[-2])
+        for alternative in answer["alternatives"]:
+            self.assertIn(f"{alternative['values'][0]:.0%}", pages[-1])
 
     @exhaustive_only
     def test_a_round_aggregates_only_at_its_end(self):

@@ -1,12 +1,19 @@
 #include "ui/html/run_slides.h"
 
+#include <QAction>
 #include <cmath>
 
 #include "ui/html/packed_page.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/gif_writer.h"
+#include "ui/pages/lab/panel_table.h"
+#include "ui/pages/lab/question_slide.h"
 #include "ui/pages/lab/view_picture.h"
+#include "ui/run/settings/class_names.h"
+#include "ui/views/classroom/room_keeper.h"
+#include "ui/views/comparison/answer_view.h"
 #include "ui/views/narration/narration.h"
+#include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
@@ -18,14 +25,29 @@ constexpr std::size_t kMaxSlideMessages = 2'000'000;
 
 class SlideDeck {
   public:
-    SlideDeck(const RunStore& store, std::vector<NarratedStop> stops, bool hideAttackers)
-        : stops_(std::move(stops)), view_(store, focus_) {
+    /// `picture` is the demo's own, or the one that is chosen for the step. It may be null.
+    SlideDeck(const RunStore& store, const StepPoint& step, std::vector<NarratedStop> stops,
+              bool hideAttackers, const SlideDemo& demo, const Panel* picture)
+        : demo_(demo),
+          picture_(picture),
+          window_(narratedWindow(store, step, stops)),
+          onTimeline_(isNarratedOnTimeline(store.spec(), QLatin1String(picture ? picture->name : ""))),
+          stops_(std::move(stops)),
+          network_(store, focus_),
+          timeline_(store, focus_) {
+        if (demo.preset.isDemo()) stops_ = storyOfDemo(demo.preset, std::move(stops_));
+        std::erase_if(stops_, [&](const NarratedStop& stop) {
+            return (stop.shows == Shows::Answer && demo.answer.series.empty()) ||
+                   (stop.shows == Shows::Picture && !picture);
+        });
         focus_.hideLiars(hideAttackers);
-        view_.setInvites(false);
-        view_.setCompact(true);
-        view_.setTitleWidget(*new QWidget(&view_));
-        showOffscreen(view_, kPicture.size());
-        setTheme(view_, theme_);
+        network_.setInvites(false);
+        network_.setCompact(true);
+        network_.setTitleWidget(*new QWidget(&network_));
+        prepare(network_, kPicture);
+        if (!onTimeline_) return;
+        prepare(timeline_, kBelowTitle);
+        timeline_.mirror(TimelineView(store, focus_));
     }
 
     QByteArray pdf(const QString& title) {
@@ -58,29 +80,85 @@ class SlideDeck {
     }
 
   private:
+    using Shows = NarratedStop::Shows;
     static constexpr QSize kSlide{1024, 576};
-    static constexpr QRect kTitle{32, 14, 600, 44}, kPicture{20, 24, 984, 462}, kSentence{32, 492, 960, 70};
+    static constexpr QRect kTitle{32, 14, 600, 44}, kPicture{20, 24, 984, 462}, kBelowTitle{20, 62, 984, 422},
+        kSentence{32, 492, 960, 70};
+
+    void prepare(QWidget& view, const QRect& place) const {
+        showOffscreen(view, place.size());
+        view.setFont(bodyFont(theme_));
+        view.setStyleSheet(windowSheet(theme_));
+        setTheme(view, theme_);
+    }
 
     void paint(QPainter& painter, const NarratedStop& stop) {
-        focus_.setPlayhead(Playhead{stop.seconds, Playhead::Mode::Held});
         painter.fillRect(QRect({}, kSlide), theme_.panel);
-        view_.render(&painter, kPicture.topLeft(), {}, {});
+        focus_.setPlayhead(stop.isOfStep() ? std::optional(Playhead{stop.seconds, Playhead::Mode::Held})
+                                           : std::nullopt);
+        if (stop.shows == Shows::Question) return paintQuestion(painter);
+        if (stop.shows == Shows::Answer) return paintAnswer(painter);
+        if (stop.shows == Shows::Picture) return paintOwnPicture(painter);
+        if (onTimeline_) {
+            timeline_.narrate(window_, stop.shows == Shows::Bubble);
+            timeline_.render(&painter, kBelowTitle.topLeft(), {}, {});
+        } else {
+            network_.render(&painter, kPicture.topLeft(), {}, {});
+        }
+        painter.setPen(theme_.text);
+        painter.setFont(fontOf(theme_, TextStyle::Heading));
+        painter.drawText(kTitle, Qt::AlignVCenter,
+                         firstFitting(network_.diagram().title(), painter.font(), kTitle.width()));
+        paintSentence(painter, stop.text);
+    }
+
+    void paintQuestion(QPainter& painter) const {
+        QuestionSlide slide;
+        prepare(slide, QRect({}, kSlide));
+        slide.present(QString::fromStdString(demo_.preset.question.text), demo_.preset.hint);
+        slide.render(&painter, {}, {}, QWidget::DrawChildren);
+    }
+
+    void paintAnswer(QPainter& painter) const {
+        const QString& why = demo_.answer.why;
+        const bool explains = !why.isEmpty() && wrappedHeight(why, bodyFont(theme_),
+                                                              sentenceRoom().width()) <= kSentence.height();
+        AnswerView view;
+        view.setSource([this] { return demo_.answer; });
+        const QRect place(QPoint(kPicture.left(), 8),
+                          QPoint(kPicture.right(), explains ? kPicture.bottom() : kSentence.bottom()));
+        prepare(view, place);
+        view.layout()->activate();
+        view.render(&painter, place.topLeft(), {}, QWidget::DrawChildren);
+        if (explains) paintSentence(painter, why);
+    }
+
+    void paintOwnPicture(QPainter& painter) {
+        QWidget stage;
+        prepare(stage, kPicture | kSentence);
+        QWidget* view = picture_->mirror(stage, focus_, theme_);
+        hideControls(*view);
+        view->render(&painter, kPicture.topLeft(), {}, QWidget::DrawChildren);
+    }
+
+    static QRect sentenceRoom() { return kSentence.adjusted(kCardRadius, 0, -kCardRadius, 0); }
+
+    void paintSentence(QPainter& painter, const QString& text) const {
         painter.setRenderHint(QPainter::Antialiasing);
         painter.setPen(Qt::NoPen);
         painter.setBrush(theme_.accentSoft);
         painter.drawRoundedRect(kSentence, kCardRadius, kCardRadius);
         painter.setPen(theme_.text);
-        painter.setFont(fontOf(theme_, TextStyle::Heading));
-        painter.drawText(kTitle, Qt::AlignVCenter,
-                         firstFitting(view_.diagram().title(), painter.font(), kTitle.width()));
-        const QRect room = kSentence.adjusted(kCardRadius, 0, -kCardRadius, 0);
-        if (wrappedHeight(stop.text, painter.font(), room.width()) > room.height())
-            painter.setFont(titleFont(theme_));
+        const QRect room = sentenceRoom();
+        for (const TextStyle style : {TextStyle::Heading, TextStyle::Title, TextStyle::Body}) {
+            painter.setFont(fontOf(theme_, style));
+            if (wrappedHeight(text, painter.font(), room.width()) <= room.height()) break;
+        }
         // Shaping raises a colon after a digit, which PDF readers then cannot copy or find.
         QFont unshaped = painter.font();
         unshaped.setStyleStrategy(QFont::PreferNoShaping);
         painter.setFont(unshaped);
-        painter.drawText(room, Qt::TextWordWrap | int{Qt::AlignCenter}, stop.text);
+        painter.drawText(room, Qt::TextWordWrap | int{Qt::AlignCenter}, text);
     }
 
     QImage imageOf(const NarratedStop& stop) {
@@ -92,16 +170,45 @@ class SlideDeck {
     }
 
     const Theme& theme_ = Theme::projector();
-    const std::vector<NarratedStop> stops_;
+    const SlideDemo& demo_;
+    const Panel* const picture_;
+    const TimeWindow window_;
+    const bool onTimeline_;
+    std::vector<NarratedStop> stops_;
     Focus focus_;
-    TopologyView view_;
+    TopologyView network_;
+    TimelineView timeline_;
+};
+
+/// One of the Lab's panels, for a recording that is not in a window.
+class DetachedPanel {
+  public:
+    DetachedPanel(const QString& name, const RunStore& store) {
+        if (name.isEmpty()) return;
+        panel_ = panelNamed(name.toStdString(), store, focus_, kept_, names_, room_, {none_, none_, none_});
+        if (!panel_) return;
+        widget_.reset(panel_->widget);
+        if (panel_->setPreview) panel_->setPreview(store.resolved());
+    }
+    const Panel* get() const { return panel_ ? &*panel_ : nullptr; }
+
+  private:
+    Focus focus_;
+    KeptRuns kept_;
+    ClassNames names_;
+    EngineProcess engine_{EngineProcess::Program()};
+    RoomKeeper room_{engine_};
+    QAction none_;
+    std::optional<Panel> panel_;
+    std::unique_ptr<QWidget> widget_;
 };
 
 }  // namespace
 
-RunSlides runSlides(const QString& recording, const RunPageOptions& options, bool asGif) {
+RunSlides runSlides(const QString& recording, const RunPageOptions& options, bool asGif,
+                    const std::optional<LabSlides>& lab) {
     RunStore store(nullptr, {.events = kMaxSlideMessages});
-    const QString missing = loadRecording(recording, store);
+    QString missing = loadRecording(recording, store);
     const StepPoint* step = options.step ? &numberedStep(store, *options.step) : stepToNarrate(store);
     if (!step)
         throw BadInput(Problem{recording.toStdString(), "this run has no completed training step to show"});
@@ -110,7 +217,11 @@ RunSlides runSlides(const QString& recording, const RunPageOptions& options, boo
         throw BadInput(Problem{recording.toStdString(), "the events of step " +
                                                             std::to_string(step->step + 1) +
                                                             " are missing; choose another with --step"});
-    SlideDeck deck(store, std::move(stops), options.hideAttackers);
+    SlideDemo demo;
+    if (!asGif) demo = lab ? lab->demo : recordedDemo(store, missing);
+    const DetachedPanel detached(lab ? QString() : demo.preset.picture, store);
+    SlideDeck deck(store, *step, std::move(stops), options.hideAttackers, demo,
+                   lab ? lab->picture : detached.get());
     return {asGif ? deck.gif() : deck.pdf(QString::fromStdString(store.spec().name)), missing};
 }
 

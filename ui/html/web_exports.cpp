@@ -108,11 +108,10 @@ void WebExports::exportRun() {
 
 void WebExports::exportSlides() {
     const RunStore& store = parts_.controller.store();
-    QStringList arguments{QFileInfo(parts_.controller.recordingFile()).absoluteFilePath()};
-    if (parts_.focus.liarsHidden()) arguments << QStringLiteral("--hide-attackers");
+    RunPageOptions options{.hideAttackers = parts_.focus.liarsHidden()};
     if (const auto cursor = parts_.focus.cursor())
         if (const auto index = stepIndexAt(store.steps(), *cursor))
-            arguments << QStringLiteral("--step") << QString::number(store.steps()[*index].step + 1);
+            options.step = store.steps()[*index].step + 1;
     const QString name = fileNameFor(QString::fromStdString(store.spec().name), tr("step"));
     const QString file =
         askWhereToSave(&parts_.window, tr("Export step as slides or GIF"),
@@ -120,7 +119,34 @@ void WebExports::exportSlides() {
                        {{tr("Slides"), QStringLiteral("pdf")}, {tr("Animation"), QStringLiteral("gif")}});
     if (file.isEmpty()) return;
     parts_.session.keepFolderOf(file);
+    if (const auto lab = parts_.labSlides(); lab && file.endsWith(u".pdf", Qt::CaseInsensitive))
+        return drawSlides(*lab, options, file);
+    QStringList arguments{QFileInfo(parts_.controller.recordingFile()).absoluteFilePath()};
+    if (options.hideAttackers) arguments << QStringLiteral("--hide-attackers");
+    if (options.step) arguments << QStringLiteral("--step") << QString::number(*options.step);
     start(tr("Exporting the step"), arguments << QStringLiteral("--export-animation") << file, file);
+}
+
+void WebExports::drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file) {
+    // It keeps the user from changing the run while the recording is read.
+    QProgressDialog busy(tr("Exporting the slides…"), {}, 0, 0, &parts_.window);
+    busy.setWindowModality(Qt::WindowModal);
+    busy.show();
+    QString problem;
+    try {
+        problem = saveFile(file, runSlides(parts_.controller.recordingFile(), options, false, lab).bytes);
+    } catch (const BadInput& bad) {
+        problem = QString::fromUtf8(bad.what());
+    }
+    page_ = file;
+    problem.isEmpty() ? offerPage()
+                      : parts_.messages.show(Severity::Error, tr("The export failed: %1").arg(problem));
+}
+
+void WebExports::offerPage() {
+    parts_.messages.offer(
+        tr("Exported %1.").arg(page_), page_.endsWith(u".html") ? tr("Open in browser") : tr("Open"),
+        [page = page_] { QDesktopServices::openUrl(QUrl::fromLocalFile(page)); }, Severity::Information);
 }
 
 void WebExports::exportLessons(const QStringList& files) {
@@ -161,10 +187,7 @@ void WebExports::showProgress(const QByteArray& lines) {
 
 void WebExports::onFinished(const ChildProcess::Exit& exit) {
     delete progress_;
-    if (exit.succeeded())
-        return parts_.messages.offer(
-            tr("Exported %1.").arg(page_), page_.endsWith(u".html") ? tr("Open in browser") : tr("Open"),
-            [page = page_] { QDesktopServices::openUrl(QUrl::fromLocalFile(page)); }, Severity::Information);
+    if (exit.succeeded()) return offerPage();
     const bool explained =
         exit.kind == ChildProcess::Exit::Kind::Exited && !process_.lastErrorLine().isEmpty();
     parts_.messages.show(

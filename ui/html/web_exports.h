@@ -3,6 +3,7 @@
 #include <QObject>
 #include <QPointer>
 
+#include "ui/html/run_slides.h"
 #include "ui/kit/child_process.h"
 #include "ui/pages/session.h"
 #include "ui/run/sources/run_controller.h"
@@ -27,6 +28,8 @@ class WebExports final : public QObject {
         Session& session;
         MessageBar& messages;
         QString program;  ///< rondo
+        /// Empty unless the slides depend on what the Lab shows. They are then drawn in this process.
+        std::function<std::optional<LabSlides>()> labSlides;
     };
     explicit WebExports(const Parts& parts);
     void addRunEntry(QMenu& menu);
@@ -35,6 +38,8 @@ class WebExports final : public QObject {
   private:
     void exportRun();
     void exportSlides();
+    void drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file);
+    void offerPage();
     std::optional<QStringList> askForRunOptions();
     void exportLessons(const QStringList& files);
     /// `page` is the file to offer when the export has finished.

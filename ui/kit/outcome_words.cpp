@@ -75,6 +75,12 @@ QString byStageText(const std::vector<double>& values) {
 
 namespace {
 
+QString pipelineLetters(const RunSpec& spec) {
+    const StagesSpec& stages = *stagesOf(spec);
+    const QString letters = tr("p = %1, m = %2").arg(meshOf(spec).pipeline).arg(stages.microBatches);
+    return chunksOf(stages) > 1 ? letters + tr(", v = %1").arg(chunksOf(stages)) : letters;
+}
+
 std::optional<ClosedForm> bubbleFormula(const ResolvedRun& run) {
     try {
         return bubbleTheory(run);
@@ -90,6 +96,15 @@ std::optional<double> textbookBubble(const ResolvedRun& run) {
     return form ? std::optional(form->value) : std::nullopt;
 }
 
+QString bubbleEquation(const ResolvedRun& run) {
+    const auto form = bubbleFormula(run);
+    if (!form) return {};
+    const auto unbroken = [](QString text) { return text.replace(u' ', QChar::Nbsp); };
+    return tr("%1 for %2")
+        .arg(unbroken(QString::fromStdString(form->formula) + " = " + shortPercentText(form->value)),
+             unbroken(pipelineLetters(run.spec())));
+}
+
 QString bubbleMeaning(const ResolvedRun& run) {
     if (traitsOf(run.spec()).represented)
         return tr("The estimated fraction of a step in which a stage waits for other stages.");
@@ -99,13 +114,9 @@ QString bubbleMeaning(const ResolvedRun& run) {
 QString bubbleTheoryText(const ResolvedRun& run) {
     const auto form = bubbleFormula(run);
     if (!form) return {};
-    const MeshShape mesh = meshOf(run.spec());
-    const StagesSpec& stages = *stagesOf(run.spec());
-    QString letters = tr("p = %1, m = %2").arg(mesh.pipeline).arg(stages.microBatches);
-    if (const int chunks = chunksOf(stages); chunks > 1) letters += tr(", v = %1").arg(chunks);
     return tr("Bubble fraction for equal stages and no communication time (%1, %2):\n%3 = %4")
-        .arg(letters, QString::fromStdString(form->source), QString::fromStdString(form->formula),
-             percentText(form->value));
+        .arg(pipelineLetters(run.spec()), QString::fromStdString(form->source),
+             QString::fromStdString(form->formula), percentText(form->value));
 }
 
 QString formulaOf(const RunSpec& spec) {

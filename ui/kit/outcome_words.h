@@ -24,6 +24,8 @@ QString byStageText(const std::vector<double>& values);
 /// "Theory: (p − 1) / (m + p − 1) = 27.3%" with its symbols; empty for schedules without a published
 /// formula.
 QString bubbleTheoryText(const ResolvedRun& run);
+/// "(p − 1) / (m + p − 1) = 27% for p = 4, m = 8"; empty if the schedule has no formula.
+QString bubbleEquation(const ResolvedRun& run);
 /// The value of that formula, such as (p − 1) / (m + p − 1).
 std::optional<double> textbookBubble(const ResolvedRun& run);
 /// The definition of the measured bubble and the formula, for a tooltip.

@@ -9,6 +9,7 @@
 #include "ui/pages/lab/step_pair_view.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
+#include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/inference/curious_panel.h"
 #include "ui/views/panels/comparison_panel.h"
@@ -41,7 +42,9 @@ LabModes::LabModes(Parts parts)
           this)),
       modes_{outside_, pair_} {
     connect(&parts_.files, &SettingsFiles::baselineWanted, runner_, &ExampleRunner::runBaseline);
-    connect(&parts_.starter, &RunStarter::starting, this, &LabModes::showLiveRun);
+    connect(&parts_.starter, &RunStarter::starting, this,
+            [this](bool /*forComparison*/, bool byUser) { showLiveRun(byUser); });
+    connectAnswer();
     connect(answers_, &ExampleAnswers::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(strip_, &VerdictStrip::agreementChanged, this, [this](FormAgreement agreement) {
@@ -56,6 +59,39 @@ LabModes::LabModes(Parts parts)
     connect(outside_, &OutsideLab::pairWanted, pair_, &RunPair::showFiles);
     connect(&strip_->button(), &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
     connect(outside_, &OutsideLab::shown, this, &LabModes::onOutsideShown);
+}
+
+void LabModes::connectAnswer() {
+    AnswerView& view = parts_.panels.get<AnswerView>();
+    view.setSource([this] {
+        return parts_.lab.isCompact() ? figureOfDemo(parts_.document.example(), answers_->grid())
+                                      : figureOfRuns(parts_.kept, parts_.focus.liarsHidden());
+    });
+    const auto onResults = [this, &view] {
+        view.invalidate();
+        refresh();
+    };
+    // Queued, because a refresh may itself change what is compared.
+    connect(answers_, &ExampleAnswers::changed, this, onResults, Qt::QueuedConnection);
+    connect(&parts_.kept, &KeptRuns::listChanged, this, onResults, Qt::QueuedConnection);
+    connect(&parts_.lab, &LabPage::compactChanged, this, onResults, Qt::QueuedConnection);
+    connect(&parts_.panels, &PanelTabs::featureChanged, this, &LabModes::refresh, Qt::QueuedConnection);
+
+    const auto showChart = [this, &view] {
+        view.invalidate();
+        refresh();
+        if (parts_.panels.offersAnswer()) parts_.panels.feature(QStringLiteral("answer"));
+        refresh();
+    };
+    connect(answers_, &ExampleAnswers::chartCompleted, this, [this, showChart] {
+        if (!parts_.lab.isPresenting() && parts_.lab.isCompact()) showChart();
+    });
+    connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::chartWanted, this, showChart);
+    connect(&parts_.lab, &LabPage::presentingChanged, this, [this](bool on) {
+        if (on) parts_.messages.dismissAll();  // they would cover the narration
+        if (on && parts_.lab.isCompact()) answers_->runForPresentation();
+        refresh();
+    });
 }
 
 void LabModes::connectTransitions() {
@@ -139,8 +175,11 @@ void LabModes::showDemo(bool isReplaced) {
     if (isReplaced) runner_->reset();
 }
 
-/// Both runs has nothing to show of a run until it has ended.
-void LabModes::showLiveRun() {
+/// The chart and Both runs have nothing to show of a run until it has ended. The chart stays for a run that a
+/// control has started, and makes room for the other cards meanwhile.
+void LabModes::showLiveRun(bool byUser) {
+    if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveAnswer();
+    if (byUser) Q_EMIT parts_.panels.tabWanted();  // unfolds the timeline
     LowerTabs& tabs = *parts_.panels.tabs();
     const QWidget* pair = &parts_.panels.get<StepPairView>();
     if (parts_.panels.featured().widget == pair) parts_.panels.feature({});
@@ -162,7 +201,12 @@ void LabModes::describeForm(LabLook& look) const {
     // The class matters more than an example's hint only if the run needs its machines.
     const bool classFirst = parts_.document.validSpec().runOn == RunOn::Lab || !demo.isDemo();
     look.note = (parts_.starter.note() + ' ' + (classFirst ? parts_.hosted.note() : QString())).trimmed();
+    const bool showsAnswer = parts_.panels.featured().place == PanelPlace::Answer;
+    look.cards.fillsStage = showsAnswer && !parts_.controller.busy();
+    look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() || parts_.lab.isPresenting()
+                                                    : parts_.kept.listed().size() > 1;
     if (!demo.isDemo()) return;
+    look.showsFormula = demo.formula || !parts_.lab.isCompact();
     // A user's demo rarely lists panels, and one about speed needs the timeline.
     const bool hasTabs = !demo.show.isEmpty() || (demo.question.isAboutSpeed() &&
                                                   (demo.picture.isEmpty() || demo.picture == u"topology"));
@@ -174,6 +218,20 @@ void LabModes::describeForm(LabLook& look) const {
     look.cards.hasCurves = !demo.question.measures(Metric::ReconstructionError) || parts_.store.hasRun();
 }
 
+std::optional<LabSlides> LabModes::slides() const {
+    const Panel& featured = parts_.panels.featured();
+    const bool choseTimeline = featured.widget == &parts_.panels.get<TimelineView>();
+    if (!parts_.lab.isCompact())
+        return choseTimeline ? std::optional(LabSlides{{}, &featured}) : std::nullopt;
+    LabSlides slides{{parts_.document.example(), {}}};
+    if (answers_->hasChart()) slides.demo.answer = figureOfDemo(slides.demo.preset, answers_->grid());
+    for (const Panel& panel : parts_.panels.table())
+        if (panelNameFor(slides.demo.preset.picture) == QLatin1String(panel.name)) slides.picture = &panel;
+    if (choseTimeline && (!slides.picture || slides.picture->place == PanelPlace::Picture))
+        slides.picture = &featured;
+    return slides;
+}
+
 void LabModes::refresh() {
     if (hidesDemo_ != outside_->isActive()) showDemo(true);
     LabLook look;
@@ -183,8 +241,10 @@ void LabModes::refresh() {
     parts_.files.setOtherTitle(look.title);
     parts_.hint.setNote(look.note);
     parts_.panels.choose(look.tabs);
+    parts_.panels.get<TopologyView>().setShowsFormula(look.showsFormula);
     parts_.lab.arrange(look.cards);
     parts_.transport.setOutside(look.transport);
+    strip_->setLeavesAnswerToChart(parts_.panels.featured().place == PanelPlace::Answer);
     strip_->setStandsInForPicture(look.stripStandsInForPicture);
 
     const bool next = serves(parts_.document.validSpec());

@@ -4,6 +4,7 @@
 #include <array>
 #include <functional>
 
+#include "ui/html/run_slides.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/run_pair.h"
@@ -58,6 +59,8 @@ class LabModes final : public QObject {
             parts_.leftover.afterSimulation(std::bind_front(open, outside_, what));
         };
     }
+    /// Empty if the recording alone gives the same slides as a presentation.
+    std::optional<LabSlides> slides() const;
     /// Asks the modes for their look again.
     void refresh();
 
@@ -67,7 +70,8 @@ class LabModes final : public QObject {
     void beginExperiment(const QString& name);
     void onReplaced();
     void showDemo(bool isReplaced);
-    void showLiveRun();
+    void connectAnswer();
+    void showLiveRun(bool byUser);
     void onOutsideShown();
     void resetPanels();
     void describeForm(LabLook& look) const;

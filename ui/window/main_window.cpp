@@ -128,14 +128,15 @@ void MainWindow::makeFrame() {
     scrubber_ = new Scrubber(store_, focus_);
     panels_->tabs()->addControls(scrubber_);
     hint_ = new PresetHint;
-    lab_ = new LabPage({.form = form_,
-                        .hint = hint_,
-                        .metrics = metrics_,
-                        .samples = new PredictionStrip(store_, focus_, classes_),
-                        .panels = panels_,
-                        .scrubber = scrubber_,
-                        .makeNarration = [this] { return new NarrationBar(store_, focus_, *panels_); }},
-                       session_);
+    lab_ = new LabPage(
+        {.form = form_,
+         .hint = hint_,
+         .metrics = metrics_,
+         .samples = new PredictionStrip(store_, focus_, classes_),
+         .panels = panels_,
+         .scrubber = scrubber_,
+         .makeNarration = [this] { return new NarrationBar(store_, focus_, *panels_, *lab_, document_); }},
+        session_);
     auto* phones = new PhonesBar(room_, controller_, document_, this);
     connect(phones, &PhonesBar::startWanted, starter_, &RunStarter::runWithPhones);
     connect(phones, &PhonesBar::codeWanted, &panels_->get<ClassPanel>(), &ClassPanel::showToClass);

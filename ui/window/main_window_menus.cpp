@@ -19,6 +19,7 @@
 #include "ui/views/timeline/scrubber.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
+#include "ui/window/lab_modes.h"
 #include "ui/window/main_window.h"
 #include "ui/window/manual_window.h"
 #include "ui/window/menus.h"
@@ -37,7 +38,8 @@ void MainWindow::makeMenus() {
     file->addSeparator();
     pictures_->fillMenu(*file);
     auto* web = new WebExports({*this, controller_, focus_, session_, *messages_,
-                                QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo"))});
+                                QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo")),
+                                [this] { return modes_->slides(); }});
     web->addRunEntry(*file);
     addQuitEntry(*file, *this);
     auto* edit = new EditMenu(document_.undoStack(), this);

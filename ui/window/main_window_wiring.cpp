@@ -140,6 +140,18 @@ void MainWindow::connectFiles() {
     });
     connect(presetsMenu_, &PresetsMenu::chosen, this,
             [this](const Preset& preset) { files_->openTemplate(preset.file); });
+    const auto nextExample = [this] {
+        const QString name = document_.example().next;
+        for (const Preset& preset : name.isEmpty() ? std::vector<Preset>()
+                                                   : findPresets(places_.resources + QStringLiteral("/runs")))
+            if (QFileInfo(preset.file).completeBaseName() == name) return preset;
+        return Preset();
+    };
+    connect(&document_, &SettingsDocument::exampleChanged, this, [this, nextExample] {
+        form_->questionPage().setNextQuestion(QString::fromStdString(nextExample().question.text));
+    });
+    connect(&form_->questionPage(), &QuestionPage::nextExampleWanted, this,
+            [this, nextExample] { files_->openTemplate(nextExample().file); });
     connect(home_, &HomePlaces::fileChosen, this, open);
     connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
     connect(home_, &HomePlaces::presetChosen, this, [this](const Preset& preset) {
@@ -272,11 +284,12 @@ void MainWindow::connectPanels() {
     form_->questionPage().setPictures([this] {
         DemoEditor::Pictures::result_type pictures;
         for (const Panel* panel : panels_->featurable())
-            pictures.emplace_back(panel->place == PanelPlace::Curves ? "curves" : panel->name,
-                                  panelTitle(*panel));
+            if (panel->place != PanelPlace::Answer)
+                pictures.emplace_back(panel->place == PanelPlace::Curves ? "curves" : panel->name,
+                                      panelTitle(*panel));
         return pictures;
     });
-    panels_->get<TopologyView>().setShowsFormula(true);
+    modes_->refresh();
     panels_->get<SweepPanel>().setEngine(places_.engine.file);
     connect(form_, &SetupForm::sweepWanted, this, [this](const SweepAxis& axis) {
         panels_->get<SweepPanel>().sweep(axis);

@@ -4,7 +4,7 @@
 
 namespace rondo::platform {
 
-/// Lets a thread, and those that it starts from now on, give way to all others. It cannot be undone. 0 is the
+/// Lets a thread, and those that it starts from now on, give way to others. It cannot be undone. 0 is the
 /// calling thread, and the ID of a process is that of its main thread.
 void lowerPriority(pid_t thread = 0);
 

@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "engine/base/platform/cores.h"
+#include "engine/base/platform/priority.h"
 #include "engine/base/shared_work.h"
 #include "tests/support/test_main.h"
 
@@ -18,6 +19,25 @@ class TestSharedWork final : public QObject {
     const platform::AssumedCores cores_{4};
 
   private Q_SLOTS:
+    void helpers_haveThePriorityOfTheWorkThatTheyShare() {
+        const auto lowHelpers = [] {
+            std::atomic<int> low = 0;
+            std::latch together(4);
+            shareWork(4, 4, [&](std::size_t) {
+                low += platform::hasLowPriority() ? 1 : 0;
+                together.arrive_and_wait();
+            });
+            return low.load();
+        };
+        int ofSimulation = 0;
+        std::jthread([&] {
+            platform::lowerPriority();
+            ofSimulation = lowHelpers();
+        }).join();
+        QCOMPARE(ofSimulation, 4);
+        QCOMPARE(lowHelpers(), platform::hasLowPriority() ? 4 : 0);
+    }
+
     void tasks_runAtTheSameTime() {
         std::latch together(4);
         const auto meet = [&] { together.arrive_and_wait(); };

@@ -24,6 +24,10 @@ bool leftItsSettings(const RunStore& store) {
 ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     : QObject(parent), parts_(std::move(parts)), trainer_(new SweepTrainer(parts_.program, this)) {
     connect(&parts_.page, &QuestionPage::runAllClicked, this, &ExampleAnswers::toggleRunAll);
+    connect(&parts_.document, &SettingsDocument::exampleChanged, this, [this] {
+        columns_.clear();
+        columnsOf_.clear();
+    });
     connect(&parts_.document, &SettingsDocument::changed, this, &ExampleAnswers::onSettings);
     connect(&parts_.controller, &RunController::runEnded, this, &ExampleAnswers::onRunEnded);
     connect(&parts_.controller, &RunController::stateChanged, this, &ExampleAnswers::refresh);
@@ -52,6 +56,7 @@ void ExampleAnswers::reset() {
     results_.clear();
     charted_.clear();
     previous_.clear();
+    owesChart_ = false;
     visited_ = reference_ = std::nullopt;
     refresh();
 }
@@ -144,15 +149,84 @@ std::optional<RunOutcome> ExampleAnswers::seededOutcomeOf(const std::optional<Ru
     return outcome;
 }
 
+namespace {
+
+bool holdsSettings(const std::vector<std::optional<RunSpec>>& runs, const RunSpec& spec) {
+    return std::ranges::any_of(
+        runs, [&](const std::optional<RunSpec>& one) { return one && isSameRun(*one, spec); });
+}
+
+bool areSameRuns(const std::vector<std::optional<RunSpec>>& a, const std::vector<std::optional<RunSpec>>& b) {
+    return std::ranges::equal(
+        a, b, [](const auto& x, const auto& y) { return x && y ? isSameRun(*x, *y) : x == y; });
+}
+
+}  // namespace
+
+const std::vector<ExampleAnswers::Column>& ExampleAnswers::columns() const {
+    const Column& present = parts_.page.alternatives();
+    const auto isPresent = [&](const Column& column) { return areSameRuns(column, present); };
+    if (std::ranges::any_of(columns_, isPresent) || isPresent(columnsOf_)) return columns_;
+    columnsOf_ = present;
+    columns_.clear();
+    if (question().controls.size() < 2) return columns_;
+    const ExampleControl& second = question().controls[1];
+    for (const boost::json::value& value : second.values) {
+        Column& column = columns_.emplace_back(present);
+        // An alternative without this setting is the same run in every column.
+        for (std::optional<RunSpec>& spec : column) {
+            if (!spec || second.valueIn(*spec).is_null()) continue;
+            const auto changed = question().with(*spec, second, value);
+            spec = changed ? std::optional(*changed) : std::nullopt;
+        }
+    }
+    if (std::ranges::count_if(columns_, isPresent) != 1) columns_.clear();
+    return columns_;
+}
+
+bool ExampleAnswers::isInColumns(const RunSpec& spec) const {
+    return std::ranges::any_of(columns(), [&](const Column& column) { return holdsSettings(column, spec); });
+}
+
+AnswerChart::Entry ExampleAnswers::entryOf(const std::optional<RunSpec>& spec) const {
+    const bool running =
+        spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
+    return {seededOutcomeOf(spec), running};
+}
+
+bool ExampleAnswers::hasChart() const {
+    if (results_.size() < 2 || question().measure.empty()) return false;
+    return std::ranges::count_if(results_, [this](const Result& result) {
+               return isAlternative(result.outcome.spec) || isInColumns(result.outcome.spec);
+           }) > 1;
+}
+
+AnswerGrid ExampleAnswers::grid() const {
+    const Column& present = parts_.page.alternatives();
+    AnswerGrid grid;
+    for (const Column& column : columns().empty() ? std::vector<Column>{present} : columns()) {
+        if (areSameRuns(column, present)) grid.column = grid.columns.size();
+        grid.columns.emplace_back();
+        for (const auto& spec : column) grid.columns.back().push_back(entryOf(spec));
+    }
+    for (std::size_t i = 0; i < present.size(); ++i)
+        if (present[i] && isSameRun(*present[i], parts_.document.validSpec())) grid.chosen = i;
+    return grid;
+}
+
 std::vector<RunSpec> ExampleAnswers::missingRuns() const {
-    const auto missing = [this](int seeds) {
-        std::vector<RunSpec> runs;
-        for (const auto& spec : parts_.page.alternatives())
+    std::vector<RunSpec> runs;
+    const auto add = [&](const Column& column, int seeds) {
+        for (const auto& spec : column)
             for (int repeat = 0; spec && spec->runOn != RunOn::Lab && repeat < seeds; ++repeat)
                 if (!resultOf(repeatOf(*spec, repeat))) runs.push_back(repeatOf(*spec, repeat));
-        return runs;
     };
-    return missing(missing(1).empty() ? QuestionPage::kSeeds : 1);
+    add(parts_.page.alternatives(), 1);
+    // Real runs take too long for a whole grid.
+    if (parts_.document.validSpec().runOn == RunOn::Virtual)
+        for (const Column& column : columns()) add(column, 1);
+    if (runs.empty()) add(parts_.page.alternatives(), QuestionPage::kSeeds);
+    return runs;
 }
 
 bool ExampleAnswers::isAlternative(const RunSpec& spec, int repeat) const {
@@ -162,12 +236,14 @@ bool ExampleAnswers::isAlternative(const RunSpec& spec, int repeat) const {
 }
 
 bool ExampleAnswers::isRepeat(const RunSpec& spec) const {
+    if (isInColumns(spec)) return false;  // the second control may be the seed
     for (int repeat = 0; repeat < QuestionPage::kSeeds; ++repeat)
         if (isAlternative(spec, repeat)) return repeat > 0;
     return false;
 }
 
 void ExampleAnswers::toggleRunAll() {
+    owesChart_ = !isRunning();
     if (isRunning()) {
         cancelTrainer();
         queue_.clear();
@@ -176,6 +252,13 @@ void ExampleAnswers::toggleRunAll() {
     queue_ = missingRuns();
     visited_ = parts_.document.validSpec();
     reference_.reset();
+    runNext();
+}
+
+void ExampleAnswers::runForPresentation() {
+    if (!parts_.document.problems().empty() || !parts_.document.resolved().data().shapeKnown) return;
+    for (const auto& spec : parts_.page.alternatives())
+        if (spec && spec->runOn == RunOn::Virtual && !parts_.starter.usesPhones()) queue_.push_back(*spec);
     runNext();
 }
 
@@ -190,7 +273,8 @@ void ExampleAnswers::onSettings() {
         const auto isIt = [&](const std::optional<RunSpec>& other) {
             return other && isSameRun(*other, spec);
         };
-        return !isIt(visited_) && !isIt(reference_) && !isAlternative(spec) && !isRepeat(spec);
+        return !isIt(visited_) && !isIt(reference_) && !isAlternative(spec) && !isRepeat(spec) &&
+               !isInColumns(spec);
     };
     std::erase_if(queue_, isIdle);
     if (trainer_->running() && isIdle(training_)) cancelTrainer();
@@ -245,10 +329,8 @@ void ExampleAnswers::refresh() {
     keepPreviousAlternatives();
     std::vector<AnswerChart::Entry> entries;
     for (const auto& spec : charted_) {
-        const bool running =
-            spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
-        entries.push_back({seededOutcomeOf(spec), running,
-                           previous_.empty() ? std::nullopt : seededOutcomeOf(previous_[entries.size()])});
+        entries.push_back(entryOf(spec));
+        if (!previous_.empty()) entries.back().previous = seededOutcomeOf(previous_[entries.size() - 1]);
     }
     using RunAll = QuestionPage::RunAll;
     const std::vector<RunSpec> missing = missingRuns();
@@ -262,6 +344,10 @@ void ExampleAnswers::refresh() {
     parts_.page.showAnswers(std::move(entries), runAll, previous_.empty() ? QString() : previousPhrase_);
     wordAnswer();
     Q_EMIT changed();
+    const bool isComplete =
+        std::ranges::all_of(charted_, [this](const auto& spec) { return !spec || resultOf(*spec); });
+    if (owesChart_ && isComplete) Q_EMIT chartCompleted();
+    owesChart_ &= !isComplete && isRunning();
 }
 
 void ExampleAnswers::wordAnswer() {

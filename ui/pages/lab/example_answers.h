@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "ui/views/comparison/answer_figure.h"
 #include "ui/views/comparison/outcome.h"
 
 namespace rondo::ui {
@@ -46,6 +47,8 @@ class ExampleAnswers final : public QObject {
     void visit(const RunSpec& spec);
     /// Gets a result for settings whose run on the screen will not give one soon.
     void runInBackground(const RunSpec& spec);
+    /// Runs the missing alternatives if they are simulated, so that the last slide is ready in time.
+    void runForPresentation();
     bool isRunning() const { return !queue_.empty(); }
 
     /// The result of the present settings, and the one that it is compared with. Either may be null.
@@ -54,6 +57,9 @@ class ExampleAnswers final : public QObject {
     /// The example's conclusion. Failing that, it compares these two, or else all alternatives, or describes
     /// the current result alone.
     const ChangeOutcome& answer() const { return answer_; }
+    /// True once there are two results for the large chart.
+    bool hasChart() const;
+    AnswerGrid grid() const;
     bool comparesRuns() const { return compares_; }
     /// The settings of the run on the screen; empty if there is none.
     std::optional<RunSpec> shownSpec() const;
@@ -64,6 +70,8 @@ class ExampleAnswers final : public QObject {
 
   Q_SIGNALS:
     void changed();
+    /// Run all has a result for each alternative.
+    void chartCompleted();
     void addedInBackground(const QString& recording);
     void failed(const QString& why);
 
@@ -72,7 +80,12 @@ class ExampleAnswers final : public QObject {
     bool runsOnScreen(const RunSpec& spec) const;
     /// With its repeats, once all of them have run.
     std::optional<RunOutcome> seededOutcomeOf(const std::optional<RunSpec>& spec) const;
-    /// The alternatives without a result, or else their repeats without one.
+    using Column = std::vector<std::optional<RunSpec>>;
+    /// The alternatives at each value of the second control; empty if the present settings have none of them.
+    const std::vector<Column>& columns() const;
+    bool isInColumns(const RunSpec& spec) const;
+    AnswerChart::Entry entryOf(const std::optional<RunSpec>& spec) const;
+    /// The alternatives without a result, then those in the other columns, or else the repeats without one.
     std::vector<RunSpec> missingRuns() const;
     bool isAlternative(const RunSpec& spec, int repeat = 0) const;
     bool isRepeat(const RunSpec& spec) const;
@@ -91,11 +104,13 @@ class ExampleAnswers final : public QObject {
     std::vector<RunSpec> queue_;                              ///< includes the run that the trainer has
     std::vector<std::optional<RunSpec>> charted_, previous_;  ///< now, and before another control moved
     QString previousPhrase_;
+    mutable std::vector<Column> columns_;
+    mutable Column columnsOf_;
     RunSpec training_;
     QString trainingFile_;
     std::optional<RunSpec> visited_, reference_;
     ChangeOutcome answer_;
-    bool compares_ = false, hidesAttack_ = false;
+    bool owesChart_ = false, compares_ = false, hidesAttack_ = false;
 };
 
 }  // namespace rondo::ui

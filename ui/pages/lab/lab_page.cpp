@@ -11,7 +11,9 @@
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/tab_stops.h"
+#include "ui/pages/lab/question_slide.h"
 #include "ui/pages/lab/view_switch.h"
+#include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/scrubber.h"
@@ -48,7 +50,7 @@ LabPage::LabPage(const Parts& parts, Session& session)
     for (QSplitter* splitter : {columns_, rows_})
         connect(splitter, &QSplitter::splitterMoved, this, &LabPage::onDragged);
     connect(parts_.panels, &PanelTabs::featureChanged, this, [this] {
-        enlarge({});
+        enlarge(slide_ ? enlarged_ : std::nullopt);
         Q_EMIT rebuilt();
     });
     connect(parts_.panels, &PanelTabs::curvesWanted, this, [this] {
@@ -97,6 +99,9 @@ void LabPage::makeCards() {
     stage_->setSpacing(kCardGap / 2);
     stage_->addWidget(strip_);
     stage_->addWidget(rows_, 1);
+    questionCard_ = cardAround("questionCard", questionSlide_ = new QuestionSlide);
+    questionCard_->hide();
+    stage_->addWidget(questionCard_, 1);
     stage_->addWidget(unfold_, 0, Qt::AlignLeft);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
@@ -272,27 +277,31 @@ void LabPage::showCards() {
     using enum PanelPlace;
     const bool curvesInCentre = parts_.panels->featured().place == Curves;
     if (presents_) enlarged_ = curvesInCentre ? Curves : Picture;
-    const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
+    const std::optional<PanelPlace> alone = arranged_.fillsStage ? Picture : enlarged_;
+    const auto allows = [alone](PanelPlace place) { return alone.value_or(place) == place; };
     updateCompactness();
     fillCards(curvesInCentre);
-    strip_->setVisible(!arranged_.cover);
-    rows_->setVisible(!arranged_.cover);
-    formCard_->setVisible((arranged_.cover ? arranged_.staysBesideCover
-                                           : !enlarged_ || (presents_ && parts_.form->hasQuestion())) &&
-                          leftCardWidth() > 0);
+    const bool asks = slide_ == NarratedStop::Shows::Question && !arranged_.cover;
+    questionCard_->setVisible(asks);
+    strip_->setVisible(!arranged_.cover && !(slide_ && compact_ && presents_));
+    rows_->setVisible(!arranged_.cover && !asks);
+    const bool keepsForm = arranged_.cover ? arranged_.staysBesideCover
+                                           : !enlarged_ || (presents_ && parts_.form->hasQuestion());
+    formCard_->setVisible(keepsForm && !asks && leftCardWidth() > 0);
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
     metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !arranged_.substitute &&
                              !(compact_ && (arranged_.favoursCurves || arranged_.showsSamples)));
     samplesCard_->setVisible(!enlarged_ && compact_ && arranged_.showsSamples);
-    columns_->setVisible(enlarged_ != PanelPlace::Lower);
-    const bool folds = compact_ && arranged_.foldsTabs && !enlarged_;
+    columns_->setVisible(alone != PanelPlace::Lower);
+    const bool folds = compact_ && arranged_.foldsTabs && !alone;
     unfold_->setVisible(folds && !arranged_.cover);
     unfold_->setIcon(icon(QLatin1String(unfold_->isChecked() ? "down" : "right"), theme().accent));
     bottomCard_->setVisible(allows(PanelPlace::Lower) && (!folds || unfold_->isChecked()));
-    showNarration(!arranged_.cover &&
-                  (presents_ || (enlarged_ == Picture && parts_.panels->featured().place == Picture)));
+    showNarration(
+        !arranged_.cover &&
+        (presents_ || (enlarged_ == Picture && (slide_ || parts_.panels->featured().place == Picture))));
     sizeCards();
 }
 
@@ -311,6 +320,15 @@ void LabPage::setPresenting(bool on) {
         showForm(true);
     }
     enlarge({});
+    Q_EMIT presentingChanged(on);
+}
+
+void LabPage::showSlide(std::optional<NarratedStop::Shows> slide, const Preset& demo) {
+    if (std::exchange(slide_, slide) == slide) return;
+    questionSlide_->present(QString::fromStdString(demo.question.text), demo.hint);
+    parts_.form->questionPage().setWithholdsAnswer(presents_ && slide &&
+                                                   slide != NarratedStop::Shows::Answer);
+    showCards();
 }
 
 bool LabPage::eventFilter(QObject* watched, QEvent* event) {

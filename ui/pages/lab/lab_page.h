@@ -9,6 +9,7 @@
 #include "ui/kit/themed.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/session.h"
+#include "ui/views/narration/narration.h"
 
 class QSplitter;
 class QToolButton;
@@ -17,6 +18,7 @@ class QVBoxLayout;
 namespace rondo::ui {
 
 class MetricsCard;
+class QuestionSlide;
 class Scrubber;
 class SetupForm;
 class ViewSwitch;
@@ -63,6 +65,9 @@ class LabPage final : public Themed<QWidget> {
     bool enlarged() const { return enlarged_.has_value(); }
     /// Leaves only the question, the main view and the narration.
     void setPresenting(bool on);
+    bool isPresenting() const { return presents_; }
+    /// The question fills the Lab, and the slides between it and the answer do not give that away.
+    void showSlide(std::optional<NarratedStop::Shows> slide, const Preset& demo);
     /// What the Lab's mode changes about the cards. The page adopts both widgets.
     struct Arrangement {
         QWidget* cover = nullptr;  ///< stands in for all cards
@@ -74,6 +79,7 @@ class LabPage final : public Themed<QWidget> {
         bool favoursCurves = false;  ///< the metrics give way to the curves while the Lab is compact
         bool foldsTabs = false;      ///< and the bottom card gives way to the picture
         bool showsSamples = false;   ///< the samples replace the metrics while the Lab is compact
+        bool fillsStage = false;     ///< the main view leaves room only for the form
         bool operator==(const Arrangement&) const = default;
     };
     void arrange(const Arrangement& next);
@@ -88,6 +94,7 @@ class LabPage final : public Themed<QWidget> {
     /// tabStops() has changed.
     void rebuilt();
     void compactChanged();
+    void presentingChanged(bool on);
     /// Whether the cards of a single run are on the screen.
     void watchedChanged(bool watched);
 
@@ -125,7 +132,9 @@ class LabPage final : public Themed<QWidget> {
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *samplesCard_ = nullptr, *bottomCard_ = nullptr;
-    QWidget* narrationCard_ = nullptr;
+    QWidget *narrationCard_ = nullptr, *questionCard_ = nullptr;
+    QuestionSlide* questionSlide_ = nullptr;
+    std::optional<NarratedStop::Shows> slide_;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
     std::optional<PanelPlace> enlarged_;

@@ -1,20 +1,30 @@
 #include "ui/pages/lab/narration_bar.h"
 
+#include <QApplication>
 #include <QGridLayout>
+#include <QKeyEvent>
+#include <QLineEdit>
 #include <algorithm>
 
+#include "ui/kit/chart_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/panel_tabs.h"
+#include "ui/run/settings/settings_document.h"
 #include "ui/views/timeline/scrubber.h"
+#include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
 
-NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels)
+NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab,
+                           const SettingsDocument& document)
     : store_(store),
       focus_(focus),
       panels_(panels),
+      lab_(lab),
+      document_(document),
       sentence_(styledLabel({}, TextStyle::Heading, this)),
       place_(styledLabel({}, TextStyle::Caption, this)) {
     sentence_->setObjectName(QStringLiteral("narration"));
@@ -29,14 +39,15 @@ NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panel
     grid->addWidget(place_, 1, 0);
     grid->addWidget(scrubber, 1, 1);
     for (const int column : {0, 1}) grid->setColumnStretch(column, 1);
+
     for (const Qt::Key key : {Qt::Key_PageDown, Qt::Key_PageUp})
         connect(windowAction(*this, {}, {key}), &QAction::triggered, this,
                 [this, key] { step(key == Qt::Key_PageDown); });
+    connect(&lab, &LabPage::presentingChanged, this, &NarrationBar::onPresenting);
     connect(&panels.get<TopologyView>(), &TopologyView::layoutChanged, this, &NarrationBar::refresh);
     connect(&focus, &Focus::instantChanged, this, &NarrationBar::refresh);
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset) stops_.clear();
-        if (changes.reset) restorePicture();
+        if (changes.reset && (!shown_ || stops_[*shown_].isOfStep())) show({});
         refresh();
     });
 }
@@ -47,57 +58,140 @@ void NarrationBar::themeChanged() {
                               theme().space(1));
 }
 
+void NarrationBar::hideEvent(QHideEvent* event) {
+    if (!event->spontaneous() && !lab_.isPresenting()) show({});
+}
+
+void NarrationBar::onPresenting(bool on) {
+    on ? qApp->installEventFilter(this) : qApp->removeEventFilter(this);
+    isTabbing_ = false;
+    show({});
+    if (!on) return;
+    findStops();
+    if (!stops_.empty() && stops_.front().shows == Shows::Question) show(0);
+}
+
+std::optional<bool> NarrationBar::stepsForwards(const QKeyEvent& key, const QWidget& receiver) const {
+    const bool keepsKeys = isTabbing_ || qobject_cast<const QLineEdit*>(&receiver);
+    if (keepsKeys || (key.modifiers() & ~Qt::KeypadModifier) != Qt::NoModifier) return std::nullopt;
+    if (key.key() == Qt::Key_Right || key.key() == Qt::Key_Down || key.key() == Qt::Key_Space) return true;
+    if (key.key() == Qt::Key_Left || key.key() == Qt::Key_Up) return false;
+    return std::nullopt;
+}
+
+/// In a presentation, a control that was clicked does not keep these keys for itself.
+bool NarrationBar::eventFilter(QObject* watched, QEvent* event) {
+    if (event->type() == QEvent::MouseButtonPress) isTabbing_ = false;
+    const bool asks = event->type() == QEvent::ShortcutOverride;
+    const auto* receiver = qobject_cast<const QWidget*>(watched);
+    if ((!asks && event->type() != QEvent::KeyPress) || !receiver || receiver->window() != window())
+        return false;
+    const auto& key = *static_cast<QKeyEvent*>(event);
+    isTabbing_ |= key.key() == Qt::Key_Tab || key.key() == Qt::Key_Backtab;
+    const auto forwards = stepsForwards(key, *receiver);
+    if (!forwards) return false;
+    // Until there is a finished run to step through, Space starts and pauses one.
+    const bool isAtQuestion = shown_ && stops_[*shown_].shows == Shows::Question;
+    const bool runs = key.key() == Qt::Key_Space && !isAtQuestion &&
+                      !(panels_.get<TopologyView>().showsRun() && store_.over());
+    event->setAccepted(!runs);
+    if (!asks && !runs) step(*forwards);
+    return true;
+}
+
 std::optional<double> NarrationBar::heldSeconds() const {
     const auto playhead = focus_.playhead();
     return playhead && playhead->mode == Playhead::Mode::Held ? std::optional(playhead->seconds)
                                                               : std::nullopt;
 }
 
-void NarrationBar::restorePicture() {
-    if (const QString picture = std::exchange(picture_, {}); isVisible() && !picture.isEmpty())
-        panels_.feature(picture);
+/// The step at a held playhead, or else the one that shows the algorithm best.
+void NarrationBar::findStops() {
+    stops_.clear();
+    const StepPoint* step = panels_.get<TopologyView>().showsRun() ? stepToNarrate(store_) : nullptr;
+    if (const auto held = heldSeconds(); step && held && !shown_)
+        step = &store_.steps()[stepIndexAt(store_.steps(), *held).value_or(0)];
+    if (step) {
+        stops_ = narrationOf(store_, *step);
+        stepName_ = stepTitle(store_.spec(), step->step);
+        window_ = narratedWindow(store_, *step, stops_);
+    }
+    if (lab_.isPresenting() && lab_.isCompact()) stops_ = storyOfDemo(document_.example(), std::move(stops_));
 }
 
 void NarrationBar::step(bool forwards) {
-    if (!panels_.get<TopologyView>().showsRun()) return;
-    const std::optional<double> held = heldSeconds();
-    double from = held.value_or(-1);
-    if (stops_.empty() || from < stops_.front().seconds || from > stops_.back().seconds) {
-        const StepPoint* step = stepToNarrate(store_);
-        if (!step) return;
-        if (held) step = &store_.steps()[stepIndexAt(store_.steps(), *held).value_or(0)];
-        stops_ = narrationOf(store_, *step);
-        stepName_ = stepTitle(store_.spec(), step->step);
-        from = -1;
+    std::ptrdiff_t next = static_cast<std::ptrdiff_t>(shown_.value_or(0)) + (forwards ? 1 : -1);
+    if (!shown_) {
+        findStops();
+        const double from = heldSeconds().value_or(-1);
+        next = std::ranges::count_if(stops_, [&](const NarratedStop& stop) {
+            return stop.shows == Shows::Question || (stop.isOfStep() && stop.seconds <= from);
+        });
+        if (!forwards) --next;
+    } else if (const Shows shows = stops_[*shown_].shows; !stops_[*shown_].isOfStep()) {
+        findStops();  // the run may have changed behind this slide
+        next = std::ranges::find(stops_, shows, &NarratedStop::shows) - stops_.begin() + (forwards ? 1 : -1);
     }
-    if (stops_.empty()) return sentence_->setText(tr("The events of this step are no longer in memory."));
-    focus_.setCursor({});
-    if (!forwards && from <= stops_.front().seconds) {
-        restorePicture();
-        return focus_.setPlayhead({});
-    }
-    if (panels_.featured().place != PanelPlace::Picture) {
-        picture_ = QLatin1String(panels_.featured().name);
-        panels_.feature({});
-    }
-    const auto next = forwards ? std::ranges::upper_bound(stops_, from, {}, &NarratedStop::seconds)
-                               : std::ranges::lower_bound(stops_, from, {}, &NarratedStop::seconds) - 1;
-    if (next != stops_.end()) focus_.setPlayhead(Playhead{next->seconds, Playhead::Mode::Held});
+    if (stops_.empty() && !store_.steps().empty() && !serves(store_.spec()))
+        return sentence_->setText(tr("The events of this step are no longer in memory."));
+    if (next >= 0 && !stops_.empty())
+        return show(static_cast<std::size_t>(std::min(next, std::ssize(stops_) - 1)));
+    if (!stops_.empty() && stops_.front().shows == Shows::Question) return show(0);
+    show({});
+    focus_.setPlayhead({});
+}
+
+QString NarrationBar::pictureFor(const NarratedStop& stop) const {
+    if (stop.shows == Shows::Answer) return QStringLiteral("answer");
+    if (stop.shows == Shows::Picture) return document_.example().picture;
+    // A network that the user has enlarged stays, also for a pipeline.
+    const bool staysOnNetwork = !lab_.isPresenting() && picture_ == u"topology";
+    const QString chosen = picture_ == u"answer" ? document_.example().picture : picture_.value_or(QString());
+    return !staysOnNetwork && isNarratedOnTimeline(store_.spec(), chosen) ? QStringLiteral("timeline")
+                                                                          : QString();
+}
+
+void NarrationBar::show(std::optional<std::size_t> stop) {
+    shown_.reset();  // so that moving the playhead does not end the narration
+    const NarratedStop* next = stop ? &stops_[*stop] : nullptr;
+    const bool isOfStep = next && next->isOfStep();
+    if (next && !picture_) picture_ = QLatin1String(panels_.featured().name);
+    lab_.showSlide(next ? std::optional(next->shows) : std::nullopt, document_.example());
+    if (next && next->shows != Shows::Question) panels_.feature(pictureFor(*next));
+    if (!next && picture_) panels_.feature(*std::exchange(picture_, std::nullopt));
+    if (next) focus_.setCursor({});
+    if (next)
+        focus_.setPlayhead(isOfStep ? std::optional(Playhead{next->seconds, Playhead::Mode::Held})
+                                    : std::nullopt);
+    panels_.get<TimelineView>().narrate(isOfStep ? std::optional(window_) : std::nullopt,
+                                        next && next->shows == Shows::Bubble);
+    shown_ = stop;
+    refresh();
 }
 
 void NarrationBar::refresh() {
     if (!isVisible()) return;
-    const auto stop = std::ranges::find(stops_, heldSeconds().value_or(-1), &NarratedStop::seconds);
-    const bool showsRun = panels_.get<TopologyView>().showsRun(), isAtStop = showsRun && stop != stops_.end();
-    restyle(*sentence_, "muted", !isAtStop);
-    sentence_->setText(isAtStop                 ? stop->text
-                       : !showsRun              ? tr("Press Space to start the run")
-                       : serves(store_.spec())  ? tr("Drag the playhead to follow the requests")
-                       : store_.steps().empty() ? tr("No step has been completed")
-                                                : tr("Press Page Down to step through the algorithm"));
-    place_->setText(isAtStop
-                        ? tr("%1 · %2 / %3").arg(stepName_).arg(stop - stops_.begin() + 1).arg(stops_.size())
-                        : tr("Esc returns to the Lab"));
+    const bool showsRun = panels_.get<TopologyView>().showsRun();
+    if (shown_ && stops_[*shown_].isOfStep() && (!showsRun || heldSeconds() != stops_[*shown_].seconds))
+        shown_.reset();  // the user has moved on
+    QString text = tr("Press Page Down to step through the algorithm");
+    if (store_.steps().empty()) text = tr("No step has been completed");
+    if (serves(store_.spec())) text = tr("Drag the playhead to follow the requests");
+    if (!showsRun) text = tr("Press Space to start the run");
+    const NarratedStop* stop = shown_ ? &stops_[*shown_] : nullptr;
+    if (stop && stop->shows == Shows::Question) text = tr("Press Page Down to find out");
+    if (stop && stop->shows == Shows::Picture && showsRun) text = tr("Press Page Down for the answer");
+    if (stop && stop->shows == Shows::Answer && showsRun) text = tr("Change a control to ask again");
+    const bool narrates = stop && stop->isOfStep();
+    if (narrates) text = stop->text;
+    restyle(*sentence_, "muted", !narrates);
+    const bool fits =
+        wrappedHeight(text, fontOf(theme(), TextStyle::Heading), sentence_->width()) <= sentence_->height();
+    restyle(*sentence_, "textStyle", fits ? "heading" : "title");
+    sentence_->setText(text);
+    const QString place = stop ? tr("%1 / %2").arg(*shown_ + 1).arg(stops_.size()) : QString();
+    place_->setText(stop && stop->isOfStep() ? tr("%1 · %2").arg(stepName_, place)
+                                             : tr("Esc returns to the Lab"));
 }
 
 }  // namespace rondo::ui

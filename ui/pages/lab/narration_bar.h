@@ -6,35 +6,55 @@
 #include "ui/run/store/focus.h"
 #include "ui/views/narration/narration.h"
 
+class QKeyEvent;
 class QLabel;
 
 namespace rondo::ui {
 
+class LabPage;
 class PanelTabs;
+class SettingsDocument;
 
 /// The line of narration below a picture that fills the Lab, with the playhead's stepper. While it is
-/// visible, Page Down and Page Up go from stop to stop. Thread: GUI only.
+/// visible, Page Down and Page Up go from stop to stop. In a presentation the arrow keys and Space do too,
+/// and a demo's question and answer come before and after the stops. Thread: GUI only.
 class NarrationBar final : public Themed<QWidget> {
     Q_OBJECT
   public:
-    NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels);
-    /// It stays at the result. Going back from the first stop restores the picture from before it.
+    NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab,
+                 const SettingsDocument& document);
+    /// It stays at the last stop. Going back from the first stop restores the picture from before it.
     void step(bool forwards);
 
   private:
+    using Shows = NarratedStop::Shows;
+
     void themeChanged() override;
     void showEvent(QShowEvent* /*event*/) override { refresh(); }
+    void hideEvent(QHideEvent* event) override;
+    bool eventFilter(QObject* watched, QEvent* event) override;
+    /// Empty if the key does not step.
+    std::optional<bool> stepsForwards(const QKeyEvent& key, const QWidget& receiver) const;
+
+    void onPresenting(bool on);
     std::optional<double> heldSeconds() const;
-    void restorePicture();
+    void findStops();
+    void show(std::optional<std::size_t> stop);
+    QString pictureFor(const NarratedStop& stop) const;
     void refresh();
 
     const RunStore& store_;
     Focus& focus_;
     PanelTabs& panels_;
+    LabPage& lab_;
+    const SettingsDocument& document_;
     QLabel *sentence_, *place_;
     std::vector<NarratedStop> stops_;
+    std::optional<std::size_t> shown_;
+    TimeWindow window_{0, 1};  ///< of the narrated step
     QString stepName_;
-    QString picture_;  ///< the panel that the network has replaced for the narration
+    std::optional<QString> picture_;  ///< the panel that was featured before the narration
+    bool isTabbing_ = false;          ///< the control that has the keyboard was reached by Tab
 };
 
 }  // namespace rondo::ui

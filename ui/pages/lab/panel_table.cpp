@@ -15,6 +15,7 @@
 #include "ui/views/charts/load_view.h"
 #include "ui/views/charts/update_view.h"
 #include "ui/views/classroom/class_panel.h"
+#include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/inference/ask_panel.h"
@@ -133,13 +134,15 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("stepPair", tr("Both runs"), Lower,
         [&store, &kept](Focus& of) { return new StepPairView(store, kept, of); });
     add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
+    add("answer", tr("Chart"), Answer, [](Focus&) { return new AnswerView; });
     add("class", tr("Class"), Class, classes);
     const QStringList ofRuns{"consensus",    "staleness",  "updates", "results",
                              "ask",          "mistakes",   "curious", "updateVectors",
                              "workerModels", "sentValues", "trigger", "stepPair"};
-    const QStringList ofSettings{"topology", "stepParts", "timeline", "schedules", "compare",
-                                 "memory",   "data",      "curious",  "sweep",     "class"};
-    const QStringList ofOutside{"topology", "curves", "timeline", "operations", "output", "compare", "class"};
+    const QStringList ofSettings{"topology", "stepParts", "timeline", "schedules", "compare", "memory",
+                                 "data",     "curious",   "sweep",    "class",     "answer"};
+    const QStringList ofOutside{"topology", "curves",  "timeline", "operations",
+                                "output",   "compare", "class",    "answer"};
     for (Panel& one : panels) {
         one.needsRun = ofRuns.contains(QLatin1String(one.name));
         one.followsSettings = ofSettings.contains(QLatin1String(one.name));

@@ -28,7 +28,8 @@ enum class PanelPlace {
     Picture,  ///< the Lab's centre card
     Curves,   ///< to the right of it: the first panel for a training run, the second for a serving run
     Lower,    ///< a tab of the bottom card
-    Class     ///< the Class place
+    Class,    ///< the Class place
+    Answer    ///< nowhere: it is only ever featured
 };
 
 /// An entry of the window's table of panels. The tabs, the View menu, the Tab order and the views

@@ -54,7 +54,8 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
       featured_(&table_.front()) {
     for (const Panel& panel : table_) {
         panel.widget->setProperty("view", panel.name);
-        if (panel.place == PanelPlace::Picture) centre_->addWidget(panel.widget);
+        if (panel.place == PanelPlace::Picture || panel.place == PanelPlace::Answer)
+            centre_->addWidget(panel.widget);
         if (panel.place == PanelPlace::Curves) curves_->addWidget(panel.widget);
         if (panel.place != PanelPlace::Lower) continue;
         insertTab(panel);
@@ -82,8 +83,10 @@ void PanelTabs::choose(const Choice& next) {
     const Choice before = std::exchange(choice_, next);
     if (next.feature != before.feature && featured_ == find(before.feature)) reset();
     if (next.feature != before.feature && !next.feature.isEmpty()) feature(next.feature);
+    if (before.offersAnswer && !next.offersAnswer) leaveAnswer();
     chooseTabs();
-    if (next.alternative != before.alternative) Q_EMIT featureChanged();
+    if (next.alternative != before.alternative || next.offersAnswer != before.offersAnswer)
+        Q_EMIT featureChanged();
 }
 
 /// Featured curves have room for their controls.
@@ -110,6 +113,10 @@ const Panel& PanelTabs::featured() const {
     return current(*featured_);
 }
 
+void PanelTabs::leaveAnswer() {
+    if (featured_->place == PanelPlace::Answer) feature(QLatin1String(beforeAnswer_->name));
+}
+
 const Panel& PanelTabs::alternative() const {
     if (!alternative_ && !choice_.alternative.isEmpty()) return *find(choice_.alternative);
     return current(alternative_ ? *alternative_
@@ -125,7 +132,8 @@ std::vector<const Panel*> PanelTabs::featurable() const {
 }
 
 QWidget* PanelTabs::inFront(const Panel& panel) const {
-    if (panel.place == PanelPlace::Picture) return featured().widget;
+    if (panel.place == PanelPlace::Picture || featured_->place == PanelPlace::Answer)
+        return featured().widget;
     return lower_->indexOf(panel.widget) < 0 ? current(panel).widget : lower_->currentWidget();
 }
 
@@ -170,6 +178,7 @@ void PanelTabs::forwardState() {
 }
 
 bool PanelTabs::concernsRun(const Panel& panel) const {
+    if (panel.place == PanelPlace::Answer) return choice_.offersAnswer;
     if (choice_.only) return choice_.only->contains(QLatin1String(panel.name));
     return !panel.concerns || (compact_ && choice_.feature == QLatin1String(panel.name)) ||
            panel.concerns(document_.validSpec()) || (store_.hasRun() && panel.concerns(store_.spec()));
@@ -229,7 +238,12 @@ void PanelTabs::setFeatured(const Panel& panel) {
         lower_->removeTab(lower_->indexOf(panel.widget));
         centre_->setCurrentIndex(centre_->addWidget(panel.widget));
     }
-    if (panel.place != PanelPlace::Picture) alternative_ = &panel;
+    if (panel.place == PanelPlace::Answer) {
+        beforeAnswer_ = &previous;
+        centre_->setCurrentWidget(panel.widget);
+    } else if (panel.place != PanelPlace::Picture) {
+        alternative_ = &panel;
+    }
     forwardCompactness();
     Q_EMIT featureChanged();
     // Under a style sheet, a widget that gets another parent falls back to an earlier palette.
@@ -257,6 +271,7 @@ void PanelTabs::reset() {
 void PanelTabs::toFront(const QString& name) {
     const Panel& panel = *find(name);
     if (choice_.only && !concernsRun(panel)) return;
+    if (panel.place != PanelPlace::Class) leaveAnswer();
     if (panel.showSection) panel.showSection(name);
     if (panel.place == PanelPlace::Picture) feature({});
     if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();

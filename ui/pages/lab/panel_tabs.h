@@ -45,6 +45,7 @@ class PanelTabs final : public QObject {
         QString alternative;              ///< the other main view, if not the curves
         QStringList subject;              ///< when compact, the first of them gets the third tab
         std::optional<QStringList> only;  ///< the panels on offer, instead of those that concern the settings
+        bool offersAnswer = false;
         bool operator==(const Choice&) const = default;
     };
     void choose(const Choice& next);
@@ -54,6 +55,9 @@ class PanelTabs final : public QObject {
     /// Shows this panel large. An empty or unknown name means the topology.
     void feature(const QString& name);
     const Panel& featured() const;
+    bool offersAnswer() const { return choice_.offersAnswer; }
+    /// Goes back to the panel that the answer has replaced, if it is featured.
+    void leaveAnswer();
     /// The panel other than the topology that was featured last; the curves by default.
     const Panel& alternative() const;
     /// The panels that concern the run and can be featured.
@@ -101,7 +105,7 @@ class PanelTabs final : public QObject {
     QStackedWidget *centre_, *curves_;
     LowerTabs* lower_;
     const Panel* featured_;
-    const Panel* alternative_ = nullptr;
+    const Panel *alternative_ = nullptr, *beforeAnswer_ = nullptr;
     bool compact_ = false;
     Choice choice_;
     QStringList wanted_;                    ///< the names of the last show(), whose tabs go first

@@ -64,6 +64,7 @@ void RunStarter::start(const RunSpec& spec, Cause cause) {
     latest_ = spec;
     forComparison_ = cause == Cause::Comparison;
     form_.markFailure({}, {});
+    controller_.setNextDemo(forComparison_ ? nullptr : document_.demo());
     Q_EMIT starting(forComparison_, cause == Cause::User);
 }
 

@@ -56,6 +56,10 @@ void VerdictStrip::setStandsInForPicture(bool on) {
     if (std::exchange(standsIn_, on) != on) refresh();
 }
 
+void VerdictStrip::setLeavesAnswerToChart(bool on) {
+    if (std::exchange(showsChart_, on) != on) refresh();
+}
+
 void VerdictStrip::showSideBySide() {
     const ExampleAnswers::Result *before = parts_.answers.reference(), *now = parts_.answers.current();
     if (parts_.lab.isCompact() && before && now) {
@@ -151,7 +155,7 @@ void VerdictStrip::refresh() {
                                       canStandSideBySide(answers.current())
                                 : showsRun && !outcome_.wordings.isEmpty());
     // A remedy would give away the answer before the first change.
-    const bool spoils = asks && answers.count() < 2;
+    const bool spoils = asks && (answers.count() < 2 || parts_.lab.isPresenting());
     // On a projector, the answer for all alternatives needs the whole line.
     const bool needsRoom =
         asks && answers.comparesRuns() && !answers.reference() && parts_.lab.theme().sparse;
@@ -162,6 +166,8 @@ void VerdictStrip::refresh() {
         button_->setVerdict(hasRemedies ? verdict.kind : VerdictKind::None);
     if (isOutdated)
         parts_.line.setVerdict(outdated_, Tone::Plain);
+    else if (showsChart_)
+        parts_.line.setVerdict({QString()}, Tone::Plain);
     else if (asks)
         showAnswer(verdict);
     else if (compares)

@@ -43,6 +43,8 @@ class VerdictStrip final : public QObject {
     RemedyButton& button() const { return *button_; }
     /// Whether it also has the verdict while the topology is hidden.
     void setStandsInForPicture(bool on);
+    /// The large chart has its own sentence.
+    void setLeavesAnswerToChart(bool on);
 
   Q_SIGNALS:
     void agreementChanged(rondo::ui::FormAgreement agreement);
@@ -62,7 +64,7 @@ class VerdictStrip final : public QObject {
     FormAgreement agreement_ = FormAgreement::Agrees;
     QStringList outdated_;  ///< the words for it
     bool differs_ = false;  ///< the run on the screen has other settings than the form
-    bool standsIn_ = false;
+    bool standsIn_ = false, showsChart_ = false;
 };
 
 }  // namespace rondo::ui

@@ -13,7 +13,8 @@ namespace rondo::ui {
 ViewSwitch::ViewSwitch(PanelTabs& panels, QWidget* parent)
     : Themed(parent),
       panels_(panels),
-      choice_(new SegmentedControl(tr("Main view"), {panelTitle(panels.table().front()), QString()}, this)),
+      choice_(new SegmentedControl(tr("Main view"),
+                                   {panelTitle(panels.table().front()), QString(), QString()}, this)),
       others_(new QToolButton(this)) {
     setObjectName(QStringLiteral("viewSwitch"));
     others_->setObjectName(QStringLiteral("otherViews"));
@@ -28,7 +29,9 @@ ViewSwitch::ViewSwitch(PanelTabs& panels, QWidget* parent)
     row->addWidget(choice_);
     row->addWidget(others_);
     connect(choice_, &SegmentedControl::chosen, this, [this](int index) {
-        panels_.feature(index == 0 ? QString() : QString::fromLatin1(panels_.alternative().name));
+        const QStringList names{QString(), QLatin1String(panels_.alternative().name),
+                                QStringLiteral("answer")};
+        panels_.feature(names[index]);
     });
     connect(others_->menu(), &QMenu::aboutToShow, this, &ViewSwitch::fillMenu);
     connect(&panels_, &PanelTabs::featureChanged, this, &ViewSwitch::refresh);
@@ -46,7 +49,9 @@ void ViewSwitch::themeChanged() {
 }
 
 void ViewSwitch::refresh() {
-    const bool menuOnly = compact_ && panels_.featured().place == PanelPlace::Picture &&
+    const PanelPlace place = panels_.featured().place;
+    const bool hasAnswer = place == PanelPlace::Answer || (compact_ && panels_.offersAnswer());
+    const bool menuOnly = compact_ && !hasAnswer && panels_.featured().place == PanelPlace::Picture &&
                           panels_.alternative().place == PanelPlace::Curves;
     restyle(*others_, "named", menuOnly);
     others_->setText(menuOnly ? tr("View") : QString());
@@ -55,7 +60,14 @@ void ViewSwitch::refresh() {
     const QString title = panelTitle(panels_.alternative());
     choice_->option(1).setText(title);
     choice_->option(1).setAccessibleName(tr("Main view: %1").arg(title));
-    choice_->setCurrent(panels_.featured().place == PanelPlace::Picture ? 0 : 1);
+    // Beside a demo's answer, the curves are left to the menu.
+    choice_->option(1).setVisible(!compact_ || !hasAnswer || place == PanelPlace::Curves ||
+                                  panels_.alternative().place != PanelPlace::Curves);
+    choice_->option(2).setVisible(hasAnswer);
+    choice_->option(2).setText(compact_ ? tr("Answer") : tr("Chart"));
+    choice_->option(2).setAccessibleName(tr("Main view: %1").arg(choice_->option(2).text()));
+    if (place == PanelPlace::Answer) return choice_->setCurrent(2);
+    choice_->setCurrent(place == PanelPlace::Picture ? 0 : 1);
 }
 
 void ViewSwitch::fillMenu() {

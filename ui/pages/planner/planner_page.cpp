@@ -59,7 +59,9 @@ PlannerPage::PlannerPage(PlannerDocument& document)
     column->addWidget(assumptions_);
     QSplitter* rows =
         splitterOf(Qt::Vertical, cardAround("plannerPlans", upper_), cardAround("plannerDetails", details_));
-    setSecondFraction(*rows, 0.43);
+    // On a projector, the plans need most of the height for their large type.
+    onThemeChange(*rows, this,
+                  [this, rows] { setSecondFraction(*rows, themeOf(*this).sparse ? 0.43 : 0.56); });
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
     row->setSpacing(kCardGap);
@@ -83,7 +85,7 @@ PlannerPage::PlannerPage(PlannerDocument& document)
 
 void PlannerPage::themeChanged() {
     details_->setMinimumHeight(theme().space(42));
-    details_->parentWidget()->setMaximumHeight(theme().space(80));
+    details_->parentWidget()->setMaximumHeight(theme().space(130));
     upper_->layout()->setContentsMargins(theme().space(2), theme().space(2), theme().space(2),
                                          theme().space(1));
     upper_->layout()->setSpacing(theme().space(2));

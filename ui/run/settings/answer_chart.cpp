@@ -12,53 +12,17 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/jumping_slider.h"
 #include "ui/kit/widgets.h"
+#include "ui/run/settings/answer_marks.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
 namespace {
 
-bool hasFlaw(const AnswerChart& chart, std::size_t entry) {
-    const auto& outcome = chart.entries[entry].outcome;
-    return outcome && outcome->flawFor(chart.measure) != RunOutcome::Flaw::None;
-}
-
 QColor answerColour(const AnswerChart& chart, std::size_t entry, const Theme& theme) {
-    return hasFlaw(chart, entry) ? theme.fault : chart.chosen == entry ? theme.accent : theme.line;
+    if (chart.hasFlaw(entry)) return theme.fault;
+    return chart.chosen == entry ? theme.accent : theme.line;
 }
-
-/// A line with a cap at each end; `cap` is half of one.
-void paintWhisker(QPainter& painter, const QLineF& line, QPointF cap, const Theme& theme) {
-    painter.setPen(QPen(theme.text, 1.2));
-    painter.drawLine(line);
-    for (const QPointF end : {line.p1(), line.p2()}) painter.drawLine(end - cap, end + cap);
-}
-
-/// Draws labels along a chart, and leaves out any that would touch an earlier one.
-class StopLabels {
-  public:
-    StopLabels(QPainter& painter, double width, QColor background)
-        : painter_(painter), width_(width), background_(background) {}
-
-    void draw(const QString& text, QPointF topCentre, const QColor& colour) {
-        const QFontMetricsF metrics(painter_.font());
-        QRectF label(0, topCentre.y(), metrics.horizontalAdvance(text) + 1, metrics.height());
-        label.moveLeft(std::max(0.0, std::min(topCentre.x() - label.width() / 2, width_ - label.width())));
-        const auto touches = [&](const QRectF& other) {
-            return other.adjusted(-2, 0, 2, 0).intersects(label);
-        };
-        if (text.isEmpty() || std::ranges::any_of(drawn_, touches)) return;
-        painter_.fillRect(label.adjusted(0, 2, 0, -2), background_);  // it may lie on the previous results
-        painter_.setPen(colour);
-        painter_.drawText(drawn_.emplace_back(label), Qt::AlignCenter, text);
-    }
-
-  private:
-    QPainter& painter_;
-    const double width_;
-    const QColor background_;
-    std::vector<QRectF> drawn_;
-};
 
 /// One metric is written beside the name. Two are written beside their bars, in two columns.
 class AlternativeRow final : public Themed<QAbstractButton> {
@@ -90,15 +54,15 @@ class AlternativeRow final : public Themed<QAbstractButton> {
         // A user's own name may have any length. The tooltip has all of it.
         const int room =
             static_cast<int>(line.width()) -
-            QFontMetrics(hasBars && !hasFlaw(chart_, entry_) ? painter.font() : captionFont(theme()))
+            QFontMetrics(hasBars && !chart_.hasFlaw(entry_) ? painter.font() : captionFont(theme()))
                 .horizontalAdvance(result);
         painter.drawText(line, Qt::AlignVCenter | Qt::TextDontClip,
                          painter.fontMetrics().elidedText(text(), Qt::ElideMiddle, room));
-        const bool isValue = hasBars && !hasColumns() && !hasFlaw(chart_, entry_);
+        const bool isValue = hasBars && !hasColumns() && !chart_.hasFlaw(entry_);
         if (!isValue) painter.setFont(captionFont(theme()));
-        painter.setPen(isValue                   ? theme().text
-                       : hasFlaw(chart_, entry_) ? theme().faultText
-                                                 : theme().mutedText);
+        painter.setPen(isValue                  ? theme().text
+                       : chart_.hasFlaw(entry_) ? theme().faultText
+                                                : theme().mutedText);
         painter.drawText(line, Qt::AlignVCenter | Qt::AlignRight | Qt::TextDontClip, result);
         const double gap = theme().space(2),
                      width = (inside.width() + gap) / static_cast<double>(chart_.measure.size()) - gap;
@@ -118,21 +82,14 @@ class AlternativeRow final : public Themed<QAbstractButton> {
                              QString::fromStdString(measureText(metric, *value)));
         if (hasColumns()) box.setLeft(box.left() + theme().space(13));
         const double height = 0.42 * theme().fontPixels, middle = box.center().y() - (previous ? 1 : 0);
-        const auto widthOf = [&](double one) {
-            return std::max(2.0, chart_.length(metric, one) * box.width());
-        };
+        const double largest = chart_.largest(metric);
         if (previous)
-            painter.fillRect(QRectF(box.left(), middle + height / 2 + 1, widthOf(*previous), 2),
+            painter.fillRect(QRectF(box.left(), middle + height / 2 + 1,
+                                    std::max(2.0, fractionOfLargest(*previous, largest) * box.width()), 2),
                              theme().mutedText);
-        if (!value) return;
-        painter.setPen(Qt::NoPen);
-        painter.setBrush(answerColour(chart_, entry_, theme()));
-        painter.drawRoundedRect(QRectF(box.left(), middle - height / 2, widthOf(*value), height), 2, 2);
-        if (const auto range = chart_.range(entry_, metric))
-            paintWhisker(
-                painter,
-                QLineF(widthOf(range->min), 0, widthOf(range->max), 0).translated(box.left(), middle),
-                {0, 0.7 * height}, theme());
+        AnswerMarks(painter, theme(), metric, rect())
+            .bar(chart_, entry_, {box.left(), middle - height / 2, box.width(), height}, largest,
+                 answerColour(chart_, entry_, theme()));
     }
 
     const AnswerChart& chart_;
@@ -143,34 +100,51 @@ class AlternativeRow final : public Themed<QAbstractButton> {
 
 std::optional<double> AnswerChart::value(std::size_t entry, Metric metric) const {
     const auto& outcome = entries[entry].outcome;
-    return outcome ? (*outcome)[metric] : std::nullopt;
+    return outcome && !isWithheld ? (*outcome)[metric] : std::nullopt;
 }
 
 std::optional<double> AnswerChart::previousValue(std::size_t entry, Metric metric) const {
     const auto& outcome = entries[entry].previous;
-    return outcome ? (*outcome)[metric] : std::nullopt;
+    return outcome && !isWithheld ? (*outcome)[metric] : std::nullopt;
 }
 
 std::optional<MetricRange> AnswerChart::range(std::size_t entry, Metric metric) const {
     const auto& outcome = entries[entry].outcome;
-    const auto range = outcome ? outcome->rangeOf(metric) : std::nullopt;
+    const auto range = outcome && !isWithheld ? outcome->rangeOf(metric) : std::nullopt;
     return range && range->min < range->max ? range : std::nullopt;
 }
 
-double AnswerChart::length(Metric metric, double value) const {
-    // An accuracy has a natural end, so its bar keeps its length when others arrive.
+std::optional<double> AnswerChart::theory(std::size_t entry, Metric metric) const {
+    const auto& outcome = entries[entry].outcome;
+    const auto predicted = outcome && value(entry, metric) ? outcome->theory[metric] : std::nullopt;
+    return predicted && std::isfinite(*predicted) ? predicted : std::nullopt;
+}
+
+bool AnswerChart::hasFlaw(std::size_t entry) const {
+    const auto& outcome = entries[entry].outcome;
+    return outcome && !isWithheld && outcome->flawFor(measure) != RunOutcome::Flaw::None;
+}
+
+QString AnswerChart::valueText(std::size_t entry, Metric metric) const {
+    const auto known = value(entry, metric);
+    if (!known) return {};
+    return QString::fromStdString(
+        measureText(metric, range(entry, metric).value_or(MetricRange{*known, *known})));
+}
+
+double AnswerChart::largest(Metric metric) const {
     double largest = isAccuracy(metric) ? 1 : 0;
     for (std::size_t entry = 0; entry < entries.size(); ++entry)
-        for (const double other :
-             {this->value(entry, metric).value_or(0), previousValue(entry, metric).value_or(0),
-              range(entry, metric).value_or(MetricRange{}).max})
+        for (const double other : {value(entry, metric).value_or(0), previousValue(entry, metric).value_or(0),
+                                   range(entry, metric).value_or(MetricRange{}).max})
             if (std::isfinite(other)) largest = std::max(largest, other);
-    return value > 0 ? std::min(1.0, value / largest) : 0;
+    return largest;
 }
 
 QString AnswerChart::note(std::size_t entry) const {
     const auto& [outcome, running, previous] = entries[entry];
-    if (outcome && !hasFlaw(*this, entry) && !value(entry, measure.front())) return tr("not measured");
+    if (isWithheld) return {};
+    if (outcome && !hasFlaw(entry) && !value(entry, measure.front())) return tr("not measured");
     if (outcome) return QString::fromStdString(labelOf(outcome->flawFor(measure)));
     return running ? tr("Running…") : tr("Not run yet");
 }
@@ -178,11 +152,20 @@ QString AnswerChart::note(std::size_t entry) const {
 QString AnswerChart::summary(std::size_t entry) const {
     QStringList parts;
     for (const Metric metric : measure)
-        if (const auto known = value(entry, metric))
-            parts << QString::fromStdString(
-                measureText(metric, range(entry, metric).value_or(MetricRange{*known, *known})));
+        if (value(entry, metric)) parts << valueText(entry, metric);
     if (!note(entry).isEmpty()) parts << note(entry);
     return parts.join(QStringLiteral(", "));
+}
+
+AnswerChart chartOfAlternatives(const ExampleQuestion& question) {
+    AnswerChart chart{question.measure, {}, {}, {}};
+    for (const Metric metric : question.measure)
+        chart.titles << QString::fromStdString(measureTitle(metric, question.baseline));
+    if (!question.controls.empty())
+        for (const boost::json::value& value : question.controls.front().values)
+            chart.names << QString::fromStdString(question.controls.front().nameOf(value));
+    chart.entries.resize(static_cast<std::size_t>(chart.names.size()));
+    return chart;
 }
 
 AlternativeBars::AlternativeBars(const FormRow& row, const ExampleControl& control, const AnswerChart& chart,
@@ -263,50 +246,28 @@ std::vector<std::size_t> AlternativePoints::labelOrder() const {
 }
 
 void AlternativePoints::paintStops(QPainter& painter, double top) const {
-    StopLabels labels(painter, width(), theme().panel);
+    AnswerMarks marks(painter, theme(), chart_.measure.front(), rect());
     for (const std::size_t entry : labelOrder())
-        labels.draw(chart_.names.value(static_cast<qsizetype>(entry)), {xOf(entry), top},
+        marks.label(chart_.names.value(static_cast<qsizetype>(entry)), {xOf(entry), top},
                     chart_.chosen == entry ? theme().accent : theme().mutedText);
 }
 
 void AlternativePoints::paintPlot(QPainter& painter, const QRectF& box, Metric metric) const {
     const double lineHeight = QFontMetricsF(painter.font()).height();
     const double radius = 0.27 * theme().fontPixels, rise = box.height() - lineHeight - radius;
-    const auto pointOf = [&](std::size_t entry, double value) {
-        return QPointF(xOf(entry), box.bottom() - rise * chart_.length(metric, value));
-    };
-    const auto paintLine = [&](auto valueOf, const QPen& pen) {
-        for (std::size_t entry = 0; entry < chart_.entries.size(); ++entry) {
-            const auto value = (chart_.*valueOf)(entry, metric);
-            if (!value) continue;
-            painter.setPen(pen);
-            if (const auto left = entry > 0 ? (chart_.*valueOf)(entry - 1, metric) : std::nullopt)
-                painter.drawLine(pointOf(entry - 1, *left), pointOf(entry, *value));
-            painter.setPen(QPen(pen.color(), 1.2 * radius, Qt::SolidLine, Qt::RoundCap));
-            painter.drawPoint(pointOf(entry, *value));
-        }
+    const auto pointOf = [&, largest = chart_.largest(metric)](std::size_t entry, double value) {
+        return QPointF(xOf(entry), box.bottom() - rise * fractionOfLargest(value, largest));
     };
     painter.fillRect(QRectF(box.left(), box.bottom(), box.width(), 1), theme().border);
-    paintLine(&AnswerChart::previousValue, QPen(theme().mutedText, 1, Qt::DotLine));
-    paintLine(&AnswerChart::value, QPen(theme().line, 1));
-    StopLabels labels(painter, width(), theme().panel);
+    AnswerMarks marks(painter, theme(), metric, rect());
+    marks.line(chart_, &AnswerChart::previousValue, pointOf, QPen(theme().mutedText, 1, Qt::DotLine),
+               0.6 * radius);
+    marks.line(chart_, &AnswerChart::value, pointOf, QPen(theme().line, 1), 0);
     for (const std::size_t entry : labelOrder()) {
-        const auto value = chart_.value(entry, metric);
-        const auto range = chart_.range(entry, metric);
-        painter.setPen(answerColour(chart_, entry, theme()));
-        painter.setBrush(value ? answerColour(chart_, entry, theme()) : theme().panel);
-        painter.drawEllipse(pointOf(entry, value.value_or(0)), radius, radius);
-        if (range)
-            paintWhisker(painter, {pointOf(entry, range->min), pointOf(entry, range->max)}, {1.5 * radius, 0},
-                         theme());
-        const QString text = range   ? QString::fromStdString(measureText(metric, *range))
-                             : value ? QString::fromStdString(measureText(metric, *value))
-                             : chart_.entries[entry].outcome ? QStringLiteral("–")
-                             : chart_.entries[entry].running ? tr("running")
-                                                             : QString();
-        labels.draw(text,
-                    pointOf(entry, range ? range->max : value.value_or(0)) - QPointF(0, radius + lineHeight),
-                    chart_.chosen == entry ? theme().accent : theme().text);
+        marks.point(chart_, entry, pointOf, radius, answerColour(chart_, entry, theme()));
+        if (!chart_.isWithheld)
+            marks.valueLabel(chart_, entry, pointOf, radius,
+                             chart_.chosen == entry ? theme().accent : theme().text);
     }
 }
 

@@ -23,19 +23,28 @@ struct AnswerChart {
     QStringList titles;  ///< of the metrics
     std::vector<Entry> entries;
     std::optional<std::size_t> chosen;
-    QStringList names = {};  ///< of the alternatives
+    QStringList names = {};   ///< of the alternatives
+    bool isWithheld = false;  ///< no results are shown, because they would give the answer away
 
     std::optional<double> value(std::size_t entry, Metric metric) const;
     std::optional<double> previousValue(std::size_t entry, Metric metric) const;
     /// Empty unless the seed changes the value.
     std::optional<MetricRange> range(std::size_t entry, Metric metric) const;
-    /// From 0 to 1: a value as a fraction of the largest. An infinite one is 1.
-    double length(Metric metric, double value) const;
+    /// Empty unless the entry has a measured value too.
+    std::optional<double> theory(std::size_t entry, Metric metric) const;
+    /// The largest finite value; 1 for an accuracy, whose bar thus keeps its length when others arrive.
+    double largest(Metric metric) const;
+    bool hasFlaw(std::size_t entry) const;
+    /// "88%" or "85–88%"; empty without a value.
+    QString valueText(std::size_t entry, Metric metric) const;
     /// The entry's flaw, or why it has no values.
     QString note(std::size_t entry) const;
     /// "88%, 4.85", "85–88%" or "10%, diverged".
     QString summary(std::size_t entry) const;
 };
+
+/// A chart of a demo's first control, without results.
+AnswerChart chartOfAlternatives(const ExampleQuestion& question);
 
 /// A row for each alternative, with a bar for each metric. A click chooses it. The chart must outlive it.
 class AlternativeBars final : public SettingEditor {

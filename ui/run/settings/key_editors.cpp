@@ -321,10 +321,7 @@ class AlternativesEditor final : public SettingEditor {
         : SettingEditor(row, Bare{}, parent), values_(control.values) {
         constexpr int kMaxLetters = 33;
         const QString label = QString::fromStdString(control.label);
-        QStringList names;
-        for (const boost::json::value& value : values_)
-            names << (control.names.empty() ? valueLabel(row, value)
-                                            : QString::fromStdString(control.nameOf(value)));
+        QStringList names = alternativeLabels(row, control);
         auto* column = new QVBoxLayout(this);
         column->setContentsMargins({});
         column->setSpacing(4);
@@ -452,6 +449,18 @@ QString strategyCaption(Strategy strategy) {
         default:
             return {};
     }
+}
+
+QStringList alternativeLabels(const FormRow& row, const ExampleControl& control) {
+    QStringList names;
+    for (const boost::json::value& value : control.values) {
+        if (control.isSlider())
+            names << exampleScale(row, control).format(value.to_number<double>());
+        else
+            names << (control.names.empty() ? valueLabel(row, value)
+                                            : QString::fromStdString(control.nameOf(value)));
+    }
+    return names;
 }
 
 SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* chart,

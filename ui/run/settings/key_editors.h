@@ -30,4 +30,7 @@ SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* 
 SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* chart,
                                  QWidget* parent);
 
+/// The values of a control, as its editor shows them.
+QStringList alternativeLabels(const FormRow& row, const ExampleControl& control);
+
 }  // namespace rondo::ui

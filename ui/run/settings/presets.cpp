@@ -36,7 +36,9 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .samples = entry[QLatin1String("samples")].toBool(),
             .question = ExampleQuestion::of(boost::json::parse(QJsonDocument(entry).toJson().toStdString())),
             .why = text("why"),
-            .lesson = text("lesson")};
+            .lesson = text("lesson"),
+            .next = text("next"),
+            .formula = entry[QLatin1String("formula")].toBool(true)};
 }
 
 }  // namespace

@@ -25,6 +25,8 @@ struct Preset {
     ExampleQuestion question = {};
     QString why = {};     ///< explains the answer
     QString lesson = {};  ///< the name of the lesson that explains it; may be empty
+    QString next = {};    ///< the name of the built-in example to try next; may be empty
+    bool formula = true;  ///< shows the formula of a step below the network
     Problems problems = {};
 
     bool isDemo() const { return !question.text.empty() || !problems.empty(); }

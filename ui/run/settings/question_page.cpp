@@ -24,8 +24,10 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
       caption_(styledLabel({}, TextStyle::Caption, this)),
       warnings_(styledLabel({}, TextStyle::Caption, this)),
       why_(styledLabel({}, TextStyle::Body, this)),
+      next_(styledLabel({}, TextStyle::Body, this)),
       whyBox_(surfaceFrame(Surface::Well, this)),
       runAll_(styledButton(tr("Run all"), ButtonStyle::Link, upper_->parentWidget())),
+      nextExample_(styledButton(tr("Open that example"), ButtonStyle::Link, upper_->parentWidget())),
       edit_(new SummaryRow(tr("Edit the demo"), this)),
       present_(new SummaryRow(tr("Present"), this)),
       lesson_(new SummaryRow(tr("Open the lesson"), this)),
@@ -33,7 +35,7 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     setObjectName(QStringLiteral("questionPage"));
     question_->setObjectName(QStringLiteral("exampleQuestion"));
     hint_->setProperty("muted", true);
-    for (QLabel* label : {question_, hint_, caption_, warnings_, why_}) {
+    for (QLabel* label : {question_, hint_, caption_, warnings_, why_, next_}) {
         label->setWordWrap(true);
         label->setMinimumWidth(1);  // a long word must not widen the form
     }
@@ -44,6 +46,8 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     upper_->addWidget(caption_);
     upper_->addWidget(whyBox_);
     upper_->addWidget(warnings_);
+    upper_->addWidget(next_);
+    upper_->addWidget(nextExample_, 0, Qt::AlignLeft);
     auto* explanation = new QVBoxLayout(whyBox_);
     explanation->setSpacing(2);
     explanation->addWidget(styledLabel(tr("Why"), TextStyle::Title));
@@ -68,6 +72,7 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     connect(edit_, &SummaryRow::clicked, this, [this] { Q_EMIT editingWanted(true); });
     connect(present_, &SummaryRow::clicked, this, &QuestionPage::presentationWanted);
     connect(runAll_, &QPushButton::clicked, this, &QuestionPage::runAllClicked);
+    connect(nextExample_, &QPushButton::clicked, this, &QuestionPage::nextExampleWanted);
     connect(lesson_, &SummaryRow::clicked, this, [this] { Q_EMIT lessonWanted(example_.lesson); });
     connect(all_, &SummaryRow::clicked, this, &QuestionPage::allSettingsWanted);
 }
@@ -97,13 +102,7 @@ void QuestionPage::setExample(const Preset& example, bool isReplaced) {
     setEditors({});
     alternatives_.clear();
     alternativesOf_.reset();
-    chart_ = {question.measure, {}, {}, {}};
-    for (const Metric metric : question.measure)
-        chart_.titles << QString::fromStdString(measureTitle(metric, question.baseline));
-    if (!question.controls.empty())
-        for (const boost::json::value& value : question.controls.front().values)
-            chart_.names << QString::fromStdString(question.controls.front().nameOf(value));
-    chart_.entries.resize(static_cast<std::size_t>(chart_.names.size()));
+    chart_ = chartOfAlternatives(question);
     previousPhrase_.clear();
     showTexts();
 }
@@ -112,10 +111,27 @@ void QuestionPage::explain() {
     if (!std::exchange(explains_, true)) showTexts();
 }
 
+void QuestionPage::setWithholdsAnswer(bool on) {
+    if (std::exchange(chart_.isWithheld, on) == on) return;
+    showTexts();
+    showCaption();
+    update();
+}
+
+void QuestionPage::setNextQuestion(const QString& question) {
+    nextQuestion_ = question;
+    showTexts();
+}
+
 /// A projector has room for the hint or the explanation.
 void QuestionPage::showTexts() {
-    whyBox_->setVisible(explains_ && !isRefuted_ && !example_.why.isEmpty());
-    hint_->setVisible(!example_.hint.isEmpty() && (whyBox_->isHidden() || !theme().sparse));
+    const bool hasWhy = explains_ && !isRefuted_ && !example_.why.isEmpty();
+    whyBox_->setVisible(hasWhy && !chart_.isWithheld);
+    next_->setText(explains_ ? tr("Try next: %1").arg(nextQuestion_)
+                             : tr("Try next: move one of the controls."));
+    next_->setVisible(!nextQuestion_.isEmpty() && !theme().sparse);
+    nextExample_->setVisible(!next_->isHidden() && explains_);
+    hint_->setVisible(!example_.hint.isEmpty() && (!hasWhy || !theme().sparse));
     for (SummaryRow* row : {edit_, present_}) row->setVisible(!isEditing_ && !theme().sparse);
     restyle(*why_, "textStyle", theme().sparse ? "caption" : "body");
 }
@@ -165,7 +181,8 @@ void QuestionPage::setWarnings(const QStringList& warnings) {
 }
 
 QString QuestionPage::previousLegend() const {
-    if (previousPhrase_.isEmpty() || chart_.entries.empty() || chart_.measure.empty()) return {};
+    if (previousPhrase_.isEmpty() || chart_.isWithheld || chart_.entries.empty() || chart_.measure.empty())
+        return {};
     if (example_.question.controls.front().isSlider()) return tr("Small dots: %1. ").arg(previousPhrase_);
     QStringList values;
     for (std::size_t entry = 0; entry < chart_.entries.size(); ++entry)
@@ -281,7 +298,7 @@ std::vector<QWidget*> QuestionPage::tabOrder() const {
         if (one == editors().front()) order.push_back(runAll_);
     }
     if (isEditing_ && editor_) addTabStops(editor_, order);
-    order.insert(order.end(), {edit_, present_, lesson_, all_});
+    order.insert(order.end(), {nextExample_, edit_, present_, lesson_, all_});
     return order;
 }
 

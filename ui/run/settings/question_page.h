@@ -37,6 +37,10 @@ class QuestionPage final : public FormPage {
     void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll, const QString& previous);
     /// Shows why the answer is what it is, until the next example, unless the results contradict it.
     void explain();
+    /// Hides the results and their explanation, while a presentation is on its way to them.
+    void setWithholdsAnswer(bool on);
+    /// Offers the example that asks this question as the next one; empty for none.
+    void setNextQuestion(const QString& question);
     /// Says below the controls what a change does. A problem with the settings takes its place.
     void setCaption(const QString& text);
     /// Leaves out the controls for whose path it returns true, from the next present() on.
@@ -57,6 +61,7 @@ class QuestionPage final : public FormPage {
     void allSettingsWanted();
     void editingWanted(bool on);
     void presentationWanted();
+    void nextExampleWanted();
 
   private:
     void themeChanged() override;
@@ -74,12 +79,12 @@ class QuestionPage final : public FormPage {
     bool explains_ = false, isRefuted_ = false, isEditing_ = false;
     DemoEditor::Pictures pictures_ = [] { return DemoEditor::Pictures::result_type(); };
     DemoEditor* editor_ = nullptr;  ///< made when it is first needed
-    QString captionText_, previousPhrase_;
+    QString captionText_, previousPhrase_, nextQuestion_;
     std::function<bool(const std::string&)> isIdle_;
     QVBoxLayout *upper_, *controls_;
-    QLabel *question_, *hint_, *caption_, *warnings_, *why_;
+    QLabel *question_, *hint_, *caption_, *warnings_, *why_, *next_;
     QFrame* whyBox_;
-    QPushButton* runAll_;
+    QPushButton *runAll_, *nextExample_;
     SummaryRow *edit_, *present_, *lesson_, *all_;
 };
 

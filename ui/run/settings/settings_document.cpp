@@ -90,8 +90,26 @@ void SettingsDocument::set(const State& state, bool isReplaced) {
     for (const ExampleControl& control : example_.question.controls)
         if (example_.question.droppedFrom(validSpec(), control).is_null())
             beforeDropping_[control.path] = validSpec();
+    onlyControlsMoved_ = differsOnlyInControls();
     Q_EMIT changed();
     if (dirty() != wasDirty) Q_EMIT titleChanged();
+}
+
+bool SettingsDocument::differsOnlyInControls() const {
+    if (json() == saved_ || !saved_.is_object() || !problems_.empty() || !example_.problems.empty() ||
+        demo().is_null() || valueAt(saved_, "demo") != demo())
+        return false;
+    if (state_.nameSource == NameSource::User && valueAt(saved_, "name") != valueAt(json(), "name"))
+        return false;
+    RunSpec moved = ReadSettings(saved_, file_).spec;
+    // A control may exist only after another has moved.
+    for (int pass = 0; pass < 2 && !isSameRun(moved, validSpec()); ++pass)
+        for (const ExampleControl& control : example_.question.controls) {
+            const json::value value = control.valueIn(validSpec());
+            if (value.is_null() || control.values.empty()) continue;
+            if (const auto changed = example_.question.with(moved, control, value)) moved = *changed;
+        }
+    return isSameRun(moved, validSpec());
 }
 
 void SettingsDocument::readExample(bool isReplaced) {

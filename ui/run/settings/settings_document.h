@@ -88,7 +88,8 @@ class SettingsDocument final : public QObject {
     bool hasAutomaticName() const { return state_.nameSource == NameSource::Automatic; }
     /// The name that the settings had when they were loaded. It identifies an example after edits.
     QString loadedName() const { return loadedName_; }
-    bool dirty() const { return state_.json != saved_; }
+    /// Using the controls of a demo does not count.
+    bool dirty() const { return state_.json != saved_ && !onlyControlsMoved_; }
     /// The settings for a session file, with a mark if the user typed the name.
     QString text() const;
     /// What the last edit adjusted; empty if nothing.
@@ -119,6 +120,7 @@ class SettingsDocument final : public QObject {
                 bool withDefaults = false);
     void set(const State& state, bool isReplaced = false);
     void readExample(bool isReplaced);
+    bool differsOnlyInControls() const;
     boost::json::value withDroppedSettings(boost::json::value demo) const;
     void replay(const State& state, const std::string& path);
     void reset(const State& state, const QString& file, bool dirty);
@@ -132,6 +134,7 @@ class SettingsDocument final : public QObject {
     QString file_, loadedName_, adjustment_;
     std::optional<Gesture> gesture_;
     Preset example_;
+    bool onlyControlsMoved_ = false;
     /// By the path of a control, the latest settings from which it had not dropped anything.
     std::map<std::string, RunSpec> beforeDropping_;
 };

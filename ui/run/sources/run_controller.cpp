@@ -103,7 +103,9 @@ void RunController::start(const RunSpec& spec, StartRun command) {
                        tr("The recordings folder cannot be written, so this run is not recorded."));
     store_.clear();
     setState(State::Preparing);
-    command.spec = toText(spec);
+    boost::json::value settings = toJson(spec);
+    if (nextDemo_.is_object()) settings.as_object()["demo"] = std::exchange(nextDemo_, nullptr);
+    command.spec = prettyPrint(settings);
     command.recordFile = file_.toStdString();
     engine_.send(command);
     engine_.send(SetSpeed{speed_});

@@ -38,6 +38,8 @@ class RunController final : public QObject {
     void run(const RunSpec& spec, const QString& checkpoint = {});
     /// The same with the invited phones of the class as clients.
     void runWithPhones(const RunSpec& spec);
+    /// The next run's recording keeps this `demo` object, unless it is null.
+    void setNextDemo(boost::json::value demo) { nextDemo_ = std::move(demo); }
     /// Runs a branch of the run in that recording. If it cannot begin, a message says why.
     void branch(const QString& recording, const BranchChoice& choice);
     /// Saves the live run's state to that file as soon as all workers have finished the same step; a message
@@ -160,6 +162,7 @@ class RunController final : public QObject {
     double speed_ = 0;
     QString file_;
     QString failure_;
+    boost::json::value nextDemo_;
     bool playWhenLoaded_ = false, recalls_ = false;
     bool willPause_ = false;
     bool simulated_ = false;  ///< the latest live run

@@ -50,9 +50,11 @@ void SweepTrainer::onExit(const ChildProcess::Exit& exit) {
         return Q_EMIT finished(outcome, {});
     }
     if (const auto report = attacks_ ? std::nullopt : readReport(output_.toStdString());
-        report && (exit.succeeded() || report->status == RunState::Failed))
-        return Q_EMIT finished({spec_, MetricValues::measuredIn(*report), RunEnding::of(*report)},
-                               QString::fromStdString(report->error));
+        report && (exit.succeeded() || report->status == RunState::Failed)) {
+        RunOutcome outcome = RunOutcome::of(*report);
+        outcome.spec = spec_;
+        return Q_EMIT finished(outcome, QString::fromStdString(report->error));
+    }
     const QString said = process_.lastErrorLine();
     Q_EMIT failed(said.isEmpty() ? exit.description : said);
 }

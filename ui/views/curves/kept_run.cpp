@@ -51,11 +51,13 @@ std::vector<CurvePoint> lossOf(const std::vector<StepPoint>& steps, std::size_t 
 
 /// The report's metrics replace those from events, which may be incomplete.
 void takeReport(KeptRun& run, const Report& report) {
-    MetricValues reported = MetricValues::measuredIn(report);
+    const RunOutcome outcome = RunOutcome::of(report);
+    MetricValues reported = outcome.metrics;
     if (report.steps <= 0) reported[Metric::Steps] = reported[Metric::Traffic] = std::nullopt;
     if (report.seconds <= 0) reported[Metric::Seconds].reset();
     run.metrics.update(reported);
-    run.ending = RunEnding::of(report);
+    run.ending = outcome.ending;
+    run.theory = outcome.theory;
     if (report.memory && !report.memory->perRank.empty())
         run.memoryCapacity = report.memory->perRank[fullestRank(report.memory->perRank).index()].capacity;
     // The report's times exclude start-up and evaluation, and its bytes include every rank's part of the

@@ -41,6 +41,7 @@ struct KeptRun {
     // Comparison files do not store these.
     RunEnding ending = {.state = RunState::Stopped};
     std::vector<FaultHappened> faults;
+    MetricValues theory;
     // Only the previous run has these, so that other views than the curves can draw it.
     std::shared_ptr<const RunStore> excerpt;  ///< see excerptOf()
     std::vector<ServingPoint> servingPoints;
@@ -62,7 +63,7 @@ struct KeptRun {
     bool exceedsMemory() const { return memoryCapacity && metrics[Metric::PeakMemory] > memoryCapacity; }
     /// With the faults that the user injected.
     RunSpec settingsAsRun() const;
-    RunOutcome outcome() const { return {settingsAsRun(), metrics, ending}; }
+    RunOutcome outcome() const { return {settingsAsRun(), metrics, ending, {}, theory}; }
     Lineage lineage() const { return {forks, spec, begun}; }
     /// By throughput if the batches differ, and else by step time; empty if that is unknown.
     std::optional<double> speedupOver(const KeptRun& other) const;

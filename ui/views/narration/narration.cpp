@@ -9,6 +9,7 @@
 #include "ui/run/store/run_forks.h"
 #include "ui/tr.h"
 #include "ui/views/narration/step_story.h"
+#include "ui/views/timeline/latest_steps.h"
 #include "ui/views/timeline/time_window.h"
 #include "ui/views/topology/interval_metrics.h"
 
@@ -46,10 +47,12 @@ void narratePhases(StepStory& story) {
         for (const LaneSpan& span : story.spansOf(0))
             if (span.phase == Phase::Synchronise && span.end > span.begin)
                 transfers.push_back({span.begin, span.end});
-    const QString exchange = QString::fromUtf8(story.traits.exchange);
-    story.addDuring(transfers, story.traits.outside ? tr("The ranks exchange data")
-                               : exchange.isEmpty() ? tr("The workers exchange their gradients")
-                                                    : exchange.chopped(1));
+    QString exchange = tr("The workers exchange their gradients");
+    if (story.store.spec().compression.index() != 0)
+        exchange = tr("The workers exchange their compressed gradients");
+    if (!story.traits.exchange.empty()) exchange = QString::fromUtf8(story.traits.exchange).chopped(1);
+    if (story.traits.outside) exchange = tr("The ranks exchange data");
+    story.addDuring(transfers, exchange);
     if (!story.stops.empty())
         story.conclude(story.end, tr("%1 is complete after %2")
                                       .arg(stepTitle(story.store.spec(), story.step.step),
@@ -124,6 +127,11 @@ void StepStory::addPasses() {
                                       : tr("The forward pass computes the loss"));
     addDuring(backward, isDataParallel ? tr("Backward pass: each worker computes the gradient of its loss")
                                        : tr("The backward pass computes the gradient"));
+    markComputed();
+}
+
+void StepStory::markComputed() {
+    if (!stops.empty()) computed = stops.rbegin()->first;
 }
 
 void StepStory::conclude(std::int64_t moment, const QString& text, bool mayOverlap) {
@@ -156,12 +164,36 @@ const StepPoint* stepToNarrate(const RunStore& store) {
 std::vector<NarratedStop> narrationOf(const RunStore& store, const StepPoint& step) {
     StepStory story(store, step);
     if (!narrateAlgorithm(story)) narratePhases(story);
+    narrateCompression(story);
     std::vector<NarratedStop> stops;
     for (const auto& [moment, text] : story.stops) stops.push_back({secondsOf(Nanoseconds{moment}), text});
+    if (story.endsWithBubble) stops.back().shows = NarratedStop::Shows::Bubble;
     if (stops.size() <= kMaxNarratedStops) return stops;
     const auto next = stops.erase(stops.begin() + kMaxNarratedStops / 2, stops.end() - kMaxNarratedStops / 2);
     next->text = tr("Later in the step. %1").arg(next->text);
     return stops;
+}
+
+std::vector<NarratedStop> storyOfDemo(const Preset& demo, std::vector<NarratedStop> stops) {
+    using enum NarratedStop::Shows;
+    if (stops.empty() || !QStringList{"", "topology", "timeline"}.contains(demo.picture))
+        stops.push_back({0, {}, Picture});
+    stops.insert(stops.begin(), {0, {}, Question});
+    stops.push_back({0, {}, Answer});
+    return stops;
+}
+
+bool isNarratedOnTimeline(const RunSpec& spec, const QString& picture) {
+    return picture == u"timeline" || (traitsOf(spec).shardsLayers && meshOf(spec).pipeline > 1);
+}
+
+TimeWindow narratedWindow(const RunStore& store, const StepPoint& step, std::span<const NarratedStop> stops) {
+    TimeWindow window{step.begin, step.seconds};
+    if (traitsOf(store.spec()).shardsLayers)
+        window = latestSteps(store, std::midpoint(step.begin, step.seconds));
+    if (stops.empty()) return window;
+    return {std::min(window.begin, stops.front().seconds),
+            std::max({window.end, stops.back().seconds, window.begin + TimeWindow::kShortest})};
 }
 
 }  // namespace rondo::ui

@@ -3,15 +3,22 @@
 #include <QString>
 #include <vector>
 
+#include "ui/run/settings/presets.h"
 #include "ui/run/store/run_store.h"
+#include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {
 
-/// An instant of a run, with a sentence about what the algorithm does then.
+/// An instant of a run, with a sentence about what the algorithm does then, or a demo's slide around these.
 struct NarratedStop {
+    enum class Shows : std::uint8_t { Instant, Bubble, Question, Picture, Answer };
     double seconds = 0;
     QString text;
+    Shows shows = Shows::Instant;
+
+    bool isOfStep() const { return shows == Shows::Instant || shows == Shows::Bubble; }
 };
+
 inline constexpr std::size_t kMaxNarratedStops = 48;
 
 /// The step that shows the algorithm best. Null if the run has no completed training step.
@@ -19,5 +26,15 @@ const StepPoint* stepToNarrate(const RunStore& store);
 /// The stops of one step in the order of time, which end with its result. A long step loses stops from its
 /// middle. Empty if the store does not have the step's events.
 std::vector<NarratedStop> narrationOf(const RunStore& store, const StepPoint& step);
+
+/// The question, the stops of a step, the demo's own picture if that is neither network nor timeline, and the
+/// answer.
+std::vector<NarratedStop> storyOfDemo(const Preset& demo, std::vector<NarratedStop> stops);
+
+/// A pipeline's story is its schedule. Other steps are shown on the network, unless the timeline is the
+/// chosen `picture`.
+bool isNarratedOnTimeline(const RunSpec& spec, const QString& picture);
+/// What the timeline shows of the narrated step.
+TimeWindow narratedWindow(const RunStore& store, const StepPoint& step, std::span<const NarratedStop> stops);
 
 }  // namespace rondo::ui

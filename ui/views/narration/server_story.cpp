@@ -121,6 +121,7 @@ bool narrateAsynchronousServer(StepStory& story) {
                   subject = rankName(applied->worker.value, names);
     story.addDuring(passes,
                     tr("%1 computes a gradient with the parameters that it pulled last").arg(subject));
+    story.markComputed();
     story.addDuring({StepStory::Interval::of(*push)},
                     tr("Push: %1 sends its gradient, without waiting for the others").arg(worker));
     const bool isBounded = story.traits.synchrony == Synchrony::BoundedStaleness;
@@ -160,6 +161,7 @@ bool narrateRound(StepStory& story) {
     addPhase(&ClientReturned::received, &ClientReturned::trained,
              story.traits.trainsLocally() ? tr("Local training: each selected client trains on its own data")
                                           : tr("Each selected client computes one gradient on its own data"));
+    story.markComputed();
     addPhase(
         &ClientReturned::trained, [](const ClientReturned& client) { return client.stamp.at; },
         usesSecureAggregation(spec.privacy)

@@ -24,6 +24,8 @@ struct StepStory {
     void addDuring(const std::vector<Interval>& intervals, const QString& text);
     /// The same for the forward and the backward pass of data-parallel workers.
     void addPasses();
+    /// The latest stop is the one after which a gradient or update is ready to be sent.
+    void markComputed();
     /// The last stop. The picture must still show this step then, unless `mayOverlap`.
     void conclude(std::int64_t moment, const QString& text, bool mayOverlap = false);
 
@@ -34,6 +36,8 @@ struct StepStory {
     const int workers;
     std::vector<Message> messages;  ///< by arrival; empty if some are missing
     std::map<std::int64_t, QString> stops;
+    std::optional<std::int64_t> computed;
+    bool endsWithBubble = false;
 };
 
 // Each of these returns false if the step lacks the events that it needs.
@@ -43,5 +47,8 @@ bool narrateAsynchronousServer(StepStory& story);
 bool narrateRound(StepStory& story);
 bool narratePipeline(StepStory& story);
 bool narrateZero(StepStory& story);
+
+/// Adds a stop before the first transfer, if the run compresses what it sends.
+void narrateCompression(StepStory& story);
 
 }  // namespace rondo::ui

@@ -81,6 +81,8 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     sideBySide_ =
         textButton(this, tr("Side by side"), tr("Shows the pictures and timelines of two selected runs"));
     bar->addWidget(sideBySide_);
+    chart_ = textButton(this, tr("Chart"), tr("Shows these runs as a large chart"));
+    bar->addWidget(chart_);
     bar->addWidget(earlier_);
     bar->addStretch(1);
     bar->addWidget(targetName_);
@@ -119,6 +121,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
             &ComparisonPanel::refreshButtons);
     connect(sideBySide_, &QToolButton::clicked, this,
             [this] { Q_EMIT sideBySideWanted(pair().at(0), pair().at(1)); });
+    connect(chart_, &QToolButton::clicked, this, &ComparisonPanel::chartWanted);
     connect(remove_, &QToolButton::clicked, this, &ComparisonPanel::removeSelected);
     connect(putBack_, &QToolButton::clicked, &kept_, &KeptRuns::putBack);
     connect(copy_, &QToolButton::clicked, this, &ComparisonPanel::copy);
@@ -129,15 +132,11 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
 void ComparisonPanel::themeChanged() {
     table_->setIconSize({theme().fontPixels * 5 / 2, theme().fontPixels});
     dress(*table_, theme());
-    targetName_->setVisible(!theme().sparse);
-    target_->setPrefix(theme().sparse ? tr("Target ") : QString());
-    for (QToolButton* one : {putBack_, copy_, export_}) one->setVisible(!theme().sparse);
     refresh();
 }
 
 QSize ComparisonPanel::minimumSizeHint() const {
-    // The table can scroll, the buttons above it can't.
-    return {layout()->itemAt(0)->minimumSize().width(), 8 * theme().fontPixels};
+    return {48 * theme().fontPixels, 8 * theme().fontPixels};
 }
 
 void ComparisonPanel::mirror(const ComparisonPanel& shown) {
@@ -191,9 +190,6 @@ void ComparisonPanel::listEarlier() {
 }
 
 void ComparisonPanel::refresh() {
-    earlier_->setText(theme().sparse ? tr("Earlier (%1)").arg(kept_.earlier().size())
-                                     : tr("Earlier experiments (%1)").arg(kept_.earlier().size()));
-    earlier_->setVisible(!kept_.earlier().empty());
     const auto count = kept_.listed().size();
     const bool any = count > 0;
     setWindowTitle(any ? tr("Compare (%1)").arg(count) : tr("Compare"));  // its tab shows it
@@ -201,6 +197,8 @@ void ComparisonPanel::refresh() {
     // A reset of the model clears the selection without a signal.
     refreshButtons();
     putBack_->setEnabled(kept_.canPutBack());
+    chart_->setEnabled(count > 1);
+    if (tableWidth_ == 0) fitButtons();
     for (QToolButton* one : {copy_, export_}) one->setEnabled(any);
     chooseColumns();
     fitColumns();
@@ -219,6 +217,22 @@ std::vector<int> ComparisonPanel::pair() const {
 void ComparisonPanel::refreshButtons() {
     remove_->setEnabled(!selected().empty());
     sideBySide_->setEnabled(!pair().empty());
+}
+
+/// Texts get shorter, and then Copy and Export are left to the context menu, before any button is clipped.
+void ComparisonPanel::fitButtons() {
+    earlier_->setVisible(!kept_.earlier().empty());
+    putBack_->setVisible(kept_.canPutBack() && !theme().sparse);
+    QLayout& bar = *layout()->itemAt(0)->layout();
+    for (int savings = theme().sparse ? 2 : 0; savings <= 2; ++savings) {
+        earlier_->setText(
+            (savings > 0 ? tr("Earlier (%1)") : tr("Earlier experiments (%1)")).arg(kept_.earlier().size()));
+        targetName_->setVisible(savings == 0);
+        target_->setPrefix(savings > 0 ? tr("Target ") : QString());
+        for (QToolButton* one : {copy_, export_}) one->setVisible(savings < 2);
+        bar.invalidate();
+        if (!isVisible() || bar.sizeHint().width() <= width()) return;
+    }
 }
 
 void ComparisonPanel::chooseColumns() {

@@ -39,6 +39,7 @@ class ComparisonPanel final : public Themed<QWidget> {
   Q_SIGNALS:
     /// The IDs of two kept runs.
     void sideBySideWanted(int a, int b);
+    void chartWanted();
     void exportWanted();  ///< of its table, as a file
 
   protected:
@@ -53,6 +54,7 @@ class ComparisonPanel final : public Themed<QWidget> {
     void chooseColumns();
     std::vector<int> pair() const;
     void refreshButtons();
+    void fitButtons();
     void fitColumns();
     void removeSelected();
     void copy() const;
@@ -67,7 +69,7 @@ class ComparisonPanel final : public Themed<QWidget> {
     QDoubleSpinBox* target_;
     QLabel* targetName_;
     QToolButton *remove_, *putBack_, *copy_, *export_, *earlier_;
-    QToolButton* sideBySide_ = nullptr;
+    QToolButton *sideBySide_ = nullptr, *chart_ = nullptr;
     FittingLabel* same_ = nullptr;
 };
 

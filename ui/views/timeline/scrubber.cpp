@@ -155,6 +155,9 @@ void Scrubber::refresh() {
     if (!byMessage->isEnabled() && byMessage->isChecked()) units_.actions().at(1)->setChecked(true);
     const double begin = forkSeconds(store_), length = end() - begin;
     setEnabled(length > 0);
+    QSizePolicy place = unit_->sizePolicy();
+    place.setRetainSizeWhenHidden(!compact_);
+    unit_->setSizePolicy(place);
     unit_->setVisible(!compact_ && length > 0);
     unit_->setText(units_.checkedAction()->text());
     release_->setText(store_.over() ? tr("Whole run") : tr("Live"));

@@ -86,7 +86,8 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
         notes.push_back({predictedWordings(*scene_.store, scene_.end()), theme.text,
                          notices.empty() ? QString() : QString::fromStdString(notices.front().text)});
     }
-    if (const auto bubble = scene_.verdict.shares.bubble) {
+    const bool isNarrated = scene_.grows || scene_.marksBubble;  // the narration ends with the bubble
+    if (const auto bubble = scene_.verdict.shares.bubble; bubble && !isNarrated) {
         QStringList wordings{tr("Bubble %1").arg(shortPercentText(*bubble))};
         if (scene_.textbookBubble)
             wordings.prepend(

@@ -92,7 +92,8 @@ void paintRuler(QPainter& painter, const TimelineScene& scene) {
     QRect row = scene.ruler();
     row.setHeight(scene.theme.space(4));
     RulerLabels labels(painter, scene, row);
-    if (scene.focus.cursor() && !scene.predicted) labels.paintCursorTime(*scene.focus.cursor());
+    if (scene.focus.cursor() && !scene.predicted && !scene.grows && !scene.marksBubble)
+        labels.paintCursorTime(*scene.focus.cursor());
     if (const auto steps = stepsToLabel(scene); !steps.empty() && !scene.predicted) {
         if (row == scene.ruler()) return labelSteps(labels, scene, steps);
         RulerLabels below(painter, scene, row.translated(0, row.height()));

@@ -28,8 +28,10 @@ struct TimelineScene {
     std::optional<double> textbookBubble;
     QString bubbleMeaning;
     bool predicted = false;
-    bool following = true;  ///< the window moves with the latest steps
-    bool exported = false;  ///< it is drawn for an image, without controls
+    bool following = true;     ///< the window moves with the latest steps
+    bool grows = false;        ///< nothing is shown beyond the playhead
+    bool marksBubble = false;  ///< the idle time of the stages is highlighted
+    bool exported = false;     ///< it is drawn for an image, without controls
     Theme theme = Theme::light();
     TimeWindow window{0, 1};
     LaneLayout layout;

@@ -73,6 +73,29 @@ void TimelineStages::paintBehindLanes(QPainter& painter, LanePainter& lanePainte
     paintMemory(painter);
 }
 
+void TimelineStages::paintBubbleMarks(QPainter& painter) const {
+    const std::int64_t begin = nsOf(scene_.window.begin), end = nsOf(scene_.window.end);
+    const auto xOf = [this](std::int64_t moment) { return scene_.xOf(static_cast<double>(moment) * 1e-9); };
+    for (const LaneRow& row : scene_.layout.rows) {
+        const SpanLane* lane =
+            row.lane == Lane::Compute && history_->isStage(row.rank) ? scene_.laneOf(row) : nullptr;
+        if (!lane) continue;
+        std::int64_t idleSince = begin;
+        const auto markUpTo = [&](std::int64_t moment) {
+            if (moment > idleSince)
+                painter.fillRect(QRectF(xOf(idleSince), scene_.lanes().top() + row.top,
+                                        xOf(moment) - xOf(idleSince), row.height),
+                                 faded(scene_.theme.fault, 110));
+        };
+        for (const LaneSpan& span : lane->visible(begin, end)) {
+            if (span.phase == Phase::Wait) continue;
+            markUpTo(span.begin);
+            idleSince = std::max(idleSince, span.end);
+        }
+        markUpTo(end);
+    }
+}
+
 /// Hatches the time that a stage has for a step; spans are drawn over it.
 void TimelineStages::paintBubbles(QPainter& painter, LanePainter& lanePainter) const {
     const QRect lanes = scene_.lanes();

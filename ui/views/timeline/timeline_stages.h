@@ -30,6 +30,9 @@ class TimelineStages {
     void addSwatches(std::vector<Swatch>& legend) const;
     /// Everything behind the spans.
     void paintBehindLanes(QPainter& painter, LanePainter& lanePainter);
+    /// Colours the gaps between the spans of each stage, over everything else.
+    void paintBubbleMarks(QPainter& painter) const;
+
     /// For names, ideal schedules and memory; empty elsewhere.
     QString tipAt(QPoint point) const;
     /// For a gap between two spans. Only simulated runs publish waits as spans.

@@ -267,6 +267,7 @@ void TimelineView::onCursor() {
         const int top = scene_.lanes().top();
         update(static_cast<int>(x) - 2, top, 5, scene_.ruler().top() - top);
     };
+    if (scene_.grows) update();
     if (shownCursor_) updateLine(*shownCursor_);
     shownCursor_ = focus_.instant();
     if (shownCursor_) updateLine(*shownCursor_);
@@ -327,6 +328,15 @@ void TimelineView::moveTo(TimeWindow window) {
     update();
 }
 
+void TimelineView::narrate(std::optional<TimeWindow> window, bool marksBubble) {
+    if (!window && !scene_.grows && !scene_.marksBubble) return;
+    scene_.grows = window && !marksBubble;
+    scene_.marksBubble = marksBubble;
+    scene_.lanesChanged = true;
+    window ? moveTo(*window) : follow();
+    update();
+}
+
 void TimelineView::zoomToAll() {
     const double fork = forkSeconds(*scene_.store);
     moveTo({fork < scene_.end() ? fork : 0, axisEnd()});
@@ -344,6 +354,7 @@ void TimelineView::paintEvent(QPaintEvent* event) {
         if (event->rect().bottom() >= scene_.ruler().top()) paintRuler(painter, scene_);
         paintSelection(painter);
         paintCursor(painter);
+        if (scene_.marksBubble) stages_.paintBubbleMarks(painter);
         chosen_.paint(painter);
         if (drag_ == Drag::Area)
             area_.paintBand(painter, std::min(pressed_.x(), dragged_.x()),
@@ -394,8 +405,14 @@ void TimelineView::paintSelection(QPainter& painter) const {
 }
 
 void TimelineView::paintCursor(QPainter& painter) const {
-    if (!focus_.instant() || scene_.predicted) return;
+    if (!focus_.instant() || scene_.predicted || scene_.marksBubble) return;
     const QRect lanes = scene_.lanes();
+    if (const auto playhead = focus_.playhead(); playhead && scene_.grows) {
+        const double left = std::max<double>(lanes.left(), std::round(scene_.xOf(playhead->seconds)));
+        if (left < width())
+            painter.fillRect(QRectF(QPointF(left, lanes.top()), QPointF(width(), scene_.ruler().top())),
+                             scene_.theme.panel);
+    }
     const double x = std::round(scene_.xOf(*focus_.instant()));
     if (x < lanes.left() || x > lanes.right() + 1) return;
     // The edges keep the line visible on spans of any colour.

@@ -43,6 +43,9 @@ class TimelineView final : public Themed<QWidget> {
     /// From now on both timelines show the same interval at the same scale.
     void shareTimeAxisWith(TimelineView& other);
     void moveTo(TimeWindow window);  ///< stops following
+    /// Shows this window only up to the playhead, or all of it with the bubble highlighted. Without a window,
+    /// it follows the run again.
+    void narrate(std::optional<TimeWindow> window, bool marksBubble);
     void zoomToAll();
     void follow();
     bool following() const { return scene_.following; }

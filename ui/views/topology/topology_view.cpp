@@ -209,6 +209,7 @@ void TopologyView::setCompact(bool on) {
 }
 
 void TopologyView::setShowsFormula(bool on) {
+    if (showsFormula_ == on) return;
     showsFormula_ = on;
     deriveFormula();
     relayout();

@@ -113,7 +113,7 @@ class TestWords final : public QObject {
         for (const QWidget* widget : window->findChildren<QWidget*>())
             if (const QVariant name = widget->property("view"); name.isValid())
                 panels.insert(name.toString().toStdString());
-        std::set<std::string> named;
+        std::set<std::string> named{"answer"};  // only the Lab has its results
         for (const std::string_view name : kPanelNames)
             named.insert(panelNameFor(QString::fromUtf8(name)).toStdString());
         QCOMPARE(panels, named);

@@ -131,7 +131,7 @@ class tst_kept_runs : public QObject {
         ComparedRun{.begun = 3}.keepIn(kept);
         ComparedRun{.name = "  ", .begun = 4}.keepIn(kept);
         QCOMPARE(kept.entries()[0].name, QString("Ring"));
-        QCOMPARE(kept.entries()[1].name, QString("Ring · seed 2, workers 8"));
+        QCOMPARE(kept.entries()[1].name, QString("Ring · seed 2, 8 workers"));
         QCOMPARE(kept.entries()[2].name, QString("Ring (2)"));
         QCOMPARE(kept.entries()[3].name, QString("Run"));
         kept.rename(kept.entries()[2].id, " Ring\n");

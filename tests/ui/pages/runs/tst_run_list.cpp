@@ -139,7 +139,7 @@ class TestRunList final : public QObject {
         show();
         auto* search = list()->findChild<QLineEdit*>();
         QTest::keyClicks(search, "star 37");
-        QCOMPARE(texts(RunListModel::Changed), QStringList({"workers 37"}));
+        QCOMPARE(texts(RunListModel::Changed), QStringList({"37 workers"}));
         search->clear();
         QCOMPARE(list()->table().model()->rowCount(), 3);
     }

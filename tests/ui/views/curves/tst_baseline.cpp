@@ -116,7 +116,7 @@ class tst_baseline : public QObject {
         QTest::newRow("name") << "name=Other"
                               << "";
         QTest::newRow("number") << "batch=64"
-                                << "batch size of 64";
+                                << "batch size 64";
         QTest::newRow("choice") << "algorithm.collective=tree"
                                 << "tree";
         QTest::newRow("another kind") << "algorithm.kind=gossip"
@@ -126,9 +126,9 @@ class tst_baseline : public QObject {
         QTest::newRow("optional") << "stop.epochs=3"
                                   << "3 epochs";
         QTest::newRow("several") << "batch=64 seed=2"
-                                 << "seed of 2, batch size of 64";
+                                 << "seed 2, batch size 64";
         QTest::newRow("many") << "batch=64 seed=2 workers=3 evaluate_every=7"
-                              << "seed of 2, 3 workers, batch size of 64, …";
+                              << "seed 2, 3 workers, batch size 64, …";
     }
     void difference_isNamedAsInTheForm() {
         QFETCH(QString, change);

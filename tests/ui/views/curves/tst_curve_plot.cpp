@@ -167,10 +167,10 @@ class tst_curve_plot : public QObject {
         Drawn plot;
         ComparedRun{.begun = 1}.keepIn(plot.kept);
         ComparedRun{.workers = 8, .begun = 2}.keepIn(plot.kept);
-        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring", "workers 8"}));
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring", "8 workers"}));
         QVERIFY(plot.scene().legendAt.y() > plot.chart(Accuracy).frame.area.bottom());
         ComparedRun{.name = "Tree", .begun = 3}.keepIn(plot.kept);
-        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring", "Ring · workers 8", "Tree"}));
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring", "Ring · 8 workers", "Tree"}));
         plot.kept.setShown(plot.kept.entries()[0].id, false);
         QCOMPARE(plot.scene().compared.size(), std::size_t{2});
     }

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "ui/run/settings/answer_chart.h"
+#include "ui/run/settings/presets.h"
+#include "ui/views/curves/kept_runs.h"
+
+namespace rondo::ui {
+
+/// What the large chart of an answer shows: a sentence, and a line or a group of bars for each series.
+struct AnswerFigure {
+    QStringList wordings;  ///< of the sentence, longest first
+    QString why = {};      ///< empty unless the results bear it out
+    QString entriesTitle = {}, seriesTitle = {};
+    bool hasLines = false;
+    /// All have the same measure and names. The run on the screen is the chosen entry of one of them.
+    std::vector<AnswerChart> series = {};
+    QStringList seriesNames = {};
+};
+
+/// The results of a demo: a column for each value of its second control, or a single one, with an entry for
+/// each alternative of the first.
+struct AnswerGrid {
+    std::vector<std::vector<AnswerChart::Entry>> columns;
+    std::size_t column = 0;                  ///< the one that the sentence is about
+    std::optional<std::size_t> chosen = {};  ///< in that column
+};
+
+AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid);
+
+/// A bar for each run of the Compare tab.
+AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack);
+
+}  // namespace rondo::ui
