@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "engine/base/functions.h"
@@ -255,6 +256,29 @@ std::vector<const RunSpec*> representativesOf(std::span<const RunSpec> runs) {
     return chosen;
 }
 
+/// Each setting in which `run` differs from any of the others, in the order in which a name gives them.
+std::vector<RunDifference> differencesFromAll(const RunSpec& run, std::span<const RunSpec* const> others,
+                                              const ExampleQuestion& question) {
+    std::vector<RunDifference> own;
+    for (const RunSpec* other : others) {
+        if (isRealJob(run.origin) || run.origin != other->origin) continue;  // they share no settings
+        for (RunDifference& one : runDifferences(run, *other, question))
+            if (!one.phrase.empty() && std::ranges::count(own, one.path, &RunDifference::path) == 0)
+                own.push_back(std::move(one));
+    }
+    const bool hasTunedRates = !question.controls.empty() && !question.controls.front().learningRates.empty();
+    const bool namesStrategy = std::ranges::count(own, kStrategyPath, &RunDifference::path) > 0;
+    const std::string variantPath = "algorithm." + std::string(traitsOf(run).variantKey);
+    std::erase_if(own, [&](const RunDifference& one) {
+        return (namesStrategy && one.path == variantPath) ||
+               (hasTunedRates && one.path == "optimizer.learning_rate");
+    });
+    const std::array order{std::string(kStrategyPath), variantPath, std::string(kPlacePath)};
+    std::ranges::stable_sort(own, {},
+                             [&](const RunDifference& one) { return std::ranges::find(order, one.path); });
+    return own;
+}
+
 }  // namespace
 
 std::string strategyTitle(const RunSpec& spec) {
@@ -316,25 +340,19 @@ std::string sideEffectSentence(const RunSpec& a, const RunSpec& b) {
 
 std::vector<std::string> namesOfRuns(std::span<const RunSpec> runs, const ExampleQuestion& question) {
     const std::vector<const RunSpec*> others = representativesOf(runs);
-    const bool hasTunedRates = !question.controls.empty() && !question.controls.front().learningRates.empty();
-    std::vector<std::string> names;
+    std::vector<std::vector<RunDifference>> differences;
+    std::map<std::string, std::size_t> runsWithPhrase;
     for (const RunSpec& run : runs) {
-        std::vector<RunDifference> own;
-        for (const RunSpec* other : others) {
-            if (isRealJob(run.origin) || run.origin != other->origin) continue;  // they share no settings
-            for (RunDifference& one : runDifferences(run, *other, question))
-                if (!one.phrase.empty() && std::ranges::count(own, one.path, &RunDifference::path) == 0)
-                    own.push_back(std::move(one));
-        }
-        const bool namesStrategy = std::ranges::count(own, kStrategyPath, &RunDifference::path) > 0;
-        const std::string variantPath = "algorithm." + std::string(traitsOf(run).variantKey);
-        std::erase_if(own, [&](const RunDifference& one) {
-            return (namesStrategy && one.path == variantPath) ||
-                   (hasTunedRates && one.path == "optimizer.learning_rate");
-        });
-        const std::array order{std::string(kStrategyPath), variantPath, std::string(kPlacePath)};
-        std::ranges::stable_sort(
-            own, {}, [&](const RunDifference& one) { return std::ranges::find(order, one.path); });
+        differences.push_back(differencesFromAll(run, others, question));
+        for (const RunDifference& one : differences.back()) ++runsWithPhrase[one.phrase];
+    }
+    const auto isUsual = [&](const RunDifference& one) {
+        return one.path != kStrategyPath && 2 * runsWithPhrase[one.phrase] > runs.size();
+    };
+    std::vector<std::string> names;
+    for (std::vector<RunDifference>& own : differences) {
+        // A long name leaves out what most runs have in common.
+        if (own.size() > 2 && !std::ranges::all_of(own, isUsual)) std::erase_if(own, isUsual);
         names.push_back(capitalised(listOfChanges(phrasesOf(own))));
     }
     return names;

@@ -81,9 +81,8 @@ class Slides(unittest.TestCase):
         said = self.narration("pipeline-gpipe", "algorithm.micro_batches=6", "batch=96")
         self.assertEqual([line.split(":")[0] for line in said if ":" in line[:15]], ["Fill", "Fill", "Steady state", "Drain"])
         self.assertLessEqual(len(said), 8)
-        # A forward pass takes 1 ms and a backward pass 2 ms, so stage 0 idles for 3 · (1 + 2) ms, and a step takes 27 ms.
+        # A forward pass takes 1 ms and a backward pass 2 ms, so stage 0 idles for 3 · (1 + 2) ms.
         self.assertIn("idle for 9 ms", " ".join(said))
-        self.assertIn("33% of the step", " ".join(said))
         self.assertRegex(said[-1], r"33% of a step.*\(p − 1\) / \(m \+ p − 1\) = 33% for p = 4, m = 6")
         self.assertTrue(all("Stage 3" in picture and "fc1" not in picture for picture in self.pictures))
 
@@ -91,6 +90,7 @@ class Slides(unittest.TestCase):
     def test_a_pipeline_is_only_said_to_do_what_it_does(self):
         for changes, present, absent in ((["algorithm.micro_batches=1"], "only one stage is busy", "Steady state"),
                                          (["algorithm.schedule=1f1b"], "after only 1 of its 8 forward passes", "no steady"),
+                                         (["algorithm.schedule=zb_h2"], "still in the pipeline", "Drain"),
                                          (["algorithm.schedule=pipedream"], "never flushes", "Drain")):
             said = " ".join(self.narration("pipeline-gpipe", *changes))
             self.assertIn(present, said)

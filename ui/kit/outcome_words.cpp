@@ -99,6 +99,7 @@ std::optional<double> textbookBubble(const ResolvedRun& run) {
 QString bubbleEquation(const ResolvedRun& run) {
     const auto form = bubbleFormula(run);
     if (!form) return {};
+    if (form->formula == "0") return shortPercentText(0);
     const auto unbroken = [](QString text) { return text.replace(u' ', QChar::Nbsp); };
     return tr("%1 for %2")
         .arg(unbroken(QString::fromStdString(form->formula) + " = " + shortPercentText(form->value)),

@@ -160,7 +160,9 @@ void MainWindow::connectFiles() {
         files_->openTemplate(preset.file);
     });
     connect(home_, &HomePlaces::firstRunWanted, this, [this](const Preset& preset) {
-        if (!files_->openTemplate(preset.file)) return;
+        const bool wasIdle = !controller_.busy();
+        if (!files_->openTemplate(preset.file) || (wasIdle && controller_.busy()))
+            return;  // it runs by itself
         leftover_->afterSimulation([this] {
             if (starter_->mayBegin()) startRun();
         });

@@ -257,8 +257,12 @@ void ExampleAnswers::toggleRunAll() {
 
 void ExampleAnswers::runForPresentation() {
     if (!parts_.document.problems().empty() || !parts_.document.resolved().data().shapeKnown) return;
+    const bool startsNoWorkers = parts_.document.validSpec().runOn == RunOn::Virtual
+                                     ? !parts_.starter.usesPhones()
+                                     : question().measures(Metric::ReconstructionError);
     for (const auto& spec : parts_.page.alternatives())
-        if (spec && spec->runOn == RunOn::Virtual && !parts_.starter.usesPhones()) queue_.push_back(*spec);
+        if (spec && startsNoWorkers && spec->runOn == parts_.document.validSpec().runOn)
+            queue_.push_back(*spec);
     runNext();
 }
 

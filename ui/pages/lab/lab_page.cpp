@@ -283,7 +283,7 @@ void LabPage::showCards() {
     fillCards(curvesInCentre);
     const bool asks = slide_ == NarratedStop::Shows::Question && !arranged_.cover;
     questionCard_->setVisible(asks);
-    strip_->setVisible(!arranged_.cover && !(slide_ && compact_ && presents_));
+    strip_->setVisible(!arranged_.cover && !(slide_ && presents_));
     rows_->setVisible(!arranged_.cover && !asks);
     const bool keepsForm = arranged_.cover ? arranged_.staysBesideCover
                                            : !enlarged_ || (presents_ && parts_.form->hasQuestion());

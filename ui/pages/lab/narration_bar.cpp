@@ -18,6 +18,15 @@
 
 namespace rondo::ui {
 
+namespace {
+
+/// Gradient inversion takes no training.
+bool needsRun(const SettingsDocument& document) {
+    return !document.example().question.measures(Metric::ReconstructionError);
+}
+
+}  // namespace
+
 NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab,
                            const SettingsDocument& document)
     : store_(store),
@@ -92,8 +101,8 @@ bool NarrationBar::eventFilter(QObject* watched, QEvent* event) {
     if (!forwards) return false;
     // Until there is a finished run to step through, Space starts and pauses one.
     const bool isAtQuestion = shown_ && stops_[*shown_].shows == Shows::Question;
-    const bool runs = key.key() == Qt::Key_Space && !isAtQuestion &&
-                      !(panels_.get<TopologyView>().showsRun() && store_.over());
+    const bool hasEnded = panels_.get<TopologyView>().showsRun() && store_.over();
+    const bool runs = key.key() == Qt::Key_Space && !isAtQuestion && !hasEnded && needsRun(document_);
     event->setAccepted(!runs);
     if (!asks && !runs) step(*forwards);
     return true;
@@ -111,6 +120,7 @@ void NarrationBar::findStops() {
     const StepPoint* step = panels_.get<TopologyView>().showsRun() ? stepToNarrate(store_) : nullptr;
     if (const auto held = heldSeconds(); step && held && !shown_)
         step = &store_.steps()[stepIndexAt(store_.steps(), *held).value_or(0)];
+    shown_.reset();
     if (step) {
         stops_ = narrationOf(store_, *step);
         stepName_ = stepTitle(store_.spec(), step->step);
@@ -180,8 +190,9 @@ void NarrationBar::refresh() {
     if (!showsRun) text = tr("Press Space to start the run");
     const NarratedStop* stop = shown_ ? &stops_[*shown_] : nullptr;
     if (stop && stop->shows == Shows::Question) text = tr("Press Page Down to find out");
-    if (stop && stop->shows == Shows::Picture && showsRun) text = tr("Press Page Down for the answer");
-    if (stop && stop->shows == Shows::Answer && showsRun) text = tr("Change a control to ask again");
+    const bool hasResult = showsRun || !needsRun(document_);
+    if (stop && stop->shows == Shows::Picture && hasResult) text = tr("Press Page Down for the answer");
+    if (stop && stop->shows == Shows::Answer && hasResult) text = tr("Change a control to ask again");
     const bool narrates = stop && stop->isOfStep();
     if (narrates) text = stop->text;
     restyle(*sentence_, "muted", !narrates);

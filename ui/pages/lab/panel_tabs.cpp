@@ -172,7 +172,7 @@ void PanelTabs::grantAttention() {
 void PanelTabs::forwardState() {
     for (const Panel& panel : table_) {
         if (panel.setInvites) panel.setInvites(!controller_.watching());
-        if (panel.setPreparing) panel.setPreparing(controller_.state() == RunController::State::Preparing);
+        if (panel.setPreparing) panel.setPreparing(controller_.busy());
         if (panel.setPaused) panel.setPaused(controller_.state() == RunController::State::Paused);
     }
 }

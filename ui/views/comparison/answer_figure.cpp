@@ -21,12 +21,12 @@ bool hasResults(const AnswerColumn& column) {
                                [](const AnswerChart::Entry& entry) { return entry.outcome.has_value(); });
 }
 
-/// The control's row in the first run that has this setting, with that run.
-std::pair<FormRow, const RunSpec*> rowInAnyRun(const ExampleControl& control, const AnswerColumn& column) {
+/// The control's row in the first run that has this setting.
+std::optional<FormRow> rowInAnyRun(const ExampleControl& control, const AnswerColumn& column) {
     for (const AnswerChart::Entry& entry : column)
         for (FormRow& row : entry.outcome ? allFormRows(entry.outcome->spec) : std::vector<FormRow>())
-            if (row.path == control.path) return {std::move(row), &entry.outcome->spec};
-    return {};
+            if (row.path == control.path) return std::move(row);
+    return std::nullopt;
 }
 
 /// The chart has every value, so the sentence about many runs needs only the lowest, the highest and the
@@ -81,6 +81,49 @@ void transpose(AnswerFigure& figure) {
     figure.hasLines = true;
 }
 
+/// Says which value of the second control the sentence is about.
+QString scopeOfSentence(const ExampleControl& control, const boost::json::value& value, const QString& name) {
+    std::string phrase = control.phraseOf(value);
+    const std::string noun = asCommonNoun(control.label);
+    if (phrase.empty() && (value == "none" || value == false)) phrase = "no " + noun;
+    if (phrase.empty() && control.isSlider())
+        phrase =
+            noun.ends_with('s') ? name.toStdString() + ' ' + noun : "a " + noun + " of " + name.toStdString();
+    if (phrase.empty()) return tr(" (%1: %2)").arg(QString::fromStdString(control.label), name);
+    return tr(" These figures are for %1.").arg(QString::fromStdString(phrase));
+}
+
+/// Adds a series for each other value of the second control that has results, to a figure that has the quoted
+/// one.
+void addOtherColumns(AnswerFigure& figure, const ExampleControl& second, const AnswerGrid& grid) {
+    constexpr std::size_t kMaxBarRows = 24;
+    const AnswerChart quoted = figure.series.front();
+    const auto other = std::ranges::find_if(grid.columns, [&](const AnswerColumn& column) {
+        return &column != &grid.columns[grid.column] && hasResults(column);
+    });
+    if (other == grid.columns.end()) return;
+    const bool becomesAxis = !figure.hasLines && second.isSlider();
+    if (!figure.hasLines && !becomesAxis && (quoted.entries.size() + 1) * grid.columns.size() > kMaxBarRows)
+        return;
+    const std::optional<FormRow> row = rowInAnyRun(second, *other);
+    if (!row) return;  // the runs so far do not have this setting
+
+    const QStringList names = alternativeLabels(*row, second);
+    figure.series.clear();
+    figure.seriesTitle = QString::fromStdString(second.label);
+    for (std::size_t i = 0; i < grid.columns.size(); ++i) {
+        if (i != grid.column && !becomesAxis && !hasResults(grid.columns[i])) continue;
+        AnswerChart& chart = figure.series.emplace_back(quoted);
+        chart.entries = grid.columns[i];
+        if (i != grid.column) chart.chosen.reset();
+        figure.seriesNames << names.value(static_cast<qsizetype>(i));
+    }
+    const QString scope = scopeOfSentence(second, second.values.at(grid.column),
+                                          names.value(static_cast<qsizetype>(grid.column)));
+    for (QString& wording : figure.wordings) wording += scope;
+    if (becomesAxis) transpose(figure);
+}
+
 /// The metrics in which the latest run differs most from the others, as far as they mean the same in all.
 std::vector<Metric> measureAmong(const std::vector<RunOutcome>& runs) {
     std::vector<Metric> measure;
@@ -111,37 +154,12 @@ AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid) {
     AnswerFigure figure{.entriesTitle = QString::fromStdString(first.label), .hasLines = first.isSlider()};
     wordDemoAnswer(figure, demo, quoted);
     AnswerChart chart = chartOfAlternatives(question);
-    if (const auto [row, spec] = rowInAnyRun(first, quoted); spec)
-        chart.names = alternativeLabels(row, first);
+    if (const auto row = rowInAnyRun(first, quoted)) chart.names = alternativeLabels(*row, first);
 
-    const auto withResults = std::ranges::find_if(grid.columns, hasResults);
-    const bool showsSecond = std::ranges::any_of(
-        grid.columns, [&](const AnswerColumn& one) { return &one != &quoted && hasResults(one); });
-    const auto [row, spec] =
-        showsSecond ? rowInAnyRun(question.controls[1], *withResults) : std::pair<FormRow, const RunSpec*>();
-    const bool isSweep = spec && (first.isSlider() || question.controls[1].isSlider());
-    const QStringList columnNames = spec ? alternativeLabels(row, question.controls[1]) : QStringList();
-    for (std::size_t i = 0; i < grid.columns.size(); ++i) {
-        const bool isAxis = isSweep && !first.isSlider();
-        if (i != grid.column && (!spec || (!isAxis && !hasResults(grid.columns[i])))) continue;
-        chart.entries = grid.columns[i];
-        chart.chosen = i == grid.column ? grid.chosen : std::nullopt;
-        figure.series.push_back(chart);
-        figure.seriesNames << columnNames.value(static_cast<qsizetype>(i));
-    }
-    if (!spec) return figure;
-    const ExampleControl& second = question.controls[1];
-    figure.seriesTitle = QString::fromStdString(second.label);
-    const boost::json::value& value = second.values.at(grid.column);
-    std::string phrase = second.phraseOf(value);
-    const QString name = columnNames.value(static_cast<qsizetype>(grid.column));
-    if (phrase.empty() && second.isSlider()) phrase = asCommonNoun(second.label) + ' ' + name.toStdString();
-    if (phrase.empty() && (value == "none" || value == false)) phrase = "no " + asCommonNoun(second.label);
-    const QString scope = phrase.empty()
-                              ? tr(" (%1: %2)").arg(figure.seriesTitle, name)
-                              : tr(" These figures are for %1.").arg(QString::fromStdString(phrase));
-    for (QString& wording : figure.wordings) wording += scope;
-    if (isSweep && !first.isSlider()) transpose(figure);
+    chart.entries = quoted;
+    chart.chosen = grid.chosen;
+    figure.series = {chart};
+    if (question.controls.size() > 1) addOtherColumns(figure, question.controls[1], grid);
     return figure;
 }
 

@@ -43,7 +43,8 @@ class AnswerPlots {
     RunStyle styleOf(std::size_t series) const {
         RunStyle style =
             series == 0 ? RunStyle::current(theme_) : RunStyle::of(static_cast<int>(series - 1), theme_);
-        style.dashes.clear();  // dashes stand for theory
+        if (series <= RunStyle::kColours)
+            style.dashes.clear();  // dashes stand for theory, until the colours run out
         return style;
     }
     RunStyle theoryStyle() const { return {theme_.text, {4, 3}, theme_.lineWidth}; }
@@ -66,13 +67,19 @@ class AnswerPlots {
         if (anyEntry([](const AnswerChart& chart, std::size_t entry, Metric metric) {
                 return chart.theory(entry, metric).has_value();
             })) {
-            if (entries.empty()) entries.push_back({{tr("Measured")}, styleOf(0)});
             entries.push_back({{tr("Theory")}, theoryStyle()});
+            entries.push_back({{figure_.hasLines ? tr("Points are measured") : tr("Bars are measured")}, {}});
         }
         if (anyEntry([](const AnswerChart& chart, std::size_t entry, Metric metric) {
                 return chart.range(entry, metric).has_value();
             }))
             entries.push_back({{tr("Whiskers show the range over the seeds")}, {}});
+        QStringList flaws;
+        for (const AnswerChart& chart : figure_.series)
+            for (std::size_t entry = 0; entry < chart.entries.size(); ++entry)
+                if (figure_.hasLines && chart.hasFlaw(entry) && !flaws.contains(chart.note(entry)))
+                    flaws << chart.note(entry);
+        if (!flaws.isEmpty()) entries.push_back({{tr("Cross: %1").arg(flaws.join(tr(" or ")))}, {}});
         return entries;
     }
 
@@ -144,7 +151,7 @@ class AnswerPlots {
             bool hasTheory = false;
             for (std::size_t entry = 0; entry < chart.entries.size(); ++entry)
                 hasTheory |= chart.theory(entry, metric).has_value();
-            QPen pen = hasTheory ? theoryStyle().pen() : QPen();
+            QPen pen = hasTheory ? theoryStyle().pen() : styleOf(series).pen();
             pen.setColor(styleOf(series).colour);
             pen.setWidthF(theme_.lineWidth * (hasTheory ? 1.2 : scaleOf(series)));
             if (hasTheory && series % 2 == 1) pen.setDashOffset(3.5);
@@ -169,14 +176,23 @@ class AnswerPlots {
         const AnswerChart& chart = figure_.series[series];
         for (std::size_t entry = 0; entry < chart.entries.size(); ++entry) {
             const auto value = chart.value(entry, metric);
+            if (value) marks.point(chart, entry, pointOf, radius, styleOf(series).colour);
+            // A run without a value is marked at the top.
+            if (chart.hasFlaw(entry))
+                paintCross(pointOf(entry, value.value_or(HUGE_VAL)), 1.6 * radius,
+                           value ? theme_.fault : styleOf(series).colour);
             if (!value) continue;
-            marks.point(chart, entry, pointOf, radius,
-                        chart.hasFlaw(entry) ? theme_.fault : styleOf(series).colour);
             if (chart.chosen != entry) continue;
             painter_.setPen(QPen(theme_.text, 1.5));
             painter_.setBrush(Qt::NoBrush);
             painter_.drawEllipse(pointOf(entry, *value), radius + theme_.space(1), radius + theme_.space(1));
         }
+    }
+
+    void paintCross(QPointF centre, double reach, const QColor& colour) const {
+        painter_.setPen(QPen(colour, theme_.lineWidth + 0.5));
+        for (const QPointF arm : {QPointF(reach, reach), QPointF(reach, -reach)})
+            painter_.drawLine(centre - arm, centre + arm);
     }
 
     QRectF barsAreaIn(const QRectF& box) const {

@@ -1,5 +1,6 @@
 #include "ui/views/comparison/outcome.h"
 
+#include <QCoreApplication>
 #include <algorithm>
 
 #include "engine/algorithms/shared_budget.h"
@@ -98,8 +99,12 @@ ChangeOutcome ChangeOutcome::of(const RunOutcome& changed, const RunOutcome& pre
     ChangeOutcome outcome = of(measure, {{now.toStdString(), changed}, {before.toStdString(), previous}});
     const bool isExample = !question.phraseFor(changed.spec, previous.spec).empty();
     if (const std::string caveat = sideEffectSentence(changed.spec, previous.spec);
-        !caveat.empty() && !isExample)
+        !caveat.empty() && !isExample && !outcome.wordings.isEmpty()) {
+        const QString shortest = outcome.wordings.back();
         for (QString& wording : outcome.wordings) wording += u' ' + QString::fromStdString(caveat);
+        outcome.wordings
+            << QCoreApplication::translate("ChangeOutcome", "%1 Other settings differ too.").arg(shortest);
+    }
     return outcome;
 }
 

@@ -59,7 +59,8 @@ class PipelineNarrator {
         narrateFill();
         narrateBackward();
         narrateSteadyState();
-        narrateDrain();
+        if (fills()) narrateDrain();
+        story_.markComputed();
         narrateUpdate();
         narrateBubble();
         return true;
@@ -73,17 +74,19 @@ class PipelineNarrator {
         });
     }
 
+    /// False if the previous batch is still in the pipeline.
+    bool fills() const { return !isBusy(lastStage(), own_.front().front().end - 1); }
+
     void narrateFill() {
         const LaneSpan &first = own_.front().front(), &arrival = own_.back().front();
-        const bool fills = !isBusy(lastStage(), first.end - 1);
-        if (fills)
+        if (fills())
             story_.add(first.end - 1, tr("Fill: stage 0 runs the first forward pass, while the later stages "
                                          "wait for its activations"));
         const QString wait = nanosecondsText(arrival.begin - first.begin);
-        story_.add(arrival.end - 1, (fills ? tr("Fill: stage %1 has waited %2 for the first micro-batch to "
-                                                "pass through the earlier stages")
-                                           : tr("The first micro-batch reaches stage %1 after %2. The "
-                                                "previous batch was still in the pipeline"))
+        story_.add(arrival.end - 1, (fills() ? tr("Fill: stage %1 has waited %2 for the first micro-batch to "
+                                                  "pass through the earlier stages")
+                                             : tr("The first micro-batch reaches stage %1 after %2. The "
+                                                  "previous batch was still in the pipeline"))
                                         .arg(lastStage())
                                         .arg(wait));
     }
@@ -134,17 +137,25 @@ class PipelineNarrator {
             most = std::max(most, busy);
             if (busy == most) fullest.push_back({change->first, std::next(change)->first});
         }
-        std::int64_t total = 0;
-        for (const StepStory::Interval& one : fullest) total += one.end - one.begin;
-        const QString fraction =
-            shortPercentText(static_cast<double>(total) / static_cast<double>(end_ - begin_));
-        story_.add(fullest[fullest.size() * 3 / 4].end - 1,
-                   std::cmp_equal(most, own_.size())
-                       ? tr("Steady state: all %1 stages are busy at once. This holds for %2 of the step")
-                             .arg(most)
-                             .arg(fraction)
-                       : countedText(most, tr("There is no steady state: only one stage is busy at a time"),
-                                     tr("There is no steady state: at most %1 stages are busy at once")));
+        story_.add(fullest[fullest.size() * 3 / 4].end - 1, steadyStateText(most));
+    }
+
+    QString steadyStateText(int mostBusy) const {
+        if (std::cmp_equal(mostBusy, own_.size()))
+            return mostBusy == 2 ? tr("Steady state: both stages are busy at once")
+                                 : tr("Steady state: all %1 stages are busy at once").arg(mostBusy);
+        const QString busy = countedText(mostBusy, tr("only one stage is busy at a time"),
+                                         tr("at most %1 stages are busy at once"));
+        const bool hasEnoughWork = std::cmp_greater(microBatches(), own_.size());
+        return (hasEnoughWork ? tr("Steady state: the pipeline is never full, and %1")
+                              : tr("There is no steady state: %1"))
+            .arg(busy);
+    }
+
+    std::size_t microBatches() const {
+        std::set<int> numbers;
+        for (const LaneSpan& pass : own_.front()) numbers.insert(pass.microBatch);
+        return numbers.size();
     }
 
     void narrateDrain() {
@@ -158,7 +169,7 @@ class PipelineNarrator {
             for (const LaneSpan& pass : passes)
                 if (pass.end >= halfway && pass.end < end_) moment = std::min(moment, pass.end - 1);
         if (moment == end_) moment = halfway;
-        if (done->back().end <= moment && moment < end_ && !isBusy(stage, moment))
+        if (done->back().end <= moment && moment < end_ && all_[stage].back().end <= moment)
             story_.add(
                 moment,
                 tr("Drain: stage %1 has run its last pass, and is idle until the other stages have finished")
@@ -166,9 +177,7 @@ class PipelineNarrator {
     }
 
     void narrateUpdate() {
-        std::set<int> microBatches;
-        for (const LaneSpan& pass : own_.front()) microBatches.insert(pass.microBatch);
-        const QString done = countedText(std::ssize(microBatches), tr("The batch is done"),
+        const QString done = countedText(static_cast<qint64>(microBatches()), tr("The batch is done"),
                                          tr("All %1 micro-batches are done"));
         QString text = tr("%1, so the stages update their weights");
         if (story_.traits.represented.value_or(story_.traits.mesh).data > 1)
@@ -186,9 +195,17 @@ class PipelineNarrator {
         const auto bubble = verdictAt(store, cursor).shares.bubble;
         if (!bubble) return;
         QString text =
-            tr("The pipeline bubble is the idle time: %1 of a step").arg(shortPercentText(*bubble));
-        if (const QString theory = bubbleEquation(store.resolved()); !theory.isEmpty())
-            text += tr(". Theory gives %1").arg(theory);
+            (fills() || cursor
+                 ? tr("The pipeline bubble is the idle time: %1 of a step")
+                 : tr("The pipeline bubble is %1 of the run, from its first fill to its last drain"))
+                .arg(shortPercentText(*bubble));
+        if (const auto theory = textbookBubble(store.resolved())) {
+            constexpr double kMaxGap = 0.02;
+            text += (std::abs(*theory - *bubble) <= kMaxGap
+                         ? tr(". Theory gives %1")
+                         : tr(". Equal stages with instant transfers would give %1"))
+                        .arg(bubbleEquation(store.resolved()));
+        }
         story_.conclude(end_, text, true);
         story_.endsWithBubble = true;
     }

@@ -159,6 +159,12 @@ void TimelineLanes::drawBoxes(QPainter& painter, const LaneRow& row, std::span<c
             return span.phase == Phase::Synchronise &&
                    communicatesAt(store, row.rank, std::midpoint(span.begin, span.end));
         });
+    // A growing box is labelled only once its label fits.
+    if (const auto& playhead = scene_.focus.playhead(); playhead && scene_.grows) {
+        const auto now = nsOf(playhead->seconds);
+        std::erase_if(boxes, [&](const LaneSpan& span) { return span.begin >= now; });
+        for (LaneSpan& span : boxes) span.end = std::min(span.end, now);
+    }
     painter_->paintSpans(painter, boxes, scene_.window, place, label, covered);
 }
 

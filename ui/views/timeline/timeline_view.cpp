@@ -267,7 +267,10 @@ void TimelineView::onCursor() {
         const int top = scene_.lanes().top();
         update(static_cast<int>(x) - 2, top, 5, scene_.ruler().top() - top);
     };
-    if (scene_.grows) update();
+    if (scene_.grows) {
+        scene_.lanesChanged = true;
+        update();
+    }
     if (shownCursor_) updateLine(*shownCursor_);
     shownCursor_ = focus_.instant();
     if (shownCursor_) updateLine(*shownCursor_);

@@ -86,6 +86,16 @@ class TestRunNames final : public QObject {
                  QStringList({"Ring, 4 workers", "Ring, 8 workers", "Async parameter server, 8 workers"}));
     }
 
+    void aLongName_leavesOutWhatMostRunsShare() {
+        const RunSpec plain = document_->validSpec();
+        std::vector runs(4, plain);
+        runs[1].workers = 8;
+        runs[2].runOn = RunOn::Threads;
+        runs[3] = choose(Strategy::ParameterServer);
+        QCOMPARE(listOf(namesOfRuns(runs)),
+                 QStringList({"Ring", "Ring, 8 workers", "Ring on threads", "Parameter server"}));
+    }
+
     void moreStages_doNotNameTheirModel() {
         const RunSpec four = choose(Strategy::Pipeline), six = change("workers", 6);
         QVERIFY(four.model != six.model);
