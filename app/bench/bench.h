@@ -31,6 +31,9 @@ extern const Measurement measurement;
 namespace blas_bench {
 extern const Measurement measurement;
 }
+namespace compression_bench {
+extern const Measurement measurement;
+}
 namespace cores_bench {
 extern const Measurement measurement;
 }

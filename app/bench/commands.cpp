@@ -26,6 +26,7 @@ constexpr std::array kMeasurements{
     NamedMeasurement{"allreduce", "ws", &allreduce_over_ws_bench::measurement},
     NamedMeasurement{"backward", "", &backward_bench::measurement},
     NamedMeasurement{"blas", "", &blas_bench::measurement},
+    NamedMeasurement{"compression", "", &compression_bench::measurement},
     NamedMeasurement{"cores", "", &cores_bench::measurement},
     NamedMeasurement{"robust-aggregation", "", &defences_bench::measurement},
     NamedMeasurement{"federated", "", &federated_bench::measurement},

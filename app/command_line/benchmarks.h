@@ -20,6 +20,8 @@ inline constexpr std::array kBenchmarks{
               "ws", "all-reduce"},
     Benchmark{"stream", "One-way WebSocket bandwidth on loopback, against plain TCP"},
     Benchmark{"backward", "The split backward pass of zero-bubble schedules, against a fused one"},
+    Benchmark{"compression",
+              "The time of encoding and decoding gradients on 2 threads, against its simulation"},
     Benchmark{"cores", "Simulated runs on two cores, against the same runs on one"},
     Benchmark{"robust-aggregation",
               "The cost of each Byzantine-robust aggregation rule for 100 clients, relative to a round",

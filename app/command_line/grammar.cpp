@@ -19,9 +19,9 @@ namespace {
 constexpr const char* kOverview = R"(Features, with presets to try (rondo-cli run PRESET):
   Data parallelism (all-reduce)  welcome, simulated-ring-8
   Parameter server, gossip       server-async, gossip-ring
-  Pipeline parallelism           pipeline-gpipe, pipeline-zero-bubble
+  Pipeline parallelism           pipeline-gpipe, pipeline-schedules
   Tensor parallelism             tensor-copy, hybrid-mesh
-  Federated learning (FedAvg)    federated, local-epochs
+  Federated learning (FedAvg)    federated, rounds-or-epochs
   Gradient compression           top-k, dgc, power-sgd
   Byzantine-robust aggregation   byzantine-clients
   Differential privacy           differential-privacy

@@ -43,7 +43,7 @@ std::vector<RunOutcome> trainEach(const std::vector<RunSpec>& specs, const Examp
                                   bool quiet) {
     std::vector<RunOutcome> outcomes;
     runSweep(
-        specs,
+        specs, {&control.path, 1},
         [&](std::size_t run) {
             const std::size_t seeds = specs.size() / control.values.size();
             return withoutCommands(control.label + ": " + control.nameOf(control.values[run / seeds])) +
@@ -145,7 +145,8 @@ int questionCommand(const RunOptions& options) {
     }
     std::vector<std::string> wordings = Conclusions::of(question).wordings(runs);
     const bool isConclusion = !wordings.empty();
-    if (!isConclusion) wordings = answerWordings(question.measure, runs);
+    if (std::string idle = idleControlAnswer(question, runs); !idle.empty()) wordings = {std::move(idle)};
+    if (wordings.empty()) wordings = answerWordings(question.measure, runs);
     const std::string answer =
         outcomes.size() < specs.size() ? "There is no answer, because not all alternatives have run."
         : wordings.empty() ? "There is no answer, because these settings do not have the example's measure."

@@ -65,7 +65,8 @@ int sweepCommand(const RunOptions& options) {
         if (wanted) reports.push_back(toJson(report));
     };
     runSweep(
-        *specs, [&](std::size_t run) { return sweep->nameOf(run); }, options.output.quiet, addRow);
+        *specs, sweep->keys(), [&](std::size_t run) { return sweep->nameOf(run); }, options.output.quiet,
+        addRow);
 
     const std::string json =
         wanted ? prettyPrint(boost::json::object{

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <map>
 #include <mutex>
@@ -10,6 +11,7 @@
 #include "app/command_line/interrupt.h"
 #include "app/room/room.h"
 #include "app/trainer/data_cache.h"
+#include "engine/algorithms/unused_settings.h"
 #include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/shared_work.h"
@@ -77,10 +79,43 @@ std::string outcomeOf(const Report& report) {
     return text + ", " + roundedNumber(report.seconds, 6) + " s";
 }
 
+/// Prints each different warning once.
+class SweepWarnings {
+  public:
+    void print(const std::string& warning) {
+        constexpr int kMaxPrinted = 20;  // a warning with numbers may differ in every run
+        if (seen_.insert(warning).second && ++printed_ <= kMaxPrinted)
+            std::fprintf(stderr, "warning: %s\n", warning.c_str());
+    }
+    /// A setting that only some alternatives need is no mistake.
+    void printUnusedSettings(std::span<const RunSpec> specs, std::span<const std::string> varied) {
+        std::map<std::string, std::size_t> runsByWarning;
+        for (const RunSpec& spec : specs)
+            for (const Problem& unused : unusedSettings(spec)) ++runsByWarning[unused.what];
+        for (const auto& entry : runsByWarning) {
+            const auto isNamed = [&](const std::string& path) {
+                const std::string_view names =
+                    std::string_view(entry.first).substr(0, entry.first.find(" no effect"));
+                return names.find(path) != std::string_view::npos;
+            };
+            if (entry.second == specs.size() || std::ranges::any_of(varied, isNamed)) print(entry.first);
+            seen_.insert(entry.first);
+        }
+    }
+
+  private:
+    std::set<std::string> seen_;
+    int printed_ = 0;
+};
+
 }  // namespace
 
-void runSweep(std::span<const RunSpec> specs, FunctionRef<std::string(std::size_t)> nameOf, bool quiet,
+void runSweep(std::span<const RunSpec> specs, std::span<const std::string> varied,
+              FunctionRef<std::string(std::size_t)> nameOf, bool quiet,
               FunctionRef<void(std::size_t, const Report&)> onReport) {
+    // Even a quiet sweep must not pass off a setting without effect as one that does not matter.
+    SweepWarnings warnings;
+    warnings.printUnusedSettings(specs, varied);
     SweepStop stop;
     const Interrupt interrupt([&] {
         std::fputs("\nStopping the sweep after the current step (press Ctrl-C again to quit now) …\n",
@@ -94,7 +129,10 @@ void runSweep(std::span<const RunSpec> specs, FunctionRef<std::string(std::size_
     const bool status = !quiet && isatty(STDERR_FILENO) != 0;
     const auto addRow = [&](std::size_t run, const Report& report) {
         if (status) showStatusLine("");
-        if (!quiet) std::fprintf(stderr, "%s  %s\n", placeOfRun(run).c_str(), outcomeOf(report).c_str());
+        if (!quiet) {
+            std::fprintf(stderr, "%s  %s\n", placeOfRun(run).c_str(), outcomeOf(report).c_str());
+            for (const std::string& notice : report.notices) warnings.print(notice);
+        }
         onReport(run, report);
         if (status && run + 1 < specs.size()) showStatusLine(placeOfRun(run + 1) + " …");
     };

@@ -8,9 +8,18 @@ namespace rondo {
 
 void AllReduce::train(DataParallelWorker& worker) const {
     while (worker.beginStep()) {
+        // Encoding needs the device, so it delays the backward pass even if the transfers overlap with it.
+        double decoding = 0;
+        const auto encode = [&](Bucket bucket) {
+            if (!worker.compressor()) return;
+            const CodecFlops flops = worker.compressor()->flopsOf(bucket, workers_);
+            worker.compress(flops.encode);
+            decoding += flops.decode;
+        };
         worker.forward();
         if (spec_.overlap) {
             worker.backward([&](Bucket bucket) {
+                encode(bucket);
                 worker.communicate(bucket, [&worker, bucket, this](Communicator& comm) {
                     sum(worker, comm, worker.gradients(bucket), bucket);
                 });
@@ -19,8 +28,10 @@ void AllReduce::train(DataParallelWorker& worker) const {
         } else {
             worker.backward();
             if (!spec_.average) worker.scaleForMean();
+            encode(Bucket{0});
             worker.synchronise([&](Communicator& comm) { sum(worker, comm, worker.gradients(), Bucket{0}); });
         }
+        worker.compress(decoding);
         if (const Values statistics = worker.runningStatistics();
             worker.compressor() && statistics.size() > 0)
             worker.synchronise([&](Communicator& comm) { ringAllReduce(comm, statistics); });

@@ -18,12 +18,15 @@ namespace rondo {
 class AllReduce final : public DataParallelAlgorithm {
   public:
     AllReduce(const AllReduceAlgorithm& spec, const RunSpec& run)
-        : spec_(spec), network_(networkTermsOf(run.cluster, static_cast<int>(run.workers))) {}
+        : spec_(spec),
+          workers_(static_cast<int>(run.workers)),
+          network_(networkTermsOf(run.cluster, workers_)) {}
     void train(DataParallelWorker& worker) const override;
 
   private:
     void sum(DataParallelWorker& worker, Communicator& comm, Values values, Bucket bucket) const;
     AllReduceAlgorithm spec_;
+    int workers_;
     NetworkTerms network_;
 };
 

@@ -44,6 +44,11 @@ Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
     else if (std::string overload = predictServing(spec, model).overload; !overload.empty())
         doubts.push_back({"requests.per_second", std::move(overload)});
     if (traitsOf(spec).trains) addOptimizerDoubts(spec, model, doubts);
+    if (traitsOf(spec).trains && hasModelledCompute(spec) && !spec.cluster.compressionCost &&
+        !std::holds_alternative<NoCompression>(spec.compression))
+        doubts.push_back({"cluster.compression_cost",
+                          "Encoding and decoding take no time in this simulation, which favours compression. "
+                          "Set cluster.compression_cost to 1 to include them."});
     for (Problem& unused : unusedSettings(spec)) doubts.push_back(std::move(unused));
     return doubts;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "engine/algorithms/choco_gossip.h"
+#include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/compression/tally.h"
 #include "engine/algorithms/updates/aggregator.h"
 #include "engine/comm/collectives/collectives.h"
@@ -29,16 +30,19 @@ void Gossip::train(DataParallelWorker& worker) const {
     if (Compressor* compressor = worker.compressor())
         choco.emplace(compression_, *compressor,
                       ChocoGossip::Neighbourhood{neighbours, order, mixing.neighbours}, worker.weights());
+    const CodecFlops flops = messageFlops(compression_, std::ssize(worker.weights()));
     while (worker.beginStep()) {
         worker.forward();
         worker.backward();
         worker.scaleForMean();
         worker.update();
+        worker.compress(flops.encode);
         worker.synchronise([&](Communicator& comm) {
             if (adversarial_) return aggregateRobustly(comm, worker);
             if (choco) return choco->average(comm, worker.weights());
             neighbourAverage(comm, worker.weights(), neighbours, order, mixing.own, mixing.neighbours);
         });
+        worker.compress(flops.decode * static_cast<double>(neighbours.size() + 1));  // and its own message
         worker.endStep();
     }
 }

@@ -204,24 +204,33 @@ void ModelParallel::trainWithoutFlush(PipelineWorker& worker) const {
 void ModelParallel::sumOverReplicas(PipelineWorker& worker, Step step) const {
     if (plan_.mesh.data == 1) return;
     const MeshPlace place = placeOf(plan_.mesh, worker.rank());
+    Compressor* compressor = worker.compressor();
+    const std::vector<BucketRange>& buckets = compressedBuckets(worker.rank());
+    std::vector<Bucket> compressed;
+    double decoding = 0;
+    for (Bucket bucket{0}; compressor && bucket.index() < buckets.size(); ++bucket.value) {
+        if (!isTrained(buckets[bucket.index()], plan_, step)) continue;
+        compressed.push_back(bucket);
+        const CodecFlops flops = compressor->flopsOf(bucket, plan_.mesh.data);
+        worker.compress(flops.encode);
+        decoding += flops.decode;
+    }
     worker.synchronise([&](Communicator& comm) {
         auto group = SubCommunicator::range(comm, rankOf(plan_.mesh, {0, place.stage, place.tensor}).value,
                                             plan_.mesh.data, plan_.mesh.pipeline * plan_.mesh.tensor);
-        Compressor* compressor = worker.compressor();
         if (!compressor) {
             for (const Values& values : worker.stage().learning(step))
                 ringAllReduce(group, values, {.tag = kReplicas});
             return;
         }
-        const std::vector<BucketRange>& buckets = compressedBuckets(worker.rank());
-        for (Bucket bucket{0}; bucket.index() < buckets.size(); ++bucket.value) {
+        for (const Bucket bucket : compressed) {
             const BucketRange& range = buckets[bucket.index()];
-            if (!isTrained(range, plan_, step)) continue;
             const Values values = worker.gradients().sub(static_cast<std::size_t>(range.begin),
                                                          static_cast<std::size_t>(range.elements()));
             compressor->allReduce(group, values, bucket, {.tag = kReplicas});
         }
     });
+    worker.compress(decoding);
 }
 
 }  // namespace rondo

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/compression/compressor.h"
 #include "engine/algorithms/server_clock.h"
 #include "engine/algorithms/updates/gradient_clipping.h"
@@ -52,18 +53,21 @@ std::optional<Rank> ParameterServer::receivePush(Server& server,
             }
         });
     });
+    if (!leaver) server.decompress(messageFlops(compression_, std::ssize(server.weights())).decode);
     return leaver;
 }
 
 void ParameterServer::train(DataParallelWorker& worker) const {
     const int servers = static_cast<int>(spec_.servers);
     const auto rankOf = [&](int server) { return Rank{workers_ + server}; };
+    const double encoding = messageFlops(compression_, std::ssize(worker.weights())).encode;
 
     while (worker.beginStep()) {
         worker.forward();
         worker.backward();
         if (spec_.mode == ServerMode::Async) worker.scaleForMean();
         if (robust_.enabled()) worker.scaleToLocalMean();
+        worker.compress(encoding);
         Step next{worker.step().value + 1};
         worker.synchronise([&](Communicator& comm) {
             OutgoingUpdate update{.sender = worker.rank().value,

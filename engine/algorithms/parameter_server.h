@@ -32,6 +32,7 @@ class ParameterServer final : public DataParallelAlgorithm {
   public:
     ParameterServer(const ParameterServerAlgorithm& spec, const RunSpec& run)
         : spec_(spec),
+          compression_(run.compression),
           codec_(makeCodec(run.compression)),
           workers_(static_cast<int>(run.workers)),
           clipNorm_(run.clipNorm),
@@ -50,6 +51,7 @@ class ParameterServer final : public DataParallelAlgorithm {
     /// The factor on the learning rate for an asynchronous update with a gradient of this staleness.
     double rateFor(std::int64_t staleness) const;
     ParameterServerAlgorithm spec_;
+    CompressionSpec compression_;
     std::shared_ptr<const GradientCodec> codec_;  ///< of pushes; null: uncompressed
     int workers_;
     std::optional<double> clipNorm_;

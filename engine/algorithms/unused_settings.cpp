@@ -34,6 +34,12 @@ class UnusedList {
                 reasons[setting.path] = "No effect" + reason + ".";
         take(reason, covers);
     }
+    /// For properties of the cluster that runs with and without a feature share, and that need no warning.
+    void addQuietly(bool condition, std::string_view path, const std::string& reason) {
+        const std::size_t warnings = problems.size();
+        add(condition, {path}, reason);
+        problems.resize(warnings);
+    }
     void addInapplicable(const std::string& reason) {
         take(reason, [](const ChangedSetting& setting) { return !setting.applies; });
     }
@@ -70,14 +76,22 @@ bool usesCollective(const RunSpec& spec, Collective collective) {
 void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
     const ClusterSpec& cluster = spec.cluster;
     const bool canPace = spec.runOn == RunOn::Processes && !serves(spec);
-    unused.add(!hasModelledCompute(spec), {"cluster.device_gflops", "cluster.overrides.*.speed"},
+    unused.addQuietly(!traitsOf(spec).trains || std::holds_alternative<NoCompression>(spec.compression),
+                      "cluster.compression_cost", " without compression");
+    unused.addQuietly(serves(spec) || !stagesOf(spec) || traitsOf(spec).represented,
+                      "cluster.pass_overhead_ms", " unless algorithm.kind is pipeline or hybrid");
+    unused.add(!hasModelledCompute(spec),
+               {"cluster.device_gflops", "cluster.overrides.*.speed", "cluster.compression_cost",
+                "cluster.pass_overhead_ms"},
                " with run_on " + std::string(nameOf(spec.runOn)) +
                    ": workers compute at their real speed. Set run_on to simulated, " +
                    (canPace ? "turn on cluster.paced, " : "") + "or add a slow fault");
     const TimesSpec& times = cluster.times;
     const AlgorithmTraits traits = traitsOf(spec);
-    unused.add(times.ofStages() || (times.updateMs && traits.trains) || !times.layers.empty(),
+    const bool givesPasses = times.ofStages() || !times.layers.empty();
+    unused.add((givesPasses || (times.updateMs && traits.trains)) && !chargesCompression(spec),
                {"cluster.device_gflops"}, ", because cluster.times sets the compute times");
+    unused.add(!givesPasses, {"cluster.times.samples"}, " unless cluster.times gives the time of a pass");
     unused.add(!cluster.devices.empty() && traits.hasClients(),
                {"cluster.device_gflops", limitsFederatedServer(cluster) ? "" : "cluster.link.*"},
                ", because cluster.devices sets the clients' speeds and links");

@@ -31,7 +31,7 @@ void LaneRecorder::add(Event event) {
 void LaneRecorder::record(Phase phase, Picoseconds begin, Picoseconds end, bool fused) {
     // The clock of a rank elsewhere may have been read while the run was paused, and is then ahead.
     begin = std::min(begin, end);
-    seconds_[static_cast<std::size_t>(phase)] += secondsOf(end - begin);
+    seconds_[static_cast<std::size_t>(builtInPhaseOf(phase))] += secondsOf(end - begin);
     if (!wanted_) return;
     Span span = spanOf(phase, begin, end);
     span.fused = fused;

@@ -9,9 +9,27 @@
 namespace rondo {
 
 /// What limits the speed of a run.
-enum class BottleneckKind { None, Worker, Link, Server, Latency, Bubble, Cpu, Data };
+enum class BottleneckKind {
+    None,
+    Worker,
+    Link,
+    Server,
+    Latency,
+    Bubble,
+    Cpu,
+    Data,
+    Compression,
+    PassOverhead
+};
 constexpr auto namesOf(BottleneckKind) {
-    return nameList("none", "worker", "link", "server", "latency", "bubble", "cpu", "data");
+    return nameList("none", "worker", "link", "server", "latency", "bubble", "cpu", "data", "compression",
+                    "pass_overhead");
+}
+
+/// True if the time that such a cause costs is spent in computation, and not in transfers or waiting.
+constexpr bool isSpentComputing(BottleneckKind kind) {
+    return kind == BottleneckKind::Worker || kind == BottleneckKind::Compression ||
+           kind == BottleneckKind::PassOverhead;
 }
 
 /// A loss of time that is too small to be a bottleneck. Its fields are those of Delay.

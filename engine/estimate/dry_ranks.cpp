@@ -68,6 +68,10 @@ struct DryWorld {
         if (LaneRecorder* traced = recorder(rank); traced && duration.count() > 0)
             traced->record(phase, runtime.now() - duration, runtime.now(), fused);
     }
+    void compress(Rank rank, double flops) {
+        if (const Picoseconds duration = costs.compression(rank, flops); duration.count() > 0)
+            compute(rank, duration, Phase::Compress);
+    }
 };
 
 class DryWorker : public virtual Worker {
@@ -91,6 +95,7 @@ class DryWorker : public virtual Worker {
     void synchronise(FunctionRef<void(Communicator&)> exchange) override {
         world_.exchange(rank_, Lane::Compute, exchange);
     }
+    void compress(double flops) override { world_.compress(rank_, flops); }
 
   protected:
     void postExchange(Bucket bucket, std::function<void(Communicator&)> exchange) {
@@ -340,6 +345,7 @@ class DryServer final : public Server {
         world_.exchange(rank_, Lane::Compute, receive);
     }
     void answer(FunctionRef<void(Communicator&)> send) override { await(send); }
+    void decompress(double flops) override { world_.compress(rank_, flops); }
     double learningRate(std::int64_t) const override { return 0; }
     void update(std::span<const float>, std::int64_t, double) override {
         world_.compute(rank_, world_.costs.update(rank_) / servers(), Phase::Update);

@@ -74,7 +74,7 @@ class StepModel {
     double compute(std::int64_t globalSamples) const {
         std::vector<double> seconds;
         forEachRank(globalSamples, [&](Rank rank, std::int64_t samples) {
-            double sum = secondsOf(costs_.forward(rank, samples));
+            double sum = secondsOf(costs_.forward(rank, samples)) + compression(rank);
             for (const LayerTimes& t : costs_.backward(rank, samples))
                 sum += secondsOf(t.backwardInput + t.backwardWeight);
             seconds.push_back(sum + (traits_.servers > 0 ? 0.0 : update(rank)));
@@ -88,7 +88,7 @@ class StepModel {
         double slowestUpdate = 0, backwardEnd = 0;
         std::vector<double> ready(buckets_.size(), 0.0);  // by the slowest rank
         forEachRank(globalSamples, [&](Rank rank, std::int64_t samples) {
-            slowestUpdate = std::max(slowestUpdate, update(rank));
+            slowestUpdate = std::max(slowestUpdate, compression(rank) + update(rank));
             double time = secondsOf(costs_.forward(rank, samples));
             const auto layers = costs_.backward(rank, samples);
             // Buckets become ready only during the backward pass of the last micro-batch.
@@ -124,6 +124,7 @@ class StepModel {
         return 1.0 / (sharded ? traits_.sharding->ranks : std::max(1, traits_.servers));
     }
     double update(Rank rank) const { return secondsOf(costs_.update(rank)) * updateShare(); }
+    double compression(Rank rank) const { return secondsOf(costs_.compression(rank, cost_.codecFlops)); }
     double serverUpdate() const { return update(Rank{static_cast<std::int32_t>(spec_.workers)}); }
     /// The time of the slowest worker that a step waits for.
     double awaited(std::vector<double> seconds) const {
@@ -189,6 +190,7 @@ void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
     } else if (p.collectiveSeconds) {
         ClusterSpec withoutComputation = spec.cluster;
         withoutComputation.times = {.forwardMs = 0};
+        withoutComputation.compressionCost.reset();
         const auto exchange = dryRun.on(withoutComputation);
         p.collectiveSeconds = exchange ? std::optional(exchange->stepSeconds) : std::nullopt;
     }

@@ -119,6 +119,7 @@ class WhatIf {
         if (longest.found()) stragglerSeconds_ = longest.delay().stepSeconds;
         if (bandwidth_.hasOutliers()) longest.consider(slowNic());
         if (latency_.hasOutliers()) longest.consider(distantNic());
+        considerFixedCosts(longest);
         if (spec_.workers + traits_.servers == 1) return longest.delay();
         if (traits_.mesh.pipeline > 1 && hasModelledCompute(spec_)) considerPipeline(longest);
         longest.consider(bandwidth());
@@ -325,6 +326,22 @@ class WhatIf {
                             : " the largest overhead, shared by " + workers);
     }
 
+    /// Work on the device that trains nothing.
+    void considerFixedCosts(LongestDelay& longest) {
+        if (chargesCompression(spec_)) {
+            ClusterSpec cluster = repairedExcept(nullptr);
+            cluster.compressionCost.reset();
+            longest.consider({DelayKind::Compression, std::nullopt, saving(cluster),
+                              "Encoding and decoding the gradients is the largest overhead"});
+        }
+        if (stagesOf(spec_) && spec_.cluster.passOverheadMs > 0) {
+            ClusterSpec cluster = repairedExcept(nullptr);
+            cluster.passOverheadMs.reset();
+            longest.consider({DelayKind::PassOverhead, std::nullopt, saving(cluster),
+                              "The fixed time of each pass is the largest overhead"});
+        }
+    }
+
     void considerPipeline(LongestDelay& longest) {
         const auto ideal = dryRun_->on(withoutLatency(withUnlimitedBandwidth(repairedExcept(nullptr))), true);
         if (!ideal) return;
@@ -397,6 +414,7 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
     RunSpec simulated = spec;
     if (!hasModelledCompute(spec)) {
         simulated.cluster.deviceGflops = kUnlimitedRate;
+        simulated.cluster.passOverheadMs.reset();
         for (WorkerOverride& own : simulated.cluster.overrides) own.speed = 1;
     }
     if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});

@@ -43,9 +43,14 @@ StageTimes timesWithSums(const RunSpec& spec, const ModelPlan& model, const Stag
     }
     NetworkTerms replicas = network;
     replicas.ranks = plan.mesh.data;
+    const CostModel costs(spec, model);
     for (std::size_t stage = 0; stage < times.updates.size(); ++stage) {
-        for (const BucketRange& bucket : traffic.compressed(static_cast<int>(stage)))
-            times.updates[stage] += compressedSeconds(spec.compression, bucket, replicas);
+        const Rank rank = rankOf(plan.mesh, {0, static_cast<int>(stage), 0});
+        for (const BucketRange& bucket : traffic.compressed(static_cast<int>(stage))) {
+            const double flops = allReduceFlops(spec.compression, bucket, plan.mesh.data).total();
+            times.updates[stage] += compressedSeconds(spec.compression, bucket, replicas) +
+                                    secondsOf(costs.compression(rank, flops));
+        }
         if (traffic.compresses()) continue;
         for (const FloatRange& range : traffic.trainable(static_cast<int>(stage)))
             times.updates[stage] += ring(range.size(), plan.mesh.data);
@@ -189,7 +194,7 @@ void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model,
     p.seconds.reset();
     const TimesSpec& times = spec.cluster.times;
     const bool independentOfSize = (times.ofStages() || !times.layers.empty()) && times.messageMs &&
-                                   spec.batchSplit == BatchSplit::Equal;
+                                   !times.samples && spec.batchSplit == BatchSplit::Equal;
     if (!independentOfSize) p.parts->bubbleFraction.reset();
 }
 

@@ -54,6 +54,7 @@ struct StepCostBuilder {
                                         : messagesOf(collective, n, network.groupSize);
             cost.seconds.push_back(compressed ? compressedSeconds(spec.compression, bucket, network)
                                               : secondsOf(collective, size, network));
+            cost.codecFlops += allReduceFlops(spec.compression, bucket, n).total();
         }
         if (!compressed || statistics == 0) return cost;
         // Running statistics are never compressed, so they need an all-reduce of their own.
@@ -86,6 +87,7 @@ struct StepCostBuilder {
         const double replied = together * (1.0 / servers) * bytes;
         cost.seconds = {2 * link.latency + (replied + static_cast<double>(pushed)) / link.bytesPerSecond};
         cost.firstStepSeconds = (together - 1) * static_cast<double>(pushes.front()) / link.bytesPerSecond;
+        cost.codecFlops = messageFlops(spec.compression, elements).total();
         if (async) cost.replySeconds = replied / link.bytesPerSecond;
         return cost;
     }
@@ -95,7 +97,8 @@ struct StepCostBuilder {
         const auto codec = makeCodec(spec.compression);
         const std::int64_t message = codec ? codec->bytesFor(elements) : elements * 4;
         const auto size = static_cast<double>(message);
-        StepCost cost{.seconds = {0.0}};
+        const CodecFlops flops = messageFlops(spec.compression, elements);
+        StepCost cost{.seconds = {0.0}, .codecFlops = flops.total() + graph.largestDegree() * flops.decode};
         for (int node = 0; node < n; ++node) {
             cost.bytesSent.push_back(message * graph.degree(node));
             cost.messages += graph.degree(node);

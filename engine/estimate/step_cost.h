@@ -21,6 +21,7 @@ struct StepCost {
     /// How long an asynchronous parameter server takes to send one reply. It sends N in every step, which
     /// limits the throughput.
     std::optional<double> replySeconds = {};
+    double codecFlops = 0;  ///< of the encoding and decoding that the busiest worker does or waits for
 };
 
 /// For data-parallel and federated training. StageTraffic does the same for model parallelism. `statistics`

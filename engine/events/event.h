@@ -52,15 +52,20 @@ enum class Phase : std::uint8_t {
     Recompute,
     Evaluate,
     Wait,
-    Other  ///< computation of a script or trace that belongs to no other phase
+    Other,    ///< computation of a script or trace that belongs to no other phase
+    Compress  ///< the modelled time of encoding or decoding gradients
 };
 constexpr auto namesOf(Phase) {  // as in reports
     return nameList("preprocess", "partition", "load", "forward", "backward_input", "backward_weight",
-                    "synchronise", "update", "recompute", "evaluate", "wait", "other");
+                    "synchronise", "update", "recompute", "evaluate", "wait", "other", "compress");
 }
 inline constexpr int kPhases = static_cast<int>(namesOf(Phase{}).size());
 /// The phases of Rondo's own runs. Checkpoints and the protocol store exactly this many durations.
 inline constexpr int kBuiltInPhases = static_cast<int>(Phase::Other);
+/// The phase under which a rank's seconds count a span.
+constexpr Phase builtInPhaseOf(Phase phase) {
+    return phase == Phase::Compress ? Phase::Update : phase;
+}
 
 /// A rank computes and communicates at the same time.
 enum class Lane : std::uint8_t { Compute, Communication };

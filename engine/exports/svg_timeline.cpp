@@ -49,6 +49,8 @@ PhaseLook lookOf(Phase phase, bool fused) {
             return {"#56B4E9", "#111111", "U", "Update", Mark::Bar};
         case Phase::Recompute:
             return {"#0072B2", "#FFFFFF", "", "Recompute", Mark::Lines};
+        case Phase::Compress:
+            return {"#5F6B7A", "#FFFFFF", "C", "Compression"};
         case Phase::Other:
             return {"#5F6B7A", "#FFFFFF", "O", "Other compute"};
         case Phase::Evaluate:

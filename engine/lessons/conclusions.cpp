@@ -5,9 +5,11 @@
 #include <set>
 #include <utility>
 
+#include "engine/algorithms/unused_settings.h"
 #include "engine/base/resources.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/model/learning_rates.h"
+#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -26,15 +28,38 @@ std::string flawKey(RunOutcome::Flaw flaw) {
     return boost::replace_all_copy(labelOf(flaw), " ", "_");
 }
 
-std::vector<boost::json::object> numbersBySeed(const RunOutcome& run, std::span<const Metric> measure) {
+std::vector<Metric> quotableMetrics(const RunOutcome& run, std::span<const Metric> measure) {
+    std::vector<Metric> metrics(measure.begin(), measure.end());
+    for (std::size_t i = 0; i < kMetrics; ++i)
+        if (run.metrics[static_cast<Metric>(i)]) metrics.push_back(static_cast<Metric>(i));
+    return metrics;
+}
+
+/// A number or switch has the last word of its path. Each alternative of a choice has a flag.
+boost::json::object numbersOfOtherControls(const RunSpec& spec, const ExampleQuestion& question) {
+    boost::json::object numbers;
+    boost::json::value settings = toStandardJson(spec);
+    for (const ExampleControl& control : std::span(question.controls).subspan(1)) {
+        const boost::json::value* value = findSetting(settings, control.path);
+        const std::string name = control.path.substr(control.path.rfind('.') + 1);
+        if (value && value->is_number()) numbers[name] = *value;
+        if (value && value->is_bool()) numbers[name] = value->get_bool() ? 1 : 0;
+        for (const boost::json::value& choice : control.values)
+            if (value && choice.is_string()) numbers[choice.get_string()] = choice == *value ? 1 : 0;
+    }
+    return numbers;
+}
+
+std::vector<boost::json::object> numbersBySeed(const RunOutcome& run, const ExampleQuestion& question) {
     using enum RunOutcome::Flaw;
+    const std::vector<Metric>& measure = question.measure;
     std::vector<boost::json::object> all;
     for (const RunOutcome* seeded : run.seeds()) {
-        boost::json::object& numbers = all.emplace_back();
+        boost::json::object& numbers = all.emplace_back(numbersOfOtherControls(run.spec, question));
         numbers["workers"] = run.spec.workers;
         numbers["learning_rate"] = configuredRate(run.spec);
         if (run.spec.stop.accuracy) numbers["target"] = *run.spec.stop.accuracy;
-        for (const Metric metric : measure)
+        for (const Metric metric : quotableMetrics(*seeded, measure))
             if (const auto value = (*seeded)[metric]) numbers[infoOf(metric).column] = *value;
         for (const RunOutcome::Flaw flaw : {Deadlocked, DoesNotFit})
             numbers[flawKey(flaw)] = seeded->flawFor(measure) == flaw ? 1 : 0;
@@ -81,12 +106,12 @@ bool anyClaimFails(std::span<const Claim> claims, const SeededNumbers& runs) {
 }
 
 /// Empty if a number is missing. A metric that is quoted by itself reads as it does on its bar.
-std::string withNumbers(std::string text, std::span<const Metric> measure,
-                        std::span<const NamedOutcome> runs) {
+std::string withNumbers(std::string text, std::span<const Metric> measure, std::span<const NamedOutcome> runs,
+                        const SeededNumbers& numbers) {
     RunReports reports;
     for (std::size_t i = 0; i < runs.size(); ++i) {
-        reports.set(letterOf(i), numbersBySeed(runs[i].outcome, measure).front());
-        for (const Metric metric : measure)
+        reports.set(letterOf(i), numbers.at(letterOf(i)).front());
+        for (const Metric metric : quotableMetrics(runs[i].outcome, measure))
             if (const auto value = runs[i].outcome[metric])
                 boost::replace_all(text, "{{@" + letterOf(i) + '.' + infoOf(metric).column + "}}",
                                    measureText(metric, *value));
@@ -105,10 +130,21 @@ bool asksTheSame(const ExampleQuestion& a, const ExampleQuestion& b) {
 
 }  // namespace
 
-Conclusions::Conclusions(const boost::json::value& entry)
+bool Conclusions::Conclusion::ignoresFailureOf(const RunOutcome& run, std::size_t index,
+                                               std::vector<Metric> measure) const {
+    if (std::ranges::count(failing, letterOf(index)) > 0) return false;
+    if (text.find("accuracy") != std::string::npos) measure.push_back(Metric::TestAccuracy);
+    return std::ranges::any_of(run.seeds(), [&](const RunOutcome* seeded) {
+        const RunOutcome::Flaw flaw = seeded->flawFor(measure);
+        return flaw == RunOutcome::Flaw::Diverged || flaw == RunOutcome::Flaw::LearntNothing;
+    });
+}
+
+Conclusions::Conclusions(const boost::json::value& entry, RunSpec settings)
     : question_(ExampleQuestion::of(entry)), why_(presetText(entry, "why")) {
+    question_.baseline = std::move(settings);
     for (const boost::json::value& written : presetList(entry, "conclusions")) {
-        Conclusion conclusion{presetText(written, "text")};
+        Conclusion conclusion{presetText(written, "text"), presetTexts(written, "failing")};
         const std::vector<std::string> claims = presetTexts(written, "claims");
         for (const std::string& text : claims)
             if (const auto claim = parseClaim(text)) conclusion.claims.push_back(*claim);
@@ -119,9 +155,14 @@ Conclusions::Conclusions(const boost::json::value& entry)
 const Conclusions& Conclusions::of(const ExampleQuestion& question) {
     static const Conclusions none;
     static const std::vector<Conclusions> builtIn = [] {
-        const auto list = loadJson(resourcesFolder() + "/runs/presets.json");
-        if (!list || !list->is_array()) return std::vector<Conclusions>();
-        return std::vector<Conclusions>(list->get_array().begin(), list->get_array().end());
+        const std::string folder = resourcesFolder() + "/runs/";
+        const auto list = loadJson(folder + "presets.json");
+        std::vector<Conclusions> all;
+        if (!list || !list->is_array()) return all;
+        for (const boost::json::value& entry : list->get_array())
+            if (auto settings = loadRunSpec(folder + presetText(entry, "file")))
+                all.emplace_back(entry, std::move(*settings));
+        return all;
     }();
     const auto found = std::ranges::find_if(
         builtIn, [&](const Conclusions& one) { return asksTheSame(one.question_, question); });
@@ -130,17 +171,23 @@ const Conclusions& Conclusions::of(const ExampleQuestion& question) {
 
 std::vector<std::string> Conclusions::wordings(std::span<const NamedOutcome> runs) const {
     if (conclusions_.empty() || runs.size() != question_.controls.front().values.size()) return {};
+    if (!question_.covers(runs.front().outcome.spec)) return {};
     const std::vector<Metric>& measure = question_.measure;
     SeededNumbers numbers;
     for (std::size_t i = 0; i < runs.size(); ++i)
-        numbers[letterOf(i)] = numbersBySeed(runs[i].outcome, measure);
-    for (const auto& [pattern, claims] : conclusions_) {
-        const std::string text = withNumbers(pattern, measure, runs);
-        if (text.empty() || anyClaimFails(claims, numbers)) continue;
+        numbers[letterOf(i)] = numbersBySeed(runs[i].outcome, question_);
+    for (const Conclusion& conclusion : conclusions_) {
+        const std::string text = withNumbers(conclusion.text, measure, runs, numbers);
+        bool holds = !text.empty() && !anyClaimFails(conclusion.claims, numbers);
         std::vector<NamedOutcome> unexplained(runs.begin(), runs.end());
-        for (std::size_t i = 0; i < runs.size(); ++i)
-            if (namesInClaims(claims).contains({letterOf(i), flawKey(runs[i].outcome.flawFor(measure))}))
+        for (std::size_t i = 0; holds && i < runs.size(); ++i) {
+            const RunOutcome& run = runs[i].outcome;
+            holds = !conclusion.ignoresFailureOf(run, i, measure);
+            if (std::ranges::count(conclusion.failing, letterOf(i)) > 0 ||
+                namesInClaims(conclusion.claims).contains({letterOf(i), flawKey(run.flawFor(measure))}))
                 unexplained[i].outcome = {};
+        }
+        if (!holds) continue;
         const std::string flaws = flawSentences(measure, unexplained);
         const std::size_t seeds = seedsOfAll(runs);
         if (seeds < 2) return {text + flaws, text};
@@ -153,11 +200,31 @@ std::vector<std::string> Conclusions::wordings(std::span<const NamedOutcome> run
 
 bool Conclusions::refute(std::string_view why, std::span<const std::optional<RunOutcome>> runs) const {
     if (conclusions_.empty() || why != why_) return false;
+    const auto first = std::ranges::find_if(runs, [](const auto& run) { return run.has_value(); });
+    if (first != runs.end() && !question_.covers((*first)->spec)) return true;
     SeededNumbers numbers;
     for (std::size_t i = 0; i < runs.size(); ++i)
-        if (const auto& run = runs[i]) numbers[letterOf(i)] = numbersBySeed(*run, question_.measure);
-    return std::ranges::all_of(conclusions_,
-                               [&](const Conclusion& one) { return anyClaimFails(one.claims, numbers); });
+        if (const auto& run = runs[i]) numbers[letterOf(i)] = numbersBySeed(*run, question_);
+    return std::ranges::all_of(conclusions_, [&](const Conclusion& one) {
+        for (std::size_t i = 0; i < runs.size(); ++i)
+            if (const auto& run = runs[i]; run && one.ignoresFailureOf(*run, i, question_.measure))
+                return true;
+        return anyClaimFails(one.claims, numbers);
+    });
+}
+
+std::string idleControlAnswer(const ExampleQuestion& question, std::span<const NamedOutcome> runs) {
+    if (question.controls.empty()) return {};
+    const ExampleControl& control = question.controls.front();
+    std::string reason;
+    for (const NamedOutcome& run : runs) {
+        const auto reasons = reasonsForNoEffect(run.outcome.spec, {control.path});
+        if (reasons.empty()) return {};
+        reason = reasons.begin()->second;
+    }
+    if (reason.empty()) return {};
+    reason.front() = 'n';  // "No effect with …"
+    return "These runs cannot answer the question, because " + control.path + " has " + reason;
 }
 
 }  // namespace rondo

@@ -51,6 +51,7 @@ CostModel::CostModel(const RunSpec& spec, const ModelPlan& model)
       speeds_(static_cast<std::size_t>(spec.workers + serversOf(spec)), 1.0),
       flopsPerSecond_(spec.cluster.deviceGflops * 1e9),
       updateFlops_(updateFlopsPerParameter(spec.optimizer)),
+      compressionCost_(spec.cluster.compressionCost.value_or(0)),
       times_(spec.cluster.times),
       typedIn_(times_.layers.empty() && (times_.ofStages() || times_.updateMs)) {
     if (const std::size_t given = times_.layers.size(); given > 0 && given != model.layers.size())
@@ -64,7 +65,9 @@ CostModel::CostModel(const RunSpec& spec, const ModelPlan& model)
     }
     for (const WorkerOverride& exception : spec.cluster.overrides)
         speeds_[static_cast<std::size_t>(exception.worker)] = exception.speed;
-    if (spec.batchSplit == BatchSplit::Speed && !serves(spec)) {
+    if (times_.samples) {
+        givenTimeSamples_ = static_cast<double>(*times_.samples);
+    } else if (spec.batchSplit == BatchSplit::Speed && !serves(spec)) {
         const StagesSpec* stages = stagesOf(spec);
         givenTimeSamples_ =
             static_cast<double>(spec.batch) / static_cast<double>(stages ? stages->microBatches : 1);

@@ -17,8 +17,8 @@ struct LayerTimes {
 /// Computation time in virtual time: arithmetic divided by device speed, or the times given in the settings.
 /// A given time (forward_ms …) is that of one full batch, whatever the model; its backward pass is divided
 /// among the layers in proportion to their arithmetic. Times given for each layer are those of one full batch
-/// or micro-batch. With `batch_split: speed`, given times scale with the samples. Loading, partitioning and
-/// evaluating take no time.
+/// or micro-batch. With `times.samples` or `batch_split: speed`, given times scale with the samples. Loading,
+/// partitioning and evaluating take no time.
 class CostModel {
   public:
     /// Throws BadInput if the settings give times for some layers only.
@@ -28,6 +28,8 @@ class CostModel {
     /// For each layer in the model's order. The sums over layers are exact.
     std::vector<LayerTimes> backward(Rank rank, std::int64_t samples) const;
     Picoseconds update(Rank rank) const;
+    /// Of encoding or decoding (CodecFlops). It follows the device speed even if other times are given.
+    Picoseconds compression(Rank rank, double flops) const { return time(rank, flops * compressionCost_); }
 
     // The same for the layers [firstLayer, endLayer); adjacent ranges add up exactly. Given times are
     // returned whatever the range, since only the caller knows which share of a stage it is.
@@ -55,6 +57,7 @@ class CostModel {
     const ModelPlan& model_;
     std::vector<double> speeds_;
     double flopsPerSecond_, updateFlops_;  // of an update: for one parameter
+    double compressionCost_;
     TimesSpec times_;
     bool typedIn_;
     double givenTimeSamples_ = 0;  // for which times are given; 0 if they hold for any number

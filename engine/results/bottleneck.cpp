@@ -55,9 +55,18 @@ std::string overheadName(const MinorDelay& delay, const std::string& worker) {
             return "network latency";
         case BottleneckKind::Bubble:
             return "the pipeline bubble";
+        case BottleneckKind::Compression:
+            return "encoding and decoding the gradients";
+        case BottleneckKind::PassOverhead:
+            return "the fixed time of each pass";
         default:
             return "sharing the CPU";
     }
+}
+
+/// A minor straggler is instead reported as the time that the others wait.
+bool isPartOfComputation(const MinorDelay& delay) {
+    return isSpentComputing(delay.kind) && delay.kind != BottleneckKind::Worker;
 }
 
 /// `who` and `peer` are named as within a sentence; `peer` is empty for a client, which has only one link.
@@ -274,8 +283,9 @@ class TrainingDiagnosis {
     /// computation.
     Delay limitedToIdleTime(Delay delay) const {
         const double idle = (1 - shares_.compute.value_or(0)) * step_;
-        if (delay.kind != BottleneckKind::Worker) delay.stepSeconds = std::min(delay.stepSeconds, idle);
-        if (delay.minor) delay.minor->stepSeconds = std::min(delay.minor->stepSeconds, idle);
+        if (!isSpentComputing(delay.kind)) delay.stepSeconds = std::min(delay.stepSeconds, idle);
+        if (delay.minor && !isPartOfComputation(*delay.minor))
+            delay.minor->stepSeconds = std::min(delay.minor->stepSeconds, idle);
         return delay;
     }
 
@@ -302,6 +312,10 @@ class TrainingDiagnosis {
         const std::optional<MinorDelay>& minor = longest_.delay().minor;
         if (!minor) return {.cause = "Computation" + takes};
         const double fraction = fractionOf(minor->kind, minor->stepSeconds);
+        if (isPartOfComputation(*minor))
+            return {.cause = "Computation" + takes,
+                    .cost = "That includes " + formatPercent(fraction) + " for " + overheadName(*minor, {}) +
+                            '.'};
         return {.cause = "Computation" + takes,
                 .cost = "The largest overhead is " + overheadName(*minor, nameOf(minor->rank.value_or(0))) +
                         ", at " + formatPercent(fraction) + remainderClause(*shares_.compute, fraction) +
@@ -331,7 +345,7 @@ class TrainingDiagnosis {
         std::string cost =
             (delay.kind == BottleneckKind::Bubble ? "It takes " : lead) + percentOfTime(fraction);
         // The cost of a straggler or of shared cores is itself time spent in computation.
-        if (!shares_.compute || delay.kind == BottleneckKind::Cpu || delay.kind == BottleneckKind::Worker)
+        if (!shares_.compute || delay.kind == BottleneckKind::Cpu || isSpentComputing(delay.kind))
             return cost;
         const std::string remainder = remainderClause(*shares_.compute, fraction);
         return cost + (remainder.empty() ? ", and" : ",") + " computation takes " +

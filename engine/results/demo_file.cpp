@@ -213,7 +213,7 @@ Result<json::value> loadDemoJson(const std::string& file) {
         if (const json::value* name = findSetting(entry, "file"); !name || *name != path.filename().c_str())
             continue;
         for (const char* builtInOnly :
-             {"file", "group", "topic", "keywords", "featured", "conclusions", "checks"})
+             {"file", "group", "topic", "keywords", "featured", "part_of", "conclusions", "checks"})
             entry.get_object().erase(builtInOnly);
         (*settings).get_object()["demo"] = entry;
     }

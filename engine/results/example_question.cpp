@@ -205,4 +205,17 @@ std::string ExampleQuestion::phraseFor(const RunSpec& spec, RunSpec other) const
     return isSameRun(other, spec) ? phrases : std::string();
 }
 
+bool ExampleQuestion::covers(const RunSpec& spec) const {
+    RunSpec reached = baseline;
+    reached.seed = spec.seed;
+    // A control may exist only after a later one has moved.
+    for (int pass = 0; pass < 2; ++pass)
+        for (const ExampleControl& control : controls) {
+            if (isSameRun(reached, spec)) return true;
+            if (const boost::json::value value = control.valueIn(spec); !value.is_null())
+                if (auto changed = with(reached, control, value)) reached = std::move(*changed);
+        }
+    return isSameRun(reached, spec);
+}
+
 }  // namespace rondo

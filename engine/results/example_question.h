@@ -59,6 +59,8 @@ struct ExampleQuestion {
     /// What sets `spec` apart from `other`, to follow "with": "the median". Empty unless these controls alone
     /// do, and have words for it.
     std::string phraseFor(const RunSpec& spec, RunSpec other) const;
+    /// True if `spec` differs from the baseline at most in these controls, its name and its seed.
+    bool covers(const RunSpec& spec) const;
 };
 
 // Members of a `demo` object. They are empty if the member is missing or has another type.

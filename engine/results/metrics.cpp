@@ -124,6 +124,11 @@ Value maxActivations(const Report& report) {
     return std::ranges::max(report.stages->peakActivations);
 }
 
+Value activationMemory(const Report& report) {
+    if (!report.memory || report.memory->perRank.empty() || report.serving) return {};
+    return std::ranges::max(report.memory->perRank, {}, &RankMemory::activations).activations;
+}
+
 constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::TestAccuracy, "test_accuracy", "Test accuracy", Unit::Fraction, Better::Higher,
      field<&Report::testAccuracy>, nullptr, kInResults | kInKeptRuns | kInCompare | kInSweepCharts},
@@ -245,6 +250,8 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::Activations, "max_activations", "Activations", Unit::Count, Better::Lower, maxActivations,
      nullptr, kInKeptRuns, "The most micro-batches whose activations any stage stores at once.",
      "peak_activations"},
+    {Metric::ActivationMemory, "activation_bytes", "Activation memory", Unit::Bytes, Better::Lower,
+     activationMemory, nullptr, 0, "The most that any rank keeps for its backward passes at one time."},
     {Metric::PeakMemory, "memory.peak", "Peak memory", Unit::Bytes, Better::Lower, peakMemory, peakMemory,
      kInKeptRuns | kInCompare, "The memory of the fullest rank at its peak.", "peak_memory_bytes"},
     {Metric::SamplesPerSecond, "samples_per_second", "Samples/s", Unit::Number, Better::Higher,

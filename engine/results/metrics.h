@@ -51,6 +51,7 @@ enum class Metric {
     Bubble,
     LongestStageIdle,
     Activations,
+    ActivationMemory,
     PeakMemory,
     SamplesPerSecond,
     Steps,

@@ -120,14 +120,17 @@ std::vector<std::string_view> adjustedGroups(const RunSpec& a, const RunSpec& b)
         add(either([](const RunSpec& spec) { return spec.workers == 1; }), {"workers"});
         add(ofA.hasClients() != ofB.hasClients(), {"workers", "split", "cluster.devices"});
         add(ofA.sharding || ofB.sharding, {"optimizer"});
-        add(ofA.shardsModel() || ofB.shardsModel(),
-            {"workers", "batch", "split", "model", "optimizer", "cluster.device_gflops"});
+        add(ofA.shardsModel() || ofB.shardsModel(), {"workers", "batch", "split", "model", "optimizer",
+                                                     "cluster.device_gflops", "cluster.pass_overhead_ms"});
         add(ofA.represented || ofB.represented, {"data", "cluster"});
     }
     add((otherStrategy || otherPlace) && either([](const RunSpec& spec) { return spec.cluster.paced; }),
         {"cluster", "stop", "evaluate_every"});
     add(otherPlace && either([](const RunSpec& spec) { return spec.runOn == RunOn::Lab; }), {"cluster"});
     add(ofA.hasClients() && either(isSlowed) && a.algorithm != b.algorithm, {"workers"});
+    add(a.cluster.times.ofStages() != b.cluster.times.ofStages() ||
+            a.cluster.times.layers != b.cluster.times.layers,
+        {"cluster.times.samples"});
     add(a.data.index() != b.data.index(), {"model", "split"});
     add(ofA.synchrony != ofB.synchrony, {"algorithm.shared_budget"});
     add(a.cluster.groups != b.cluster.groups || a.cluster.overrides != b.cluster.overrides,

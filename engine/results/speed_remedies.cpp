@@ -88,6 +88,12 @@ void addPipelineChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidates
             {"Recompute selectively", {"algorithm.recompute=selective"}, RemedyPrice::None, computation});
         return;
     }
+    if (spec.cluster.passOverheadMs)
+        for (const std::int64_t fewer : {stages->microBatches / 2, stages->microBatches / 4})
+            all.push_back({"Use " + counted(fewer, "micro-batch"),
+                           {"algorithm.micro_batches=" + std::to_string(fewer)},
+                           price,
+                           {BottleneckKind::PassOverhead}});
     if (!stale) price = RemedyPrice::None;
     all.push_back({"Balance the stages by time",
                    {"algorithm.partition=time", "algorithm.split_points=[]"},
@@ -149,6 +155,11 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
                        {"compression.kind=fp16"},
                        RemedyPrice::ChangesTraining,
                        {BottleneckKind::Link, BottleneckKind::Server}});
+    if (chargesCompression(spec))
+        all.push_back({"Turn compression off",
+                       {"compression.kind=none"},
+                       RemedyPrice::ChangesTraining,
+                       {BottleneckKind::Compression}});
     addHardwareChanges(spec, all);
     return all;
 }

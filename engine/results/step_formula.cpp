@@ -76,7 +76,8 @@ std::optional<StepFormula> dataParallelFormula(const ResolvedRun& run, const Pre
         cluster.times.messageMs)
         return std::nullopt;
     const std::string term = communicationTerm(spec);
-    const std::string symbols = "compute + " + (term.empty() ? "all-reduce" : term);
+    const std::string compute = chargesCompression(spec) ? "compute and compression" : "compute";
+    const std::string symbols = compute + " + " + (term.empty() ? "all-reduce" : term);
     const std::string numbers = timeOfTerm(*p.computeSeconds) + " + " + timeOfTerm(*p.collectiveSeconds);
     const double sum = *p.computeSeconds + *p.collectiveSeconds;
     const std::string values = networkValues(run, p, term);

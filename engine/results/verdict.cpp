@@ -378,7 +378,9 @@ class VerdictRules {
             "latency",
             "the pipeline bubble",
             "the CPU",
-            "data loading"};
+            "data loading",
+            "compression",
+            "the pass overhead"};
         const std::string& limit = limits.at(static_cast<std::size_t>(known_.bottleneck.kind));
         const bool isWatched = outside_ && spec_.origin == RunOrigin::Live;
         const bool hasOnlyHostTimes =

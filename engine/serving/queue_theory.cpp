@@ -87,7 +87,7 @@ void predictWaits(ServingTheory& theory, const RunSpec& spec, const ReplicaTimes
         const double cycle = service + times.messages, come = rate * cycle;
         const bool neverFull = static_cast<double>(spec.batching.maxBatch) > come + 6 * std::sqrt(come) + 1;
         if (neverFull && times.stages == service && spec.batching.maxWaitMs == 0 &&
-            spec.cluster.times.forwardMs)
+            spec.cluster.times.isConstantForward())
             exactly(waitForBatches(rate, cycle));
         else
             between(waitForBatches(rate, service), std::nullopt);
@@ -197,7 +197,7 @@ ServingTheory predictServing(const RunSpec& spec, const ModelPlan& model) {
     if (comeAndGo) return theory;
     // What comes while a batch is computed is the next one, if its size doesn't change the time.
     const std::int64_t usual =
-        spec.cluster.times.forwardMs
+        spec.cluster.times.isConstantForward()
             ? std::clamp<std::int64_t>(std::llround(rate * first.slowestStage), 1, batch)
             : 1;
     theory.figures.machineSeconds = *theory.seconds * static_cast<double>(spec.workers);

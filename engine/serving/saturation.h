@@ -13,7 +13,7 @@ inline constexpr double kSaturatedUtilisation = 0.9;
 /// larger batch takes less time per request, its batches must also be nearly full. That is so on real
 /// machines and with a fixed time per batch, whereas simulated FLOPs take the same time for every request.
 inline bool isSaturated(const RunSpec& spec, double busy, std::optional<double> meanBatch) {
-    const bool batchingPays = spec.runOn != RunOn::Virtual || spec.cluster.times.forwardMs;
+    const bool batchingPays = spec.runOn != RunOn::Virtual || spec.cluster.times.isConstantForward();
     const double full = kSaturatedUtilisation * static_cast<double>(spec.batching.maxBatch);
     return busy >= kSaturatedUtilisation && (!batchingPays || meanBatch.value_or(1) >= full);
 }

@@ -108,8 +108,12 @@ Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string
         check.require(fault.forSeconds.has_value(), where + ".for_seconds", "a ", fault.kind,
                       " fault needs a duration");
     if (fault.kind == FaultKind::Kill) {
-        check.require(!fault.forSeconds, where + ".for_seconds",
-                      "kill is permanent; remove the duration, or use restart");
+        const bool canReplace =
+            spec.runOn == RunOn::Processes && traits.trains && traits.collective && spec.workers > 1;
+        check.require(
+            !fault.forSeconds || canReplace, where + ".for_seconds",
+            "kill is permanent, except in all-reduce with run_on processes; remove the duration, or "
+            "use restart");
         check.require(
             traits.trains || (spec.workers > 1 && std::holds_alternative<ReplicaServing>(spec.serving)),
             where + ".kind",

@@ -108,6 +108,8 @@ OnMachines onMachines(RunSpec spec) {
     leaveOut(spec.cluster.paced, spec.cluster.paced, "cluster.paced");
     leaveOut(!spec.cluster.devices.empty(), spec.cluster.devices, "cluster.devices");
     leaveOut(spec.cluster.times.given(), spec.cluster.times, "cluster.times");
+    spec.cluster.passOverheadMs = spec.cluster.compressionCost =
+        std::nullopt;  // real machines have their own
     if (ClientsSpec* clients = clientsOf(spec)) {
         leaveOut(clients->deadline.has_value(), clients->deadline, "algorithm.deadline_seconds");
         clients->late = LateUpdates::Drop;

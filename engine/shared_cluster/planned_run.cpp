@@ -33,11 +33,13 @@ std::int64_t firstThatHolds(std::int64_t low, std::int64_t high, const auto& hol
     return low;
 }
 
-/// Typed-in times are those of the run's own batch size, so the passes are scaled with it.
+/// Without `times.samples`, typed-in times are those of the run's own batch size, so the passes are scaled
+/// with it.
 ResolvedRun withBatchSize(const ResolvedRun& run, std::int64_t batch) {
     RunSpec spec = run.spec();
     const double factor = static_cast<double>(batch) / static_cast<double>(std::exchange(spec.batch, batch));
     TimesSpec& times = spec.cluster.times;
+    if (times.samples) return run.with(std::move(spec));
     for (std::optional<double>* time : {&times.forwardMs, &times.backwardInputMs, &times.backwardWeightMs})
         if (*time) **time *= factor;
     for (LayerTimesSpec& layer : times.layers)

@@ -90,6 +90,11 @@ void TimesSpec::describe(SpecVisitor& v) {
     v.optionalReal(
         {"backward_weight_ms", "Backward (weights)", "Time to compute the gradients of the weights", "ms"},
         backwardWeightMs, kMilliseconds);
+    v.optionalInteger({"samples", "Samples per pass",
+                       "Number of samples for which the forward and backward times are given, so that they "
+                       "scale with the size of a batch or micro-batch. If empty, they hold for any size",
+                       "samples"},
+                      samples, {1, RunLimits::samples});
     v.optionalReal({"update_ms", "Update", "Time for the optimiser step", "ms"}, updateMs, kMilliseconds);
     v.optionalReal(
         {"message_ms", "Message",
@@ -129,6 +134,15 @@ void ClusterSpec::describeForScript(SpecVisitor& v) {
 
 void ClusterSpec::describe(SpecVisitor& v) {
     v.real(kDeviceSpeed, deviceGflops, kGflops);
+    v.optionalReal({"pass_overhead_ms", "Pass overhead",
+                    "Fixed time that a pipeline stage adds to each forward, input-gradient and "
+                    "weight-gradient pass, as kernel launches do",
+                    "ms"},
+                   passOverheadMs, kMilliseconds);
+    v.optionalReal({"compression_cost", "Compression cost",
+                    "Factor on the simulated time of encoding and decoding gradients. With 1, it relates to "
+                    "the device speed as it does on a CPU core. If empty, compression takes no time"},
+                   compressionCost, {.low = 0, .high = 1e6});
     v.optionalReal({"memory_gb", "Device memory",
                     "Memory capacity of each worker's device. If empty, it is unlimited, or that of the GPU "
                     "for a large model",
@@ -265,8 +279,10 @@ void FaultSpec::describe(SpecVisitor& v) {
     v.optionalReal(
         {"at_second", "At time", "The fault starts at this run time, instead of after a step", "s"}, atSecond,
         {.low = 0, .high = RunLimits::seconds});
-    v.optionalReal({"for_seconds", "Duration", "How long the fault lasts; if empty, until the run ends", "s",
-                    !among({FaultKind::Kill})},
+    v.optionalReal({"for_seconds", "Duration",
+                    "How long the fault lasts; if empty, until the run ends. This long after a kill, "
+                    "all-reduce on processes starts a new worker",
+                    "s", !among({FaultKind::Kill}) || forSeconds.has_value()},
                    forSeconds, {.low = 0, .high = RunLimits::seconds, .aboveLow = true});
     v.real({"factor",
             "Slowdown",

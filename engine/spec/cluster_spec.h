@@ -59,8 +59,12 @@ struct LayerTimesSpec {
 struct TimesSpec {
     std::optional<double> forwardMs, backwardInputMs, backwardWeightMs, updateMs, messageMs;
     std::vector<LayerTimesSpec> layers;  ///< instead of the first three
+    std::optional<std::int64_t> samples =
+        {};  ///< for which the passes' times are given; empty for any number
     bool ofStages() const { return forwardMs || backwardInputMs || backwardWeightMs; }
-    bool given() const { return ofStages() || updateMs || messageMs || !layers.empty(); }
+    /// True if a forward pass takes the same time for any number of samples.
+    bool isConstantForward() const { return forwardMs && !samples; }
+    bool given() const { return ofStages() || updateMs || messageMs || !layers.empty() || samples; }
     void describe(SpecVisitor&);
     bool operator==(const TimesSpec&) const = default;
 };
@@ -127,6 +131,8 @@ struct ClusterSpec {
     std::optional<double> mediumGbitPerS = {};  ///< for all transfers together
     bool clientsOnWorkers = false;              ///< federated clients take turns on the workers' machines
     bool paced = false;  ///< a real worker sleeps for what remains of its modelled compute time
+    std::optional<double> passOverheadMs = {};   ///< added to each pass of a pipeline stage
+    std::optional<double> compressionCost = {};  ///< factor on the work of encoding and decoding; empty is 0
     void describe(SpecVisitor&);
     /// Visits only the settings that apply to a script.
     void describeForScript(SpecVisitor&);

@@ -103,6 +103,11 @@ inline bool ranksAreProcesses(const RunSpec& spec) {
 inline bool hasModelledCompute(const RunSpec& spec) {
     return spec.runOn == RunOn::Virtual || spec.cluster.paced;
 }
+/// True if encoding and decoding take modelled time.
+inline bool chargesCompression(const RunSpec& spec) {
+    return hasModelledCompute(spec) && spec.cluster.compressionCost > 0 &&
+           !std::holds_alternative<NoCompression>(spec.compression);
+}
 /// True if messages take as long as `cluster` says: in a simulation, or on shaped links.
 inline bool hasModelledLinks(const RunSpec& spec) {
     return spec.runOn == RunOn::Virtual || spec.cluster.shaped;

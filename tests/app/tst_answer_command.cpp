@@ -23,7 +23,7 @@ class TestAnswerCommand : public QObject {
 
   private Q_SLOTS:
     void theValues_followTheMeasure() {
-        const QJsonObject answer = answerOf({"pipeline-gpipe", "--set", "stop.steps=3"});
+        const QJsonObject answer = answerOf({"pipeline-gpipe"});
         QCOMPARE(answer["question"].toString(), "Does 1F1B shrink the pipeline bubble?");
         QCOMPARE(answer["alternatives"][1]["label"].toString(), "1F1B");
         for (const int schedule : {0, 1})
@@ -34,10 +34,28 @@ class TestAnswerCommand : public QObject {
     }
 
     void aClaimThatFails_leavesThePlainResults() {
-        const QJsonObject answer =
-            answerOf({"pipeline-gpipe", "--set", "stop.steps=3", "--set", "algorithm.micro_batches=2"});
+        const QJsonObject answer = answerOf({"pipeline-gpipe", "--set", "algorithm.micro_batches=2"});
         QVERIFY(
             answer["answer"].toString().startsWith("The bubble is 60% with GPipe, the same as with 1F1B."));
+    }
+
+    void anotherSetting_leavesThePlainResults() {
+        const QJsonObject answer = answerOf({"pipeline-gpipe", "--set", "stop.steps=3"});
+        QVERIFY(!answer["is_conclusion"].toBool(true));
+        QVERIFY(answer["answer"].toString().startsWith("The bubble is 27% with GPipe"));
+    }
+
+    void aControlWithoutEffect_isNoAnswer_andASweepWarnsOfIt() {
+        const QStringList onThreads{"run",   "zero-fsdp", "--quiet", "--set",         "stop.steps=1",
+                                    "--set", "workers=2", "--set",   "run_on=threads"};
+        const Outcome sweep = call(onThreads + QStringList{"--sweep", "cluster.link.gbit_per_s=1,10"});
+        QVERIFY2(sweep.code == 0 && sweep.err.contains("cluster.link.gbit_per_s have no effect"),
+                 qPrintable(sweep.err));
+        const QJsonObject answer =
+            answerOf({"zero-fsdp", "--set", "stop.steps=1", "--set", "algorithm.stage=1"});
+        QCOMPARE(answer["answer"].toString().section(',', 0, 1),
+                 "These runs cannot answer the question, because algorithm.prefetch has no effect unless "
+                 "algorithm.stage is 3");
     }
 
     void theRanges_areThoseOfSeparateRuns() {
@@ -69,7 +87,7 @@ class TestAnswerCommand : public QObject {
     }
 
     void aFailedRun_isNull_andPartOfTheAnswer() {
-        const Outcome text = call({"run", "break-send-first", "--answer", "--set", "stop.steps=3"});
+        const Outcome text = call({"run", "break-send-first", "--answer"});
         QCOMPARE(text.code, 0);
         QVERIFY2(
             text.out.startsWith("Why does this ring hang?") && text.out.contains("so the run deadlocks."),

@@ -141,6 +141,15 @@ class TestBench : public QObject {
         QCOMPARE(models, sample(QStringList{"mlp", "cnn", "transformer", "resnet20"}, 4));
     }
 
+    void compressionBench_setsRealAndSimulatedTimesSideBySide() {
+        const Outcome outcome = call({"bench", "compression", "--json"});
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonArray rows = outcome.json()["results"].toArray();
+        QVERIFY(rows.size() >= 4 && rows.at(0)["real"].isDouble());
+        // Compression takes the same time for any batch, and the passes grow with it.
+        QVERIFY(std::abs(rows.at(0)["simulated"].toDouble() / rows.at(1)["simulated"].toDouble() - 4) < 0.01);
+    }
+
     void coresBench_comparesRunsWithIdenticalWeights() {
         const Outcome outcome = call({"bench", "cores", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));

@@ -34,6 +34,22 @@ const QString kFedAvg = R"(algorithm={"kind":"federated","clients":6,"fraction":
 class TestPacedProcesses : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void aKilledWorker_isReplacedAfterTheFaultsDuration() {
+        const QString kill = R"(faults=[{"kind":"kill","worker":1,"at_step":2,"for_seconds":0.01}])";
+        QProcess process;
+        process.setProcessChannelMode(QProcess::MergedChannels);
+        startCli(process, run(kSlowed + QStringList{kill, "stop.steps=1000000"}));
+        QString said;
+        const auto hasGrown = [&] {
+            return (said += process.readAll()).contains("with 3 workers: worker-3 joined");
+        };
+        QTRY_VERIFY2_WITH_TIMEOUT(hasGrown(), qPrintable(said), 120'000);
+        QVERIFY2(said.contains("with 2 workers: worker-1 was killed"), qPrintable(said));
+        process.terminate();
+        QVERIFY(process.waitForFinished());
+        QCOMPARE(call(run({kill, "run_on=simulated"})).code, 2);
+    }
+
     void pacedRun_hasTheWeightsAndThePredictionOfItsSimulation_data() {
         QTest::addColumn<QStringList>("settings");
         const QString pipeline = R"(algorithm={"kind":"pipeline","schedule":"zb_h1","micro_batches":4})";
@@ -48,6 +64,8 @@ class TestPacedProcesses : public QObject {
         QTest::newRow("split by speed")
             << QStringList{"batch_split=speed", R"(cluster.overrides=[{"worker":1,"speed":0.5}])"};
         QTest::newRow("compression") << QStringList{R"(compression={"kind":"top_k"})", "accumulation=3"};
+        QTest::newRow("costs") << QStringList{R"(compression={"kind":"sign"})",
+                                              "cluster.compression_cost=0.1"};
     }
     void pacedRun_hasTheWeightsAndThePredictionOfItsSimulation() {
         SKIP_UNLESS_SAMPLED(3);

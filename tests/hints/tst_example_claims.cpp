@@ -205,8 +205,12 @@ class TestExampleClaims final : public QObject {
         const ExampleControl& control = question.controls.front();
         std::vector<NamedOutcome> alternatives;
         alternatives.reserve(control.values.size());
-        for (std::size_t i = 0; i < control.values.size(); ++i)
+        for (std::size_t i = 0; i < control.values.size(); ++i) {
             alternatives.push_back({control.phraseOf(control.values[i]), outcomes.at(Example::letterOf(i))});
+            // The shortened run stands for the example's own.
+            alternatives.back().outcome.spec =
+                valueOrThrow(question.with(question.baseline, control, control.values[i]));
+        }
         const bool dependsOnTheCores = question.baseline.runOn != RunOn::Virtual && question.isAboutSpeed();
         if (!dependsOnTheCores && Conclusions::of(question).wordings(alternatives).empty())
             failures += "\nNo conclusion holds. " + answerWordings(question.measure, alternatives).at(0);

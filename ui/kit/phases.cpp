@@ -31,6 +31,8 @@ QString phaseName(Phase phase, bool fused) {
             return QStringLiteral("Evaluate");
         case Phase::Other:
             return QStringLiteral("Other compute");
+        case Phase::Compress:
+            return QStringLiteral("Compression");
         case Phase::Wait:
             return QStringLiteral("Waiting");
     }
@@ -70,6 +72,8 @@ QString phaseSentence(Phase phase, bool fused) {
             return QStringLiteral("Evaluating");
         case Phase::Other:
             return QStringLiteral("Computing");
+        case Phase::Compress:
+            return QStringLiteral("Encoding or decoding");
         case Phase::Wait:
             return QStringLiteral("Waiting");
     }

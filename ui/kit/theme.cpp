@@ -123,7 +123,8 @@ QColor Theme::colourOf(Phase phase) const {
             return evaluate;
         case Phase::Wait:
             return wait;
-        case Phase::Other:  // scripts and traces have no evaluations
+        case Phase::Compress:
+        case Phase::Other:  // scripts, traces and simulations have no spans of evaluations
             return mixed(evaluate, panel, 0.1);
     }
     return mutedText;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/base/ids.h"
 #include "engine/comm/network_terms.h"
 #include "engine/model/bucket_plan.h"
@@ -26,6 +27,10 @@ std::int64_t compressedBytesSent(const CompressionSpec& spec, const BucketRange&
 std::int64_t compressedMessages(const CompressionSpec& spec, int ranks);
 /// Seconds on an idle network.
 double compressedSeconds(const CompressionSpec& spec, const BucketRange& bucket, const NetworkTerms& network);
+/// The work of encoding a message of `elements` values, and of decoding one. Zero for `none`.
+CodecFlops messageFlops(const CompressionSpec& spec, std::int64_t elements);
+/// A rank's work before and after the transfers. Zero for `none`.
+CodecFlops allReduceFlops(const CompressionSpec& spec, const BucketRange& bucket, int ranks);
 /// The seconds as a formula, with the meaning of its letters: "(N−1)(α + c/β)".
 std::string compressedFormula(const CompressionSpec& spec);
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "engine/algorithms/compression/compressed_sum.h"
+#include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/compression/residual.h"
 
 namespace rondo {
@@ -48,6 +49,9 @@ class CodecCompressor final : public Compressor {
     CodecCompressor(CompressionMethod method, const RunSpec& spec, Rank rank,
                     const std::vector<BucketRange>& buckets);
     void allReduce(Communicator& comm, Values gradient, Bucket bucket, CollectiveTraits traits) override;
+    CodecFlops flopsOf(Bucket bucket, int ranks) const override {
+        return allReduceFlops(spec_, buckets_[bucket.index()], ranks);
+    }
     Parcel encode(Values gradient, int part, Tag tag) override;
     void save(RankState& into) const override;
     void restore(const RankState& from) override;
@@ -57,6 +61,8 @@ class CodecCompressor final : public Compressor {
     /// Encodes a part and counts its bytes; the residual keeps what is left out.
     void take(Values gradient, int part, std::vector<std::byte>& out);
 
+    const CompressionSpec spec_;
+    const std::vector<BucketRange>& buckets_;
     const CompressedRoute route_;
     const bool gossips_;
     const int tensorRanks_;
@@ -69,7 +75,9 @@ class CodecCompressor final : public Compressor {
 
 CodecCompressor::CodecCompressor(CompressionMethod method, const RunSpec& spec, Rank rank,
                                  const std::vector<BucketRange>& buckets)
-    : route_(method.route),
+    : spec_(spec.compression),
+      buckets_(buckets),
+      route_(method.route),
       gossips_(traitsOf(spec).layout == RankLayout::Neighbours),
       tensorRanks_(meshOf(spec).tensor),
       partSizes_(partSizesOf(spec, buckets)),

@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/compression/tally.h"
 #include "engine/base/rank_state.h"
 #include "engine/comm/collectives/collectives.h"
@@ -13,7 +14,7 @@
 namespace rondo {
 
 /// Compresses and exchanges one rank's gradients, and remembers what it left out. Gradients are weighted for
-/// a sum over ranks, as everywhere. Encoding takes no modelled time.
+/// a sum over ranks, as everywhere. The algorithm charges the modelled time (Worker::compress).
 ///
 /// Thread: the lane that exchanges; `beginStep` and `tally` only while no exchange is under way.
 class Compressor {
@@ -24,6 +25,8 @@ class Compressor {
     /// Replaces `gradient`, that of `bucket`, by the sum over all ranks as far as the method preserves it;
     /// the same bits at every rank. compression_cost.h has the costs.
     virtual void allReduce(Communicator& comm, Values gradient, Bucket bucket, CollectiveTraits traits) = 0;
+    /// The work of allReduce() among `ranks` ranks.
+    virtual CodecFlops flopsOf(Bucket bucket, int ranks) const = 0;
     /// Encodes `gradient`, that of part number `part` of the model, for a server that decodes and adds it.
     /// Valid until the next exchange of that part. Not for methods with sums over all ranks (power_sgd).
     virtual Parcel encode(Values gradient, int part, Tag tag) = 0;

@@ -125,6 +125,7 @@ CompressionMethod compressionMethod(const DgcCompression& settings) {
             .codec = std::make_unique<RunLengthCodec>(settings.density),
             .copiesKept = 2,
             .keepsMomentum = true,
+            .flopsPerValue = {.encode = 360 + 1500 * settings.density, .decode = 90 * settings.density},
             .makeResidual = [settings](const RunSpec& spec) {
                 const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
                 // An asynchronous server uses each gradient alone, not their sum.

@@ -43,6 +43,14 @@ enum class CompressedRoute {
     Reduce  ///< any all-reduce of floats: for methods that are linear
 };
 
+/// The work of encoding and decoding, as the FLOPs of a training pass that take as long on a CPU core.
+/// Selecting and packing values is far slower than a matrix product of as many operations. `rondo-cli bench
+/// compression` checks these numbers against real runs.
+struct CodecFlops {
+    double encode = 0, decode = 0;
+    double total() const { return encode + decode; }
+};
+
 /// A kind of compression with its settings: everything the program needs to know about it. Each is described
 /// at the end of its own file (sign.cpp is the shortest) and listed nowhere else.
 struct CompressionMethod {
@@ -55,9 +63,13 @@ struct CompressionMethod {
     /// γ of compressed gossip (algorithms/choco_gossip.h). The less a message carries, the smaller it must
     /// be.
     double consensusStepSize = 1;
+    /// For each value of a gradient: to encode it with any error feedback, and to add one decoded message.
+    CodecFlops flopsPerValue = {};
 
     /// For Reduce: the elements of the two sums that stand for a bucket.
     std::function<std::pair<std::int64_t, std::int64_t>(const BucketRange&)> sumsOf = {};
+    /// For Reduce: a rank's work on a bucket, instead of `flopsPerValue`.
+    std::function<CodecFlops(const BucketRange&)> flopsOf = {};
     /// What a rank does with values it doesn't send. Empty: error feedback if `copiesKept`, else nothing.
     std::function<std::unique_ptr<Residual>(const RunSpec&)> makeResidual = {};
     /// A rank's compressor. Empty: one that works with the codec.

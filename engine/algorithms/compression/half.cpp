@@ -7,10 +7,8 @@ namespace rondo {
 
 void HalfCodec::encode(std::span<const float> values, Random&, std::vector<std::byte>& out) const {
     out.resize(values.size() * 2);
-    for (std::size_t i = 0; i < values.size(); ++i) {
-        const std::uint16_t half = halfOf(values[i]);
-        std::memcpy(out.data() + 2 * i, &half, 2);
-    }
+    const std::span bytes(out);
+    for (std::size_t i = 0; i < values.size(); ++i) store(bytes, 2 * i, halfOf(values[i]));
 }
 
 void HalfCodec::add(std::span<const std::byte> bytes, std::span<float> into) const {
@@ -20,7 +18,9 @@ void HalfCodec::add(std::span<const std::byte> bytes, std::span<float> into) con
 }
 
 CompressionMethod compressionMethod(const Fp16Compression&) {
-    return {.route = CompressedRoute::Chunks, .codec = std::make_unique<HalfCodec>()};
+    return {.route = CompressedRoute::Chunks,
+            .codec = std::make_unique<HalfCodec>(),
+            .flopsPerValue = {.encode = 240, .decode = 45}};
 }
 
 }  // namespace rondo

@@ -24,6 +24,20 @@ std::int64_t rankFor(const TensorRange& tensor, std::int64_t rank) {
     return n > 1 && m > 1 && r * (n + m) < n * m ? r : 0;
 }
 
+/// Encoding takes three products with a factor, and decoding one.
+CodecFlops flopsOfBucket(const BucketRange& bucket, std::int64_t rank) {
+    constexpr double kPerProduct = 18;  // for each value and unit of rank
+    constexpr CodecFlops kPerValue{.encode = 125, .decode = 15};
+    CodecFlops flops;
+    for (const TensorRange& tensor : bucket.tensors) {
+        const auto values = static_cast<double>(tensor.rows * tensor.columns);
+        const double product = kPerProduct * static_cast<double>(rankFor(tensor, rank));
+        flops.encode += values * (kPerValue.encode + 3 * product);
+        flops.decode += values * (kPerValue.decode + product);
+    }
+    return flops;
+}
+
 /// Takes views of the next so many elements.
 class Slicer {
   public:
@@ -97,6 +111,10 @@ void PowerSgd::allReduce(Communicator& comm, Values gradient, Bucket bucket, Col
     if (spec_.errorFeedback) std::copy(all.begin(), all.end(), part.error.begin());
     ringAllReduce(comm, second, traits);
     decode(part, first, second, all);
+}
+
+CodecFlops PowerSgd::flopsOf(Bucket bucket, int /*ranks*/) const {
+    return flopsOfBucket(buckets_[bucket.index()], spec_.rank);
 }
 
 void PowerSgd::makeFirst(const Part& part, std::span<const float> all, std::span<float> first) {
@@ -203,6 +221,7 @@ CompressionMethod compressionMethod(const PowerSgdCompression& settings) {
                 const auto [first, second] = PowerSgd::sumsOf(bucket, settings.rank);
                 return std::pair(first, second);
             },
+        .flopsOf = [settings](const BucketRange& bucket) { return flopsOfBucket(bucket, settings.rank); },
         .makeCompressor = [settings](const RunSpec& spec,
                                      const std::vector<BucketRange>& buckets) -> std::unique_ptr<Compressor> {
             return std::make_unique<PowerSgd>(settings, static_cast<std::uint64_t>(spec.seed), buckets);

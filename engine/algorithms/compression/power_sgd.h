@@ -17,6 +17,7 @@ class PowerSgd final : public Compressor {
   public:
     PowerSgd(const PowerSgdCompression& spec, std::uint64_t seed, const std::vector<BucketRange>& buckets);
     void allReduce(Communicator& comm, Values gradient, Bucket bucket, CollectiveTraits traits) override;
+    CodecFlops flopsOf(Bucket bucket, int ranks) const override;
     Parcel encode(Values gradient, int part, Tag tag) override;
     /// Q is and must be the same at all ranks.
     void save(RankState& into) const override;

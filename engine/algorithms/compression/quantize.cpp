@@ -141,7 +141,8 @@ CompressionMethod compressionMethod(const QuantizeCompression& settings) {
     const auto squaredLevels = static_cast<double>(codec->levels() * codec->levels());
     return {.route = CompressedRoute::Chunks,
             .codec = std::move(codec),
-            .consensusStepSize = squaredLevels / (squaredLevels + 9)};
+            .consensusStepSize = squaredLevels / (squaredLevels + 9),
+            .flopsPerValue = {.encode = 670, .decode = 200}};
 }
 
 }  // namespace rondo

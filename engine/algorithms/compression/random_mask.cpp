@@ -80,7 +80,8 @@ CompressionMethod compressionMethod(const RandomMaskCompression& settings) {
             .codec = std::make_unique<RandomMaskCodec>(settings.density, !settings.errorFeedback),
             .copiesKept = settings.errorFeedback ? 1 : 0,
             // A value is sent every 1/density steps, and must not overshoot in between.
-            .consensusStepSize = settings.density * (1 + settings.density) / 2};
+            .consensusStepSize = settings.density * (1 + settings.density) / 2,
+            .flopsPerValue = {.encode = 350, .decode = 130}};
 }
 
 }  // namespace rondo

@@ -64,7 +64,8 @@ CompressionMethod compressionMethod(const SignCompression& settings) {
     return {.route = CompressedRoute::Gather,
             .codec = std::make_unique<SignCodec>(),
             .copiesKept = settings.errorFeedback ? 1 : 0,
-            .consensusStepSize = 0.3};
+            .consensusStepSize = 0.3,
+            .flopsPerValue = {.encode = 270, .decode = 65}};
 }
 
 }  // namespace rondo

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/federated/mask_talk.h"
 #include "engine/algorithms/federated/masked_round.h"
@@ -91,18 +92,23 @@ double gflopPerSample(const ModelPlan& model) {
     return flops / 1e9;
 }
 
+double gflopOfEncoding(const RunSpec& spec, const ModelPlan& model) {
+    return spec.cluster.compressionCost.value_or(0) *
+           messageFlops(spec.compression, model.trainedParameters()).encode / 1e9;
+}
+
 std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,
                                     std::span<const std::int64_t> samples) {
     const std::int64_t parameters = model.trainedParameters(), cohort = chosenPerRound(*clientsOf(spec)),
                        epochs = traitsOf(spec).localEpochs;
-    const double gflop = gflopPerSample(model),
+    const double gflop = gflopPerSample(model), encoding = gflopOfEncoding(spec, model),
                  down = static_cast<double>(messagesEachWay(spec) * parameters) * 4,
                  up = static_cast<double>(uploadBytes(spec, parameters));
     const MaskTalk before = talkBefore(spec, cohort), after = talkAfter(spec, cohort);
     std::vector<ClientLoad> loads;
     for (const std::int64_t own : samples) {
         const std::int64_t processed = epochs > 0 ? own * epochs : std::min(own, spec.batch);
-        loads.push_back({gflop * static_cast<double>(processed), down, up, before, after});
+        loads.push_back({gflop * static_cast<double>(processed) + encoding, down, up, before, after});
     }
     return loads;
 }

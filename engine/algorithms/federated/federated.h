@@ -58,5 +58,7 @@ std::int64_t roundsUntil(const RunSpec& spec, std::int64_t samples, std::int64_t
 
 /// Of the forward and the backward pass.
 double gflopPerSample(const ModelPlan& model);
+/// A client's modelled work to compress its update. The server decodes and aggregates in no time.
+double gflopOfEncoding(const RunSpec& spec, const ModelPlan& model);
 
 }  // namespace rondo

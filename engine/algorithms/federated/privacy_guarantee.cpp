@@ -89,6 +89,7 @@ std::vector<AccountingRule> accountingRules() {
         {"privacy.",
          "kind=dp added_by clipping_norm noise_multiplier delta max_epsilon secure_aggregation secure_mode"},
         {"cluster.", "device_gflops memory_gb shaped paced medium_gbit_per_s clients_on_workers"},
+        {"cluster.", "pass_overhead_ms compression_cost"},
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
         {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
         {"cluster.groups.", "size latency_us gbit_per_s"},
@@ -97,7 +98,7 @@ std::vector<AccountingRule> accountingRules() {
          "kind fraction gflops down_mbit_per_s up_mbit_per_s joules_per_gflop joules_per_mb available "
          "dropout "
          "broken"},
-        {"cluster.times.", "forward_ms backward_input_ms backward_weight_ms update_ms message_ms"},
+        {"cluster.times.", "forward_ms backward_input_ms backward_weight_ms update_ms message_ms samples"},
         {"cluster.times.layers.", "forward_ms backward_input_ms backward_weight_ms"},
         {"faults.", "kind worker peer at_step factor"},
         {"stop.", "steps rounds"},

@@ -161,6 +161,15 @@ PartCosts::PartCosts(const RunSpec& spec, const ModelPlan& model, const StagePla
 }
 
 PartCosts::Passes PartCosts::of(int part, Rank rank, std::int64_t samples, bool frozen) const {
+    Passes passes = withoutOverhead(part, rank, samples, frozen);
+    if (!spec_.cluster.passOverheadMs || !stagesOf(spec_)) return passes;
+    const Picoseconds overhead = picosecondsOf(*spec_.cluster.passOverheadMs * 1e-3 / costs_.speedOf(rank));
+    for (Picoseconds* pass : {&passes.forward, &passes.backwardInput, &passes.backwardWeight})
+        if (pass->count() > 0) *pass += overhead;
+    return passes;
+}
+
+PartCosts::Passes PartCosts::withoutOverhead(int part, Rank rank, std::int64_t samples, bool frozen) const {
     const TimesSpec& times = spec_.cluster.times;
     const double speed = costs_.speedOf(rank);
     if (costs_.typedIn()) {

@@ -75,6 +75,8 @@ class PartCosts {
     Picoseconds update(Rank rank, std::int64_t parameters) const;
 
   private:
+    Passes withoutOverhead(int part, Rank rank, std::int64_t samples, bool frozen) const;
+
     const RunSpec& spec_;
     const ModelPlan& model_;
     const StagePlan& plan_;

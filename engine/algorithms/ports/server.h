@@ -53,6 +53,8 @@ class Server {
     /// One optimiser update of the shard with a gradient of the same size (empty if weights are only
     /// counted), at `factor` times the learning rate of `step`.
     virtual void update(std::span<const float> gradient, std::int64_t step, double factor) = 0;
+    /// Spends the modelled time of decoding a push (CodecFlops).
+    virtual void decompress(double flops) = 0;
     virtual double learningRate(std::int64_t step) const = 0;
     /// Records that a gradient of `worker` was used `updates` updates after the parameters it was computed
     /// with.

@@ -26,6 +26,8 @@ class Worker {
     virtual void endStep() = 0;
     /// Runs a blocking exchange with other ranks and records its time as synchronisation.
     virtual void synchronise(FunctionRef<void(Communicator&)> exchange) = 0;
+    /// Spends the modelled time of encoding or decoding (CodecFlops). The work itself is part of an exchange.
+    virtual void compress(double /*flops*/) {}
 };
 
 /// A worker that holds a replica of the whole model and trains on its slice of each global batch.

@@ -103,7 +103,7 @@ void FaultPlan::goOn(const std::vector<FaultHappened>& happened, Picoseconds now
 }
 
 std::optional<Picoseconds> FaultPlan::Entry::end() const {
-    if (!fault.forSeconds) return std::nullopt;
+    if (!fault.forSeconds || fault.kind == FaultKind::Kill) return std::nullopt;
     return *begin + picosecondsOf(*fault.forSeconds);
 }
 

@@ -312,8 +312,12 @@ void CoordinatedRun::carryOut(RunContext& shared) {
     std::erase_if(shared.spares,
                   [&](MemberId member) { return std::ranges::count(first.workers, member) > 0; });
     const auto hasCheckpoint = [this] { return resumed_ || (files_ && !files_->latest().empty()); };
-    const auto followClass = [this] { class_->follow(world_->totals().stepsCompleted()); };
-    while (world_->carryOut(followClass) != World::Outcome::Ended) {
+    const auto meanwhile = [&] {
+        class_->follow(world_->totals().stepsCompleted());
+        const auto isDue = [now = clock_->now()](Picoseconds due) { return due <= now; };
+        for (auto due = std::erase_if(shared.replacementsDue, isDue); due > 0; --due) pool_.replaceMember();
+    };
+    while (world_->carryOut(meanwhile) != World::Outcome::Ended) {
         world_->interrupt(hasCheckpoint());
         if (world_->lostPart() && (hasCheckpoint() || !world_->hadOutage())) {
             goBack(shared);

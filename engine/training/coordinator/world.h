@@ -92,6 +92,7 @@ struct RunContext {
     std::vector<MemberId> joined = {};              ///< members that wait for a place
     std::vector<MemberId> spares = {};              ///< members that the first world did not need
     LatestWeights latest = {};
+    std::vector<Picoseconds> replacementsDue = {};  ///< when to start a process for each killed worker
     int stallsInARow = 0;  ///< worlds that a dead link has ended since the last completed step
 };
 

@@ -187,6 +187,11 @@ void World::takeKilled(Member& member, Rank rank, const KilledByFault& killed) {
     if (!grants_->isAllowed(rank, killed.first))
         return lose(member, " reported being killed at a step it has not reached");
     member.killed = true;
+    const auto fault = std::ranges::find_if(spec_.faults, [&](const FaultSpec& one) {
+        return one.kind == FaultKind::Kill && one.worker == rank.value && one.forSeconds;
+    });
+    if (fault != spec_.faults.end())
+        run_.replacementsDue.push_back(run_.clock.now() + picosecondsOf(fault->forSeconds.value_or(0)));
     grants_->leaves(rank);
     if (overlapsServerSteps(spec_))
         leaveCheckpoints(rank);

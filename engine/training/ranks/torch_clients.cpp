@@ -236,6 +236,8 @@ Compressor& TorchClients::prepareCompressor() {
 }
 
 const OutgoingUpdate& TorchClients::answer(Tag tag, const RoundTerms& round, const MaskingClient* keys) {
+    if (const double gflop = gflopOfEncoding(spec_, replica_.plan()); gflop > 0 && spec_.cluster.paced)
+        timed(Phase::Compress, gflop, [] {});
     Compressor* const compressor = compresses_ ? &prepareCompressor() : nullptr;
     const CompressionTally before = compressor ? compressor->tally() : CompressionTally{};
     outgoing_.emplace(OutgoingUpdate{.sender = client_,

@@ -206,6 +206,16 @@ void TorchServer::update(std::span<const float> gradient, std::int64_t step, dou
     });
 }
 
+void TorchServer::decompress(double flops) {
+    const Picoseconds modelled = shared_.costs.compression(rank_, flops);
+    if (modelled.count() == 0 || !hasModelledCompute(shared_.spec)) return;
+    const auto guarded = guard();
+    lane_.span(Phase::Compress, [&] {
+        shared_.runtime.charge(modelled);
+        if (shared_.spec.cluster.paced) pacer_.pace(shared_.runtime.now(), modelled);
+    });
+}
+
 void TorchServer::change(FunctionRef<void(std::span<float>)> rule) {
     const auto guarded = guard();
     ++updates_;

@@ -44,6 +44,7 @@ class TorchServer final : public Server {
     void await(FunctionRef<void(Communicator&)> receive) override;
     void answer(FunctionRef<void(Communicator&)> send) override;
     void update(std::span<const float> gradient, std::int64_t step, double factor) override;
+    void decompress(double flops) override;
     double learningRate(std::int64_t step) const override { return shared_.rates.at(step); }
     void noteStaleness(Rank worker, std::int64_t updates) override;
     void noteAnswer(Rank worker, std::int64_t updates) override;

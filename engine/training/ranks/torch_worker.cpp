@@ -222,6 +222,12 @@ void TorchWorker::reportStep(Step step) {
     shared_.reporter.endStep(*this, step, sent);
 }
 
+void TorchWorker::compress(double flops) {
+    const Picoseconds modelled = shared_.costs.compression(rank_, flops);
+    if (modelled.count() == 0 || !hasModelledCompute(shared_.spec)) return;
+    compute_.span(Phase::Compress, [&] { charge(shared_.runtime.now(), modelled); });
+}
+
 void TorchWorker::charge(Picoseconds begin, Picoseconds modelled) {
     const double slowness = shared_.faults.slowness(rank_, begin);
     const auto stretched = [&](Picoseconds time, double factor) {

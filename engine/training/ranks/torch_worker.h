@@ -41,6 +41,7 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     Step step() const override { return step_; }
     bool beginStep() override;
     void synchronise(FunctionRef<void(Communicator&)> exchange) override;
+    void compress(double flops) override;
 
     const Replica* model() override { return replica_.get(); }
     std::span<const float> ownWeights() override {

@@ -118,6 +118,7 @@ RunSpec withTimes(RunSpec spec, const MeasuredLayers& measured) {
     TimesSpec& times = spec.cluster.times;
     times.forwardMs = times.backwardInputMs = times.backwardWeightMs = std::nullopt;
     times.layers = measured.times;
+    times.samples = measured.samples;
     return spec;
 }
 

@@ -33,7 +33,8 @@ Conclusions oneConclusion() {
     return Conclusions(boost::json::parse(R"({"measure": ["test_accuracy"], "why": "Because",
         "controls": [{"path": "n", "values": [1, 2]}],
         "conclusions": [{"text": "B wins, with {{@b.test_accuracy}}.",
-                         "claims": ["@b.test_accuracy > @a.test_accuracy"]}]})"));
+                         "claims": ["@b.test_accuracy > @a.test_accuracy"]}]})"),
+                       {});
 }
 
 }  // namespace
@@ -84,9 +85,43 @@ class TestAnswer : public QObject {
         QCOMPARE(answer({TestAccuracy}, runs),
                  "Over 2 seeds, test accuracy is 70–85% with a and 80–90% with b. The ranges overlap, so any "
                  "difference may be chance.");
-        runs[0].outcome.repeats = {run("", {{TestAccuracy, 0.1}}, {.diverged = true}).outcome};
-        QCOMPARE(conclusions.wordings(runs).at(2),
-                 "B wins, with 80%. Training diverges with a for 1 of 2 seeds.");
+    }
+
+    void aRunThatHasNotLearnt_getsNoConclusion_unlessTheTextIsAboutThat() {
+        const Conclusions aboutFailure(boost::json::parse(R"({"measure": ["test_accuracy"],
+            "controls": [{"path": "n", "values": [1, 2]}],
+            "conclusions": [{"text": "A collapses after {{@a.steps}} steps.", "failing": ["a"]}]})"),
+                                       {});
+        for (const RunEnding ending : {RunEnding{.diverged = true}, RunEnding{.learntNothing = true}}) {
+            std::vector runs{run("a", {{TestAccuracy, 0.1}, {Steps, 7}}, ending),
+                             run("b", {{TestAccuracy, 0.8}})};
+            QVERIFY(oneConclusion().wordings(runs).empty());
+            QVERIFY(oneConclusion().refute("Because",
+                                           std::vector<std::optional<RunOutcome>>{runs[0].outcome, {}}));
+            QCOMPARE(aboutFailure.wordings(runs).at(0), "A collapses after 7 steps.");
+            runs[1].outcome.repeats = {run("", {{TestAccuracy, 0.1}}, ending).outcome};
+            QVERIFY(aboutFailure.wordings(runs).empty());
+        }
+    }
+
+    void aConclusion_needsTheExamplesOwnSettings() {
+        const ExampleQuestion question =
+            *loadQuestion(test::sourcePath("resources/runs/pipeline-gpipe.json"));
+        const Conclusions& conclusions = Conclusions::of(question);
+        const auto concludes = [&](const RunSpec& settings) {
+            std::vector runs{run("a", {{Bubble, 0.2}, {Activations, 8}}),
+                             run("b", {{Bubble, 0.2}, {Activations, 4}})};
+            for (std::size_t i = 0; i < runs.size(); ++i)
+                runs[i].outcome.spec =
+                    *question.with(settings, question.controls[0], question.controls[0].values[i]);
+            return !conclusions.wordings(runs).empty();
+        };
+        RunSpec settings = *question.with(question.baseline, question.controls[1], 16);
+        settings.name = "Mine";
+        ++settings.seed;
+        QVERIFY(concludes(settings));
+        settings.batch *= 2;
+        QVERIFY(!concludes(settings));
     }
 
     void onlyResults_refuteTheExplanation() {
@@ -99,7 +134,8 @@ class TestAnswer : public QObject {
 
     void anExampleWithOtherAlternatives_hasNoConclusion() {
         ExampleQuestion question = *loadQuestion(test::sourcePath("resources/runs/break-sum.json"));
-        const std::vector runs{run("a", {{TestAccuracy, 0.3}}), run("b", {{TestAccuracy, 0.9}})};
+        std::vector runs{run("a", {{TestAccuracy, 0.3}}), run("b", {{TestAccuracy, 0.9}})};
+        runs[0].outcome.spec = runs[1].outcome.spec = question.baseline;
         QVERIFY(!Conclusions::of(question).wordings(runs).empty());
         question.controls.front().values = {true, false};
         QVERIFY(Conclusions::of(question).wordings(runs).empty());

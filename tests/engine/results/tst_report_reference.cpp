@@ -216,7 +216,8 @@ std::vector<Section> sections() {
               "Backward passes: gradients with respect to the weights."},
              {"phases.RANK.synchronise", "number", "s",
               "Communication, such as an all-reduce or a push and pull, including the waits within it."},
-             {"phases.RANK.update", "number", "s", "Optimiser steps."},
+             {"phases.RANK.update", "number", "s",
+              "Optimiser steps, and the simulated time of encoding and decoding gradients."},
              {"phases.RANK.recompute", "number", "s", "Activation recomputation."},
              {"phases.RANK.evaluate", "number", "s", "Evaluation on the test set."},
              {"phases.RANK.wait", "number", "s",
@@ -229,7 +230,8 @@ std::vector<Section> sections() {
          {
              {"bottleneck", "object", "", "What limits the speed of the run."},
              {"bottleneck.kind", "string", "",
-              "`worker`, `link`, `server`, `latency`, `bubble`, `cpu`, `data` or `none`."},
+              "`worker`, `link`, `server`, `latency`, `bubble`, `cpu`, `data`, `compression`, "
+              "`pass_overhead` or `none`."},
              {"bottleneck.rank", "integer", "", "The straggler, or the rank with the slow link.",
               "null if no single rank is the cause"},
              {"bottleneck.fraction", "number", "0 to 1",

@@ -366,7 +366,8 @@ void ExampleAnswers::wordAnswer() {
             all.push_back({control.phraseOf(control.values[i]), *outcome});
     if (const auto before = seededOutcomeOf(reference_))
         answer_ = ChangeOutcome::of(*now, *before, question(), hidesAttack_);
-    const std::vector<std::string> conclusion = Conclusions::of(question()).wordings(all);
+    std::vector<std::string> conclusion = Conclusions::of(question()).wordings(all);
+    if (std::string idle = idleControlAnswer(question(), all); !idle.empty()) conclusion = {std::move(idle)};
     if (!conclusion.empty() && isAlternative(now->spec)) {
         answer_.wordings.clear();
         for (const std::string& wording : conclusion) answer_.wordings << QString::fromStdString(wording);

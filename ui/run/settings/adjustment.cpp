@@ -161,6 +161,25 @@ void giveClientsTheirProcesses(RunSpec& next, const std::string& path) {
         next.workers = std::clamp<std::int64_t>(processesForClients(next), 1, RunLimits::workers);
 }
 
+/// Machines with an older Rondo would refuse costs that only a simulation needs.
+void keepSimulatedCostsFromClass(const RunSpec& before, RunSpec& next) {
+    if (next.runOn == RunOn::Lab)
+        next.cluster.passOverheadMs = next.cluster.compressionCost = std::nullopt;
+    else if (before.runOn == RunOn::Lab && !next.cluster.compressionCost)
+        next.cluster.compressionCost = 1;
+}
+
+/// The first time that a user types is that of the present batch or micro-batch.
+void tieTimesToSamples(const RunSpec& before, RunSpec& next, const std::string& path) {
+    TimesSpec& times = next.cluster.times;
+    const TimesSpec& old = before.cluster.times;
+    if (!isWithin(path, "cluster.times") || path == "cluster.times.samples" || serves(next)) return;
+    if (!times.ofStages() && times.layers.empty()) return times.samples.reset();
+    const std::int64_t microBatches = stagesOf(next) ? stagesOf(next)->microBatches : 1;
+    if (!old.ofStages() && old.layers.empty() && !times.samples && microBatches > 0)
+        times.samples = std::max<std::int64_t>(1, next.batch / microBatches);
+}
+
 }  // namespace
 
 RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
@@ -170,6 +189,8 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     continuePipeline(old, next);
     switchModelSize(before, next);
     keepClassMachines(before, next);
+    keepSimulatedCostsFromClass(before, next);
+    tieTimesToSamples(before, next, path);
     giveClientsTheirProcesses(next, path);
     constexpr int kMaxRemedies = 24;  // remedies that undo each other must not loop
     CheckedSpec now(next);

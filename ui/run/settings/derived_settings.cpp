@@ -60,11 +60,12 @@ RunSpec baselineOf(const ResolvedRun& run) {
     TimesSpec& times = alone.cluster.times;
     // The given times are those of one micro-batch on one worker, or in one layer.
     const auto microBatches = static_cast<double>(stagesOf(spec) ? stagesOf(spec)->microBatches : 1);
+    const double batchFactor = times.samples ? 1 : microBatches * replicas;
     for (auto* time : {&times.forwardMs, &times.backwardInputMs, &times.backwardWeightMs})
-        if (*time) **time *= microBatches * static_cast<double>(spec.workers);
+        if (*time) **time *= batchFactor * static_cast<double>(spec.workers) / replicas;
     for (LayerTimesSpec& layer : times.layers)
         for (double* time : {&layer.forwardMs, &layer.backwardInputMs, &layer.backwardWeightMs})
-            *time *= microBatches * replicas;
+            *time *= batchFactor;
     times.messageMs.reset();
     StopSpec& stop = alone.stop;
     if (stop.rounds) *stop.rounds *= traitsOf(spec).stepsPerRound;

@@ -71,7 +71,9 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
         return "Clients get their speeds, links and dropouts from “Client devices” under Cluster.";
     if (path == "cluster.shaped" && spec.runOn != RunOn::Processes && spec.runOn != RunOn::Lab)
         return "Applies only to processes on this PC and to a class.";
-    const bool ofDevice = path == "cluster.device_gflops" || genericPath(path) == "cluster.overrides.*.speed";
+    const bool ofDevice = path == "cluster.device_gflops" || path == "cluster.pass_overhead_ms" ||
+                          path == "cluster.compression_cost" ||
+                          genericPath(path) == "cluster.overrides.*.speed";
     if (path == "cluster.paced" && (spec.runOn != RunOn::Processes || serves(spec)))
         return "Applies only to processes that train on this PC.";
     if ((fixedTimes || ofDevice) && !hasModelledCompute(spec))
@@ -95,6 +97,8 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
                                                      "model.start_from",
                                                      "model.megabytes",
                                                      "cluster.device_gflops",
+                                                     "cluster.pass_overhead_ms",
+                                                     "cluster.compression_cost",
                                                      "cluster.link",
                                                      "cluster.server_link",
                                                      "cluster.medium_gbit_per_s",

@@ -38,6 +38,7 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .why = text("why"),
             .lesson = text("lesson"),
             .next = text("next"),
+            .partOf = text("part_of"),
             .formula = entry[QLatin1String("formula")].toBool(true)};
 }
 

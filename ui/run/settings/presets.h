@@ -26,6 +26,8 @@ struct Preset {
     QString why = {};     ///< explains the answer
     QString lesson = {};  ///< the name of the lesson that explains it; may be empty
     QString next = {};    ///< the name of the built-in example to try next; may be empty
+    QString partOf =
+        {};  ///< the name of the example that covers it and that Home lists instead; may be empty
     bool formula = true;  ///< shows the formula of a step below the network
     Problems problems = {};
 

@@ -75,6 +75,16 @@ void letComputeDominate(const ResolvedRun& before, RunSpec& next) {
     if (gflops < next.cluster.deviceGflops) next.cluster.deviceGflops = roundedDownToOneDigit(gflops);
 }
 
+/// A pass costs about as much extra as one more sample, so that very small micro-batches are slow.
+void addPassOverhead(const ResolvedRun& before, RunSpec& next) {
+    const ResolvedRun run = before.with(next);
+    if (!hasModelledTimes(next) || next.cluster.times.given() || next.cluster.passOverheadMs ||
+        !validate(run).empty())
+        return;
+    const double flops = run.model().forwardFlops() / (meshOf(next).pipeline * meshOf(next).tensor);
+    next.cluster.passOverheadMs = roundedDownToOneDigit(flops / next.cluster.deviceGflops / 1e6);
+}
+
 void preparePipeline(const ResolvedRun& before, RunSpec& next) {
     constexpr std::int64_t kMinBatch = 160;  // divides the default data, so that all steps take equally long
     if (const auto* mesh = std::get_if<HybridAlgorithm>(&next.algorithm))
@@ -86,6 +96,7 @@ void preparePipeline(const ResolvedRun& before, RunSpec& next) {
     next.compression = NoCompression{};
     chooseBalancedModel(before, next);
     letComputeDominate(before, next);
+    addPassOverhead(before, next);
 }
 
 /// Plain SGD has no state, so stage 1 would have nothing to shard.
@@ -147,6 +158,7 @@ AlgorithmSpec algorithmFor(Strategy strategy, const RunSpec& now) {
 void applyStrategyDefaults(const ResolvedRun& before, RunSpec& next) {
     const Strategy strategy = strategyOf(next);
     if (strategy == strategyOf(before.spec())) return;
+    if (!stagesOf(next) || strategy == Strategy::LargeModel) next.cluster.passOverheadMs.reset();
     if (strategy == Strategy::LargeModel) return enterLargeModel(next);
     if (strategyOf(before.spec()) == Strategy::LargeModel) {
         leaveLargeModel(next);
@@ -170,6 +182,7 @@ RunSpec newExperiment() {
     spec.workers = kNewWorkers;
     spec.model = MlpModel{.hidden = {64}};
     spec.cluster.deviceGflops = 1;  // compute and transfers both show on the timeline
+    spec.cluster.compressionCost = 1;
     spec.stop.steps = kNewSteps;
     spec.evaluateEvery = kNewEvaluateEvery;
     return spec;

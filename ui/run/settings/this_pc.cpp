@@ -47,9 +47,10 @@ void stretchTime(RunSpec& spec, double factor) {
         if constexpr (requires { link.downGbitPerS; }) scale(1 / factor, link.downGbitPerS);
     };
     TimesSpec& times = cluster.times;
-    if (!times.ofStages() && times.layers.empty()) scale(1 / factor, cluster.deviceGflops);
+    if ((!times.ofStages() && times.layers.empty()) || chargesCompression(spec))
+        scale(1 / factor, cluster.deviceGflops);
     scale(factor, times.forwardMs, times.backwardInputMs, times.backwardWeightMs, times.updateMs,
-          times.messageMs, spec.stop.seconds);
+          times.messageMs, cluster.passOverheadMs, spec.stop.seconds);
     for (LayerTimesSpec& layer : times.layers)
         scale(factor, layer.forwardMs, layer.backwardInputMs, layer.backwardWeightMs);
     for (FaultSpec& fault : spec.faults) scale(factor, fault.atSecond, fault.forSeconds);

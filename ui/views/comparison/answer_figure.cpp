@@ -60,6 +60,7 @@ void wordDemoAnswer(AnswerFigure& figure, const Preset& demo, const AnswerColumn
     }
     const Conclusions& conclusions = Conclusions::of(question);
     std::vector<std::string> wordings = conclusions.wordings(runs);
+    if (std::string idle = idleControlAnswer(question, runs); !idle.empty()) wordings = {std::move(idle)};
     if (wordings.empty()) wordings = answerWordings(question.measure, extremesOf(runs, question.measure));
     for (const std::string& wording : wordings) figure.wordings << QString::fromStdString(wording);
     if (runs.size() > 1 && !conclusions.refute(demo.why.toStdString(), outcomes)) figure.why = demo.why;
@@ -118,9 +119,11 @@ void addOtherColumns(AnswerFigure& figure, const ExampleControl& second, const A
         if (i != grid.column) chart.chosen.reset();
         figure.seriesNames << names.value(static_cast<qsizetype>(i));
     }
-    const QString scope = scopeOfSentence(second, second.values.at(grid.column),
-                                          names.value(static_cast<qsizetype>(grid.column)));
-    for (QString& wording : figure.wordings) wording += scope;
+    const QString name = names.value(static_cast<qsizetype>(grid.column)), spaced = name.simplified();
+    const QString scope = scopeOfSentence(second, second.values.at(grid.column), name);
+    // A bare number in the sentence could be any other.
+    for (QString& wording : figure.wordings)
+        if (!spaced.contains(' ') || !wording.simplified().contains(' ' + spaced)) wording += scope;
     if (becomesAxis) transpose(figure);
 }
 

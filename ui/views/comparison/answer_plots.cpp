@@ -213,11 +213,13 @@ class AnswerPlots {
     QRectF paintBarNames(const QRectF& box) const {
         const QRectF area = barsAreaIn(box);
         const double pitch = rowOf(area, 0, 0).height();
-        const QFontMetricsF metrics(pitch < 1.3 * lineHeight() ? captionFont(theme_) : titleFont(theme_));
         const auto headingOf = [this](std::size_t series) {
             return figure_.series.size() > 1 ? tr("%1: %2").arg(figure_.seriesTitle, nameOfSeries(series))
                                              : QString();
         };
+        QFont bold = pitch < 1.3 * lineHeight() ? captionFont(theme_) : titleFont(theme_);
+        bold.setWeight(QFont::DemiBold);
+        const QFontMetricsF metrics(bold);
         double width = metrics.horizontalAdvance(figure_.entriesTitle);
         for (const QString& name : first_.names) width = std::max(width, metrics.horizontalAdvance(name));
         for (std::size_t series = 0; series < figure_.series.size(); ++series)

@@ -109,6 +109,9 @@ RunSpec raceSpec(const RunSpec& base, const RaceSettings& settings, ScheduleChoi
     times.backwardInputMs = settings.backwardInputMs;
     times.backwardWeightMs = settings.backwardWeightMs;
     times.messageMs = settings.messageMs;
+    if (const std::int64_t microBatches = stagesOf(spec)->microBatches;
+        microBatches > 0 && spec.batch % microBatches == 0)
+        times.samples = spec.batch / microBatches;
     return spec;
 }
 

@@ -29,7 +29,7 @@ void stackColumn(const PhaseTimes& times, std::int64_t ns, int height, std::vect
     std::int64_t sum = 0;
     int filled = 0;
     for (const Phase phase : {Preprocess, Partition, Load, Forward, Recompute, BackwardInput, BackwardWeight,
-                              Update, Other, Evaluate, Synchronise, Wait}) {
+                              Compress, Update, Other, Evaluate, Synchronise, Wait}) {
         sum += times[static_cast<std::size_t>(phase)];
         const double fraction = std::min(1.0, static_cast<double>(sum) / static_cast<double>(ns));
         const int reached = static_cast<int>(std::lround(fraction * height));

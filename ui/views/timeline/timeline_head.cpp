@@ -71,7 +71,7 @@ std::vector<Swatch> TimelineHead::legend() const {
     };
     if (hasCpuLanes(*scene_.store)) swatches.push_back({tr("GPU waits for CPU"), scene_.theme.mutedText});
     // A narrow legend leaves out the last entries first.
-    add({Forward, Recompute, BackwardInput, BackwardWeight, Update, Other, Synchronise, Wait, Load,
+    add({Forward, Recompute, BackwardInput, BackwardWeight, Compress, Update, Other, Synchronise, Wait, Load,
          Evaluate});
     stages_.addSwatches(swatches);
     add({Preprocess, Partition});
