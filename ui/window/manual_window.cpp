@@ -25,6 +25,11 @@ QString manualPage(const QString& path) {
                : ManualWindow::tr("# Manual\n\nThe page `%1` is missing.").arg(path);
 }
 
+QString manualAnchorOf(const QString& heading) {
+    static const QRegularExpression kPunctuation(R"([^\w -])");
+    return heading.toLower().remove(kPunctuation).replace(' ', '-');
+}
+
 }  // namespace
 
 ManualWindow::ManualWindow(const QString& folder, QWidget* parent)
@@ -122,12 +127,15 @@ void ManualWindow::showPage() {
 
 void ManualWindow::follow(const QUrl& link) {
     if (link.scheme() == "https") return void(QDesktopServices::openUrl(link));
+    showSection(link.path(), link.fragment());
+}
+
+void ManualWindow::showSection(const QString& file, const QString& heading) {
     for (int row = 0; row < pages_->count(); ++row)
-        if (pages_->item(row)->data(kPageFileRole) == link.path()) pages_->setCurrentRow(row);
-    static const QRegularExpression kPunctuation(R"([^\w -])");
+        if (pages_->item(row)->data(kPageFileRole) == file) pages_->setCurrentRow(row);
     for (QTextBlock block = text_->document()->begin(); block.isValid(); block = block.next()) {
         if (block.blockFormat().headingLevel() == 0 ||
-            block.text().toLower().remove(kPunctuation).replace(' ', '-') != link.fragment())
+            manualAnchorOf(block.text()) != manualAnchorOf(heading))
             continue;
         text_->moveCursor(QTextCursor::End);  // so that scrolling back leaves the heading at the top
         return text_->setTextCursor(QTextCursor(block));

@@ -17,6 +17,8 @@ class ManualWindow final : public Themed<QDialog> {
     Q_OBJECT
   public:
     ManualWindow(const QString& folder, QWidget* parent);
+    /// `heading` is the text of a heading on that page, or its anchor.
+    void showSection(const QString& file, const QString& heading);
 
   protected:
     void themeChanged() override;

@@ -92,7 +92,8 @@ void TopologyMenu::choose(const Topology& topology) {
 
 PresetsMenu::PresetsMenu(const QString& folder, QWidget* parent) : QMenu(tr("E&xamples"), parent) {
     setToolTipsVisible(true);
-    const std::vector<Preset> presets = findPresets(folder);
+    std::vector<Preset> presets = findPresets(folder);
+    std::erase_if(presets, [](const Preset& preset) { return !preset.partOf.isEmpty(); });
     for (const std::string_view name : kGroups) {
         const QString group = QString::fromUtf8(name.data(), static_cast<qsizetype>(name.size()));
         QMenu* menu = nullptr;

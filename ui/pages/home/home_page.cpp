@@ -22,6 +22,7 @@ std::vector<Preset> examplesOnHome(const QString& resources) {
     std::ranges::move(findPresets(resources + QStringLiteral("/runs")), std::back_inserter(all));
     std::ranges::move(findClusterExamples(resources), std::back_inserter(all));
     std::ranges::move(ownCodeExamples(resources), std::back_inserter(all));
+    std::erase_if(all, [](const Preset& preset) { return !preset.partOf.isEmpty(); });
     return all;
 }
 
@@ -133,6 +134,8 @@ void HomePage::makeResults() {
     applyTheme(*results_);
     connect(results_, &SearchResults::presetChosen, this, &HomePage::choose);
     connect(results_, &SearchResults::lessonChosen, this, &HomePage::lessonChosen);
+    connect(results_, &SearchResults::exerciseChosen, this, &HomePage::exerciseChosen);
+    connect(results_, &SearchResults::sectionChosen, this, &HomePage::sectionChosen);
     connect(results_, &SearchResults::termChosen, this, &HomePage::termChosen);
     connect(results_, &SearchResults::querySuggested, this, [this](const QString& query) {
         setSearch(query);

@@ -19,7 +19,7 @@ class Hero;
 class SearchResults;
 
 /// The first page: one main action, the next lessons of the course, and the examples by topic. While there is
-/// a search query, it shows the matching examples, lessons and glossary entries instead.
+/// a search query, it shows the matches instead.
 class HomePage final : public Themed<QScrollArea> {
     Q_OBJECT
   public:
@@ -48,6 +48,9 @@ class HomePage final : public Themed<QScrollArea> {
     void recentChosen(const QString& file);
     /// A search result: open the glossary at the entry with this name.
     void termChosen(const QString& name);
+    void exerciseChosen(const QString& name);
+    /// A search result: open this page of the manual at this heading.
+    void sectionChosen(const QString& file, const QString& heading);
     /// The user picked a suggested query, which the search field should show.
     void searchSuggested(const QString& query);
 

@@ -13,7 +13,7 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kMaxTermHits = 3;
+constexpr int kMaxTermHits = 3, kMaxSectionHits = 3;
 
 Glossary glossaryForSearch(const QString& resources) {
     auto glossary = Glossary::read((resources + QStringLiteral("/glossary.md")).toStdString());
@@ -38,7 +38,9 @@ QString howToOpen(const QString& query) {
 
 SearchResults::SearchResults(const QString& resources, const std::vector<Preset>& presets,
                              const Course& course, QWidget* parent)
-    : Themed(parent), index_(presets, course.lessons(), glossaryForSearch(resources)) {
+    : Themed(parent),
+      index_(presets, course.lessons(), exercises_, glossaryForSearch(resources),
+             manualSections(resources + QStringLiteral("/manual"))) {
     const QStringList queries{
         tr("All-reduce"), tr("Straggler"), tr("1F1B"),        tr("Tensor parallelism"),
         tr("FedAvg"),     tr("Non-IID"),   tr("Compression"), tr("Differential privacy")};
@@ -56,11 +58,17 @@ SearchResults::SearchResults(const QString& resources, const std::vector<Preset>
     for (int i = 0; i < kMaxTermHits; ++i) terms_->add({});
     connect(terms_, &CardGrid::chosen, this,
             [this](std::size_t index) { Q_EMIT termChosen(terms_->card(index).content().title); });
+    sectionsHeading_ = styledLabel(tr("Manual"), TextStyle::Heading, this);
+    sections_ = new CardGrid(tr("Matching sections of the manual"), kMaxSectionHits, this);
+    for (int i = 0; i < kMaxSectionHits; ++i) sections_->add({});
+    connect(sections_, &CardGrid::chosen, this, [this](std::size_t index) {
+        Q_EMIT sectionChosen(foundSections_[index]->file, foundSections_[index]->heading);
+    });
 
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins({});
-    for (QWidget* part :
-         std::initializer_list<QWidget*>{heading_, advice_, suggestions_, hits_, termsHeading_, terms_})
+    for (QWidget* part : std::initializer_list<QWidget*>{heading_, advice_, suggestions_, hits_,
+                                                         termsHeading_, terms_, sectionsHeading_, sections_})
         column->addWidget(part);
 }
 
@@ -75,19 +83,27 @@ void SearchResults::addHits(const QString& resources, const std::vector<Preset>&
     for (std::size_t i = 0; i < course.lessons().size(); ++i)
         connect(&hits_->add(foundLessonContent(course, i, resources)), &Card::clicked, this,
                 [this, file = course.lessons()[i].file] { Q_EMIT lessonChosen(file); });
+    for (const Exercise& exercise : exercises_)
+        connect(
+            &hits_->add(
+                {QString::fromStdString(exercise.title), tr("Programming exercise %1").arg(exercise.number),
+                 [] { return std::optional(ThumbnailSubject{QStringLiteral("scripts/neighbours")}); }}),
+            &Card::clicked, this,
+            [this, name = QString::fromStdString(exercise.name)] { Q_EMIT exerciseChosen(name); });
 }
 
 void SearchResults::themeChanged() {
     layout()->setSpacing(theme().space(3));
-    termsHeading_->setContentsMargins(0, theme().space(3), 0, 0);
+    for (QLabel* heading : {termsHeading_, sectionsHeading_})
+        heading->setContentsMargins(0, theme().space(3), 0, 0);
 }
 
 void SearchResults::setQuery(const QString& query) {
     constexpr int kMaxQuoted = 40;
-    const std::vector<std::size_t> found = index_.find(query);
+    const auto [found, arePartial] = index_.find(query);
     const QString quoted = query.size() > kMaxQuoted ? query.left(kMaxQuoted) + QStringLiteral("…") : query;
-    heading_->setText(found.empty() ? tr("No example or lesson matches “%1”").arg(quoted)
-                                    : tr("Examples and lessons for “%1”").arg(quoted));
+    const QString heading = arePartial ? tr("Closest matches for “%1”") : tr("Examples and lessons for “%1”");
+    heading_->setText((found.empty() ? tr("No example or lesson matches “%1”") : heading).arg(quoted));
     hits_->showOnly(found);
     hits_->setVisible(!found.empty());
     const QString howTo = howToOpen(query);
@@ -96,7 +112,25 @@ void SearchResults::setQuery(const QString& query) {
                                      : howTo);
     advice_->setVisible(found.empty() || !howTo.isEmpty());
     suggestions_->setVisible(found.empty() && howTo.isEmpty());
-    showTerms(query, found.empty());
+    prefersTerm_ = arePartial && index_.isTerm(query);
+    showTerms(query, arePartial);
+    showSections(query);
+}
+
+void SearchResults::showSections(const QString& query) {
+    foundSections_ = index_.findSections(query);
+    std::vector<std::size_t> shown;
+    for (const ManualSection* section : foundSections_) {
+        if (shown.size() == kMaxSectionHits) break;
+        const bool isPage = section->heading == section->page;
+        sections_->card(shown.size())
+            .setContent(
+                {section->heading, isPage ? tr("A page of the manual") : tr("In “%1”").arg(section->page)});
+        shown.push_back(shown.size());
+    }
+    sections_->showOnly(shown);
+    sections_->setVisible(!shown.empty());
+    sectionsHeading_->setVisible(!shown.empty());
 }
 
 void SearchResults::showTerms(const QString& query, bool inFull) {
@@ -114,7 +148,10 @@ void SearchResults::showTerms(const QString& query, bool inFull) {
 }
 
 Card* SearchResults::bestHit() const {
-    return hits_->first() ? hits_->first() : terms_->first();
+    if (prefersTerm_) return terms_->first();
+    for (const CardGrid* grid : {hits_, terms_, sections_})
+        if (grid->first()) return grid->first();
+    return nullptr;
 }
 
 }  // namespace rondo::ui

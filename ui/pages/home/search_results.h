@@ -15,8 +15,8 @@ class Card;
 class CardGrid;
 class ChipRow;
 
-/// The examples, lessons and glossary entries that match a query. If no example or lesson matches, it says so
-/// and suggests other queries.
+/// The examples, lessons, exercises, glossary entries and sections of the manual that match a query. If no
+/// example, lesson or exercise matches, it says so and suggests other queries.
 class SearchResults final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -29,6 +29,8 @@ class SearchResults final : public Themed<QWidget> {
   Q_SIGNALS:
     void presetChosen(const rondo::ui::Preset& preset);
     void lessonChosen(const QString& file);
+    void exerciseChosen(const QString& name);
+    void sectionChosen(const QString& file, const QString& heading);
     void termChosen(const QString& name);
     void querySuggested(const QString& query);
 
@@ -36,7 +38,9 @@ class SearchResults final : public Themed<QWidget> {
     void themeChanged() override;
     void addHits(const QString& resources, const std::vector<Preset>& presets, const Course& course);
     void showTerms(const QString& query, bool inFull);
+    void showSections(const QString& query);
 
+    const std::vector<Exercise> exercises_ = builtInExercises();
     const SearchIndex index_;
     QLabel* heading_;
     QLabel* advice_;
@@ -44,6 +48,10 @@ class SearchResults final : public Themed<QWidget> {
     CardGrid* hits_;
     QLabel* termsHeading_;
     CardGrid* terms_;
+    QLabel* sectionsHeading_;
+    CardGrid* sections_;
+    std::vector<const ManualSection*> foundSections_;
+    bool prefersTerm_ = false;  ///< the query is a glossary entry, and matches everything else only in part
 };
 
 }  // namespace rondo::ui

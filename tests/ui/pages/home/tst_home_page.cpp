@@ -26,9 +26,13 @@ class TestHomePage final : public QObject {
     Q_OBJECT
     QMap<QString, LessonProgress> progress_;
     std::unique_ptr<HomePage> home_;
-    const std::vector<Preset> presets_ = findPresets(kResources + "/runs"),
-                              clusters_ = findClusterExamples(kResources);
+    const std::vector<Preset> presets_ = listedPresets(), clusters_ = findClusterExamples(kResources);
 
+    static std::vector<Preset> listedPresets() {
+        std::vector<Preset> presets = findPresets(kResources + "/runs");
+        std::erase_if(presets, [](const Preset& preset) { return !preset.partOf.isEmpty(); });
+        return presets;
+    }
     ProgressOf progressOf() {
         return [this](const LessonEntry& lesson) { return progress_.value(lesson.name); };
     }
@@ -176,7 +180,7 @@ class TestHomePage final : public QObject {
                                           {"gradient synchronization", "Parameter server"},
                                           {"gradient sync", "Parameter server vs. ring"},
                                           {"summing gradients without a server", "Ring all-reduce"},
-                                          {"1f1b", "Interleaved 1F1B"},
+                                          {"1f1b", "Pipeline schedules"},
                                           {"batch normalization", "Batch norm vs. group norm"}})
             QTest::newRow(term) << title;
     }
@@ -185,6 +189,40 @@ class TestHomePage final : public QObject {
         QFETCH(QString, title);
         home_->setSearch(QTest::currentDataTag());
         QVERIFY2(titles().mid(0, 10).contains(title), qPrintable(titles().join(", ")));
+    }
+
+    void aQuery_needNotMatchWordForWord() {
+        for (const auto& [query, title] : {std::pair{"elastic model training", "Elastic training"},
+                                           {"asynchronous gradient descent", "Asynchronous SGD"},
+                                           {"profiling", "Profiler trace"},
+                                           {"mixture of experts", "Expert parallelism"},
+                                           {"servers and rings", "Parameter server vs. ring"},
+                                           {"how does powersgd save money", "PowerSGD"}}) {
+            home_->setSearch(query);
+            QVERIFY2(titles().mid(0, 2).contains(title), qPrintable(query + (": " + titles().join(", "))));
+        }
+    }
+
+    void aMergedExample_isFoundInTheOneThatCoversIt() {
+        const std::vector<Preset> all = findPresets(kResources + "/runs");
+        for (const Preset& merged : all) {
+            if (merged.partOf.isEmpty()) continue;
+            const auto covering =
+                std::ranges::find(presets_, kResources + "/runs/" + merged.partOf + ".json", &Preset::file);
+            QVERIFY2(covering != presets_.end(), qPrintable(merged.partOf));
+            home_->setSearch(merged.title);
+            QVERIFY2(titles().mid(0, 5).contains(covering->title), qPrintable(merged.title));
+        }
+    }
+
+    void exercisesAndTheManual_areSearchedToo() {
+        QSignalSpy exercise(home_.get(), &HomePage::exerciseChosen),
+            section(home_.get(), &HomePage::sectionChosen);
+        home_->setSearch("exercise broadcast");
+        QVERIFY(home_->openFirstHit() && exercise.size() == 1 && exercise[0][0] == "broadcast");
+        home_->setSearch("recovering from a lost worker");
+        click(*home_, "Recovering from a lost worker");
+        QVERIFY(section.size() == 1 && section[0][0] == "checkpoints-and-recordings.md");
     }
 
     void everyTitle_isItsOwnFirstHit() {
@@ -208,8 +246,7 @@ class TestHomePage final : public QObject {
 
     void searchWithoutExamples_offersTheGlossaryAndOtherQueries() {
         home_->setSearch("label leakage");
-        QCOMPARE(cardsOf(*home_).size(), 1);
-        QVERIFY(cardsOf(*home_)[0]->content().title == "Label leakage");
+        QVERIFY(titles().contains("Label leakage") && titles().contains("Gradient inversion"));
         QSignalSpy term(home_.get(), &HomePage::termChosen),
             suggested(home_.get(), &HomePage::searchSuggested);
         QVERIFY(home_->openFirstHit());
@@ -237,7 +274,7 @@ class TestHomePage final : public QObject {
         QSignalSpy chosen(home_.get(), &HomePage::presetChosen);
         press(Qt::Key_Return);
         QCOMPARE(chosen.size(), 1);
-        QCOMPARE(chosen[0][0].value<Preset>().title, "PipeDream");
+        QCOMPARE(chosen[0][0].value<Preset>().title, "Frozen layers");
         QWidget* focused = QApplication::focusWidget();
         QCOMPARE(focused->visibleRegion().boundingRect(), focused->rect());
     }
