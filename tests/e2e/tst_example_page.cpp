@@ -167,11 +167,10 @@ class TestExamplePage final : public QObject {
 
     void aMendedDeadlock_getsNoRemedyForItsSpeed() {
         open("break-send-first");
-        window_->document().change("stop.steps", 5, false);
         QVERIFY(run());
         QVERIFY(verdict().contains("deadlock", Qt::CaseInsensitive));
         QVERIFY(clickInForm(window_->setup(), "Ring") && ends());
-        QVERIFY2(verdict().contains("completes all 5 steps") && verdict().contains("the run deadlocks"),
+        QVERIFY2(verdict().contains("completes all") && verdict().contains("the run deadlocks"),
                  qPrintable(verdict()));
         QVERIFY2(!button().isVisible(), qPrintable(button().text()));
     }

@@ -181,6 +181,9 @@ class TestRunsInARoom : public QObject {
     void everyPreset_runsInARoom_orIsRefusedWithTheReason() {
         // Settings that only a modelled cluster can have.
         const QMap<QString, QString> refusals{{"break-send-first", "algorithm.collective: send_first"},
+                                              {"context-parallel", "use simulated"},
+                                              {"elastic", "kill is permanent"},
+                                              {"expert-parallel", "use simulated"},
                                               {"large-gpt3", "use simulated"},
                                               {"large-llama3", "use simulated"},
                                               {"thousand-workers", "model.weights: shape_only"}};

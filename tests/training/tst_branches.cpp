@@ -155,7 +155,8 @@ class TestBranches : public QObject {
     }
 
     void changesAndLostState_areNotices() {
-        const Made child = branch(record(parentWith({kTopK})), kFork, {"optimizer.learning_rate=0.01"}, {2});
+        const Made child = branch(record(parentWith({kTopK, "cluster.compression_cost=1"})), kFork,
+                                  {"optimizer.learning_rate=0.01"}, {2});
         const std::vector<std::string>& notices = child.result.report.notices;
         QCOMPARE(notices.size(), std::size_t{2});
         VERIFY_FACTS(notices[0], "…kill=2, optimizer.learning_rate=0.01.");

@@ -25,7 +25,8 @@ using Saved = std::shared_ptr<const Checkpoint>;
 RunSpec specWith(const QStringList& changes) {
     boost::json::value settings = boost::json::parse(R"({"run_on": "simulated", "workers": 3, "batch": 8,
         "data": {"kind": "moons", "train": 96, "test": 20}, "model": {"kind": "mlp", "hidden": [5]},
-        "optimizer": {"kind": "sgd", "learning_rate": 0.05}, "stop": {"steps": 8}})");
+        "optimizer": {"kind": "sgd", "learning_rate": 0.05}, "stop": {"steps": 8},
+        "cluster": {"compression_cost": 1}})");
     for (const QString& change : changes) settings = withAssignment(settings, change.toStdString()).value();
     return runSpecFrom(settings).value();
 }
@@ -157,7 +158,7 @@ class TestResumeNotices : public QObject {
         RunSpec longer = saved->spec;
         longer.stop = {.steps = 10};
         const Report resumed = reportOf(longer, {.resume = saved}), whole = reportOf(longer, {});
-        QCOMPARE(noticesOf(resumed), std::string());
+        QCOMPARE(noticesOf(resumed), noticesOf(whole));
         QCOMPARE(resumed.seconds, whole.seconds);
         compareClosely(*resumed.updateL2, *whole.updateL2, 1e-4,
                        "update_l2");  // processors round differently

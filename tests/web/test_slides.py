@@ -81,8 +81,8 @@ class Slides(unittest.TestCase):
         said = self.narration("pipeline-gpipe", "algorithm.micro_batches=6", "batch=96")
         self.assertEqual([line.split(":")[0] for line in said if ":" in line[:15]], ["Fill", "Fill", "Steady state", "Drain"])
         self.assertLessEqual(len(said), 8)
-        # A forward pass takes 1 ms and a backward pass 2 ms, so stage 0 idles for 3 · (1 + 2) ms.
-        self.assertIn("idle for 9 ms", " ".join(said))
+        # For 16 samples, a forward pass takes 4 ms and a backward pass 8 ms, so stage 0 idles for 3 · (4 + 8) ms.
+        self.assertIn("idle for 36 ms", " ".join(said))
         self.assertRegex(said[-1], r"33% of a step.*\(p − 1\) / \(m \+ p − 1\) = 33% for p = 4, m = 6")
         self.assertTrue(all("Stage 3" in picture and "fc1" not in picture for picture in self.pictures))
 

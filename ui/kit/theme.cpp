@@ -123,8 +123,9 @@ QColor Theme::colourOf(Phase phase) const {
             return evaluate;
         case Phase::Wait:
             return wait;
-        case Phase::Compress:
-        case Phase::Other:  // scripts, traces and simulations have no spans of evaluations
+        case Phase::Compress:  // between computation and communication
+            return mixed(evaluate, communication, 0.15);
+        case Phase::Other:  // scripts and traces have no evaluations
             return mixed(evaluate, panel, 0.1);
     }
     return mutedText;

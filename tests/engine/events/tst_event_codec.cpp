@@ -101,7 +101,7 @@ class TestEventCodec : public QObject {
         QTest::newRow("varint=eleven bytes")
             << QList<int>{10, 0, 0, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1}
             << "more than 64 bits";
-        QTest::newRow("phase=12") << QList<int>{7, 0, 0, 0, 0, 12, 0, 0, 0, 0, 0} << "out of range";
+        QTest::newRow("phase=13") << QList<int>{7, 0, 0, 0, 0, 13, 0, 0, 0, 0, 0} << "out of range";
         QTest::newRow("bool=2") << QList<int>{7, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0} << "out of range";
         QTest::newRow("text=4GB") << QList<int>{1, 0, 0, 0, 0, 0, 255, 255, 255, 255, 15, 'a'}
                                   << "longer than";

@@ -366,7 +366,7 @@ class TestWindowFrame final : public QObject {
         SKIP_UNLESS_ROW("projector");
         QFETCH(QString, theme);
         window_->setTheme(Theme::byName(theme));
-        for (const char* example : {"Local epochs", "Parameter server vs. ring"}) {
+        for (const char* example : {"Pipeline schedules", "Parameter server vs. ring"}) {
             test::chooseExample(*window_, example);
             for (const QSize size : {QSize(1366, 768), QSize(1920, 1080)}) {
                 window_->resize(size);

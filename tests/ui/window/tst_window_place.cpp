@@ -49,7 +49,7 @@ class tst_window_place final : public QObject {
         auto window = folder_->open(false);
         window->setTheme(Theme::byName(theme));
         window->show();
-        test::chooseExample(*window, "Local epochs");  // the longest hint
+        test::chooseExample(*window, "Pipeline schedules");  // a long hint and many alternatives
         const QSize least = window->minimumSizeHint();
         QString widgets;
         for (const QWidget* one : window->findChildren<QWidget*>()) {

@@ -174,6 +174,7 @@ class TestStageTable final : public QObject {
         RunSpec timed = pipeline();
         timed.cluster.times.layers.resize(6);
         for (auto& layer : timed.cluster.times.layers) layer = {1, 2, 3};
+        timed.cluster.times.samples = timed.batch / stagesOf(timed)->microBatches;
         QFile json(folder.filePath("timed.json"));
         QVERIFY(json.open(QIODevice::WriteOnly));
         json.write(QByteArray::fromStdString(prettyPrint(toJson(timed))));
