@@ -2,7 +2,9 @@
 // those runs. resources/runs/README.md describes the `checks` of an example. By default, only the
 // alternatives of the featured examples are trained.
 #include <QDir>
+#include <QTemporaryFile>
 #include <QTest>
+#include <boost/json/serialize.hpp>
 #include <set>
 
 #include "engine/data/data_files.h"
@@ -15,6 +17,7 @@
 #include "engine/training/serving_run/serving_run.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
+#include "tests/support/programs/programs.h"
 #include "tests/support/runs/chosen_seed.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -58,9 +61,27 @@ Report serve(const RunSpec& spec) {
     return runServing(spec, control, sink, {.source = dataOnce}).report;
 }
 
+/// Only a host can kill and replace its workers' processes.
+Report trainWithProcessFaults(const RunSpec& spec) {
+    QTemporaryFile settings;
+    if (!settings.open()) throw std::runtime_error("no temporary file");
+    settings.write(json::serialize(toStandardJson(spec)).c_str());
+    settings.flush();
+    const Outcome outcome = execute({"run", settings.fileName(), "--json"});
+    std::optional<Report> report = readReport(outcome.out.toStdString());
+    if (!report) throw std::runtime_error(outcome.err.toStdString());
+    return *std::move(report);
+}
+
+Report reportOf(const RunSpec& spec) {
+    if (serves(spec)) return serve(spec);
+    if (ranksAreProcesses(spec) && !spec.faults.empty()) return trainWithProcessFaults(spec);
+    return train(spec).report;
+}
+
 /// Its metrics are those of a lesson, and a few that only an example's texts state.
 CheckedRun trainOrServe(const RunSpec& spec, bool quantises) {
-    const Report report = serves(spec) ? serve(spec) : train(spec).report;
+    const Report report = reportOf(spec);
     const ResolvedRun run = resolveRun(spec);
     json::object metrics = metricsOf(run, toJson(report)).as_object();
     metrics["uplink_bytes"] = uplinkBytes(report);

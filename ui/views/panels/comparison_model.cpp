@@ -117,7 +117,7 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     const auto value = figure(run, column);
     if (!value) return isToTarget(column) && !run.accuracy.empty() ? tr("never") : kNoFigure;
     const auto metric = metricInColumn(column);
-    const QString text = metric ? run.textOf(*metric) : figureText(column, *value);
+    QString text = metric ? run.textOf(*metric) : figureText(column, *value);
     if (!clientsOf(run.spec)) return text;
     if (metric == Metric::StepSeconds) return tr("%1 per round").arg(text);
     const bool countsRounds = metric == Metric::Steps || column == StepsToTarget;

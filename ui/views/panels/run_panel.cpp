@@ -42,7 +42,8 @@ void RunPanel::chooseDirection() {
     if (widths_.stacks && 3 * height() > 2 * width()) return stack(*row_, *column_);
     row_->setDirection(QBoxLayout::LeftToRight);
     // On the projector, an example's question leaves the panel less than its usual width.
-    column_->setFixedWidth(std::min(theme().fontPixels * widths_.words, width() * 3 / 5));
+    const int maxWidth = widths_.stacks ? width() / 2 : width() * 3 / 5;
+    column_->setFixedWidth(std::min(theme().fontPixels * widths_.words, maxWidth));
 }
 
 void RunPanel::themeChanged() {
