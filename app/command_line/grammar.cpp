@@ -664,8 +664,13 @@ void addClasses(Grammar& cli) {
              "Wait for the host to start, and stay for later classes with the same code")
         ->excludes("--no-reconnect");
     cli.option("--port N", worker.port,
-               "The port on which other workers connect to this one, for a firewall. Default: any free port")
+               "The port on which other workers connect to this one, for a firewall. Default: the class's "
+               "port, or any free one")
         ->check(CLI::Range(0, 65535))
+        ->excludes("--relay");
+    cli.option("--tunnel PORT", worker.tunnelledPort,
+               "The address of --join is a tunnel to a class on this port. Workers still connect directly")
+        ->check(CLI::Range(1, 65535))
         ->excludes("--relay");
     cli.option("--give-up SECONDS", worker.giveUpSeconds,
                "Exit once the host has been out of reach for this long")
@@ -723,7 +728,6 @@ void addTools(Grammar& cli) {
     auto& launcher =
         cli.command<StartWorkersOptions>("start-workers", "Start workers over SSH for the desktop");
     cli.option("--join URL", launcher.addresses, "An address of the host. Can be repeated")->required();
-    cli.option("--ssh COMMAND", launcher.ssh, "The SSH command");
     cli.command<ForkServerOptions>("fork-server", "Fork a worker for each name on standard input");
     cli.command<EngineOptions>("engine", "Train for the desktop: reads commands and writes events");
 }

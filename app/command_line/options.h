@@ -114,7 +114,6 @@ struct HostOptions {
 /// Starts workers for the window (engine/training/messages/launch_status.h).
 struct StartWorkersOptions {
     std::vector<std::string> addresses;  ///< of the host
-    std::string ssh = "ssh";
 };
 /// For the program that has started this one.
 struct ParentOptions {
@@ -128,8 +127,9 @@ struct WorkerOptions {
     bool once = false, quiet = false;
     ParentOptions parent = {};
     bool wait = false;
-    int port = 0;  ///< for other ranks; 0: any free one
+    int port = 0;  ///< for other ranks; 0 to choose one
     std::optional<int> giveUpSeconds = {};
+    int tunnelledPort = 0;  ///< the class's port if `join` is a tunnel to it
 };
 /// Forks workers for the process that has started this one (app/room/fork_server.h).
 struct ForkServerOptions {};

@@ -11,7 +11,7 @@
 
 #include "app/command_line/jobs_command.h"
 #include "app/command_line/preset_lookup.h"
-#include "app/ssh/ssh_connection.h"
+#include "app/ssh/ssh_helper.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/result.h"
 #include "engine/base/terminal.h"
@@ -46,7 +46,7 @@ int parseAndCarryOut(int argc, char** argv) {
 }  // namespace
 
 int runProgram(int argc, char** argv) {
-    if (const auto code = runAsAskpass(argc, argv)) return *code;
+    if (const auto code = runAsSshHelper(argc, argv)) return *code;
     guardStandardStreams();
     explainFullMemory();
     signal(SIGXFSZ, SIG_IGN);  // a write beyond the file size limit then fails with an error that is reported

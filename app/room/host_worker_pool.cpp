@@ -6,6 +6,7 @@
 #include <cmath>
 #include <csignal>
 
+#include "app/room/rank_endpoint.h"
 #include "app/room/rank_transport.h"
 #include "engine/base/version.h"
 #include "engine/comm/gloo/sockets.h"
@@ -285,12 +286,25 @@ std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) 
     return std::nullopt;
 }
 
+void HostWorkerPool::orderWorkers(const std::vector<std::string>& names) {
+    const std::lock_guard lock(mutex_);
+    positions_.clear();
+    for (const std::string& name : names) positions_.emplace(name, positions_.size());
+}
+
 std::vector<MemberId> HostWorkerPool::workers() {
     std::vector<MemberId> ids;
     auto roster = host_.roster();
     // Local processes join in any order, but worker-1 should be worker 1.
     if (local_)
         std::ranges::sort(roster, {}, [](const auto& one) { return std::pair(one.name.size(), one.name); });
+    {
+        const std::lock_guard lock(mutex_);
+        std::ranges::stable_sort(roster, {}, [this](const net::MemberInfo& member) {
+            const auto listed = positions_.find(member.name);
+            return listed == positions_.end() ? positions_.size() : listed->second;
+        });
+    }
     for (const net::MemberInfo& member : roster)
         if (isReady(member) && isFit(member)) ids.push_back(member.member);
     for (const MemberId member : downloading()) std::erase(ids, member);
@@ -350,29 +364,16 @@ std::string HostWorkerPool::nameOf(MemberId member) {
 
 void HostWorkerPool::addPeers(std::span<const MemberId> members, std::span<BeginWorld> world,
                               FunctionRef<bool(int, int)> connects) {
-    struct Place {
-        std::string address;
-        std::uint16_t port = 0;
-        std::string host;  ///< this computer's address as seen from there; empty: the rank is in this process
-        /// Where `from` connects to this rank; empty if it doesn't listen.
-        std::string addressFrom(const Place& from) const {
-            return port == 0 ? "" : host.empty() && !from.host.empty() ? from.host : address;
-        }
-    };
     const auto roster = host_.roster();
-    std::vector<Place> places;
+    const RankEndpoint here{.address = ownAddress_, .offered = net::ownAddresses(), .port = listener_.port()};
+    std::vector<RankEndpoint> places;
     for (const MemberId member : members) {
-        Place place{ownAddress_, listener_.port(), ""};
-        for (const net::MemberInfo& info : roster)
-            if (info.member == member) place = {info.address, info.peerPort, info.reachedAt};
-        places.push_back(std::move(place));
+        const auto info = std::ranges::find(roster, member, &net::MemberInfo::member);
+        places.push_back(info == roster.end() ? here : RankEndpoint::of(*info));
     }
     for (std::size_t i = 0; i < world.size(); ++i) {
-        world[i].ranksHere =
-            static_cast<std::int32_t>(std::count_if(places.begin(), places.end(), [&](const Place& place) {
-                return place.address == places[i].address ||
-                       (isLoopback(place.address) && isLoopback(places[i].address));
-            }));
+        world[i].ranksHere = static_cast<std::int32_t>(std::ranges::count_if(
+            places, [&](const RankEndpoint& other) { return other.sharesComputerWith(places[i]); }));
         if (store_) world[i].glooStore = ":" + std::to_string(store_->port());
     }
     const auto relayed = [this] {
@@ -385,7 +386,7 @@ void HostWorkerPool::addPeers(std::span<const MemberId> members, std::span<Begin
             const std::string key = freshKey();
             const bool direct = !relayed.contains(std::minmax(members[a], members[b]));
             const auto addPeer = [&](std::size_t to, std::size_t of, bool dials) {
-                world[to].peers.push_back({world[of].rank, direct ? places[of].addressFrom(places[to]) : "",
+                world[to].peers.push_back({world[of].rank, direct ? places[of].addressesFor(places[to]) : "",
                                            places[of].port, key, dials});
             };
             addPeer(a, b, false);

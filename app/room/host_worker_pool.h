@@ -48,6 +48,9 @@ class HostWorkerPool final : public WorkerPool {
     /// Whether the member can work in the expected run, as far as its announcement tells. Any thread.
     bool isFit(const net::MemberInfo& member) { return !whyUnfit(member); }
 
+    /// See Room::orderWorkers. Any thread.
+    void orderWorkers(const std::vector<std::string>& names);
+
     /// The scope of a run: while it lives, messages of members are taken to be about this run. One at a time.
     class [[nodiscard]] Run {
       public:
@@ -160,6 +163,7 @@ class HostWorkerPool final : public WorkerPool {
     std::mutex mutex_;
     WorldNumbers numbers_;
     RunSpec expected_;
+    std::map<std::string, std::size_t> positions_;  ///< in the list of machines, by a member's name
     struct MemberTraffic {
         std::int64_t seen = 0, reported = 0;  ///< bytes, as the host and the member count them
         std::optional<int> shownPercent;

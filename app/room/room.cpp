@@ -64,6 +64,7 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
         .progressed = [this](MemberId member,
                              const net::Progress& progress) { pool_->progressed(member, progress); },
         .beat = [this] { pool_->beat(*relay_); },
+        .placeChanged = options_.placeChanged,
     };
     host_ = std::make_unique<net::Host>(io_, options_.host, handlers);
     relay_.emplace(io_, net::Relay::Options{}, [host = host_.get()](Rank rank, const net::Relayed& relayed) {

@@ -22,6 +22,7 @@ class Room {
         std::shared_ptr<const GlooStore> gloo;        ///< ranks connect by this store; null: over WebSockets
         bool viewers = false;                         ///< viewers may join with the same code
         std::function<void(const std::string&)> log;  ///< any thread
+        std::function<void(const net::HostPlace&)> placeChanged;  ///< on the host's thread; may be null
         /// Gets RespondentsChanged, VoteCast and PhonesChanged, which neither viewers nor recordings may
         /// have. May be null.
         EventSink* votes = nullptr;
@@ -52,7 +53,9 @@ class Room {
     /// The workers that startLocal() has started.
     std::vector<pid_t> localProcesses() const;
 
-    /// Carries out a run with the members that joined first.
+    /// Members with these names get the first ranks, in this order. The others follow as they have joined.
+    void orderWorkers(const std::vector<std::string>& names) { pool_->orderWorkers(names); }
+    /// Carries out a run with the first members.
     TrainingResult train(const RunSpec& spec, RunControl& control, const TrainingOptions& options = {});
     /// Trains in this process, with the invited phones as its clients. `spec` comes from withPhones().
     TrainingResult trainWithPhones(const RunSpec& spec, RunControl& control, TrainingOptions options);

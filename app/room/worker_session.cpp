@@ -17,6 +17,7 @@
 #include "engine/training/ranks/step_reporter.h"
 #include "engine/training/tensors/machine.h"
 #include "net/data/link_monitor.h"
+#include "net/membership/host_place.h"
 
 namespace rondo::cli {
 
@@ -88,10 +89,29 @@ bool isEnd(const RankReport& report) {
            std::holds_alternative<StateAtEnd>(report);
 }
 
-/// Where other ranks connect to this one. Empty, all addresses; if the host is reached over the loopback, all
-/// ranks are on this computer, and only the loopback is open.
-std::string peerAddress(const net::Url& host) {
-    return isLoopback(host.host) ? ownAddressTowards(host.host, host.port) : std::string();
+/// If the host is on the loopback, all ranks are on this computer, and only the loopback is opened for them.
+bool listensOnLoopback(const WorkerSession::Options& options) {
+    return options.tunnelledPort == 0 && isLoopback(options.url.host);
+}
+
+std::unique_ptr<net::PeerListener> listenForPeers(const WorkerSession::Options& options, std::uint16_t port) {
+    const net::Url& host = options.url;
+    const std::string address = listensOnLoopback(options) ? ownAddressTowards(host.host, host.port) : "";
+    return std::make_unique<net::PeerListener>(
+        net::PeerListener::Options{.address = address, .port = port, .secure = host.secure});
+}
+
+/// Prefers the class's port, which is the one that an administrator opens in a firewall. On the host's own
+/// computer, that would keep the host from restarting.
+std::unique_ptr<net::PeerListener> listenOnSuitablePort(const WorkerSession::Options& options) {
+    const bool tunnelled = options.tunnelledPort != 0;
+    if (options.byRelayOnly || (!tunnelled && isOwnAddress(options.url.host)))
+        return listenForPeers(options, 0);
+    try {
+        return listenForPeers(options, tunnelled ? options.tunnelledPort : options.url.port);
+    } catch (const std::runtime_error&) {
+        return listenForPeers(options, 0);
+    }
 }
 
 std::string withCapability(std::string software, std::string_view capability) {
@@ -107,8 +127,7 @@ class WorkerSession::Session {
     Session(net::IoThread& io, const WorkerSession::Options& options, WorkerSession::Identity& identity)
         : options_(options),
           identity_(identity),
-          listener_(net::PeerListener::Options{
-              .address = peerAddress(options.url), .port = options.peerPort, .secure = options.url.secure}),
+          listener_(options.peerPort != 0 ? listenForPeers(options, options.peerPort) : nullptr),
           rank_({.tell =
                      [this](std::uint32_t generation, RankReport report) {
                          sendReport(report, generation);
@@ -151,6 +170,13 @@ class WorkerSession::Session {
     void leave() { member_.leave("left"); }
 
   private:
+    /// A worker that is still waiting for its host holds no port, unless the user has named one.
+    net::PeerListener& listener() {
+        std::call_once(listening_, [this] {
+            if (!listener_) listener_ = listenOnSuitablePort(options_);
+        });
+        return *listener_;
+    }
     net::MemberOptions memberOptions() const {
         net::MemberOptions member;
         member.url = options_.url;
@@ -191,7 +217,7 @@ class WorkerSession::Session {
             links_ = std::move(links);
             linksGeneration_ = world.generation;
         };
-        return connectRank({listener_, options_.url.host, relay(), options_.byRelayOnly, events_,
+        return connectRank({listener(), options_.url.host, relay(), options_.byRelayOnly, events_,
                             [this] { return hostProgress_.load(); }, connected},
                            world, std::move(now), std::move(stop));
     }
@@ -287,6 +313,8 @@ class WorkerSession::Session {
         hostUndoesSteps_ = Announcement(welcome.software).has(kStepUndoCapability);
         hostFollowsProgress_ = Announcement(welcome.software).has(kProgressCapability) &&
                                Announcement(options_.software).has(kProgressCapability);
+        hostReadsAddresses_ = Announcement(welcome.software).has(kAddressesCapability) &&
+                              Announcement(options_.software).has(kAddressesCapability);
         hostHasServerCopy_ = Announcement(welcome.software).has(kServerCopyCapability);
         {
             const std::lock_guard lock(mutex_);
@@ -315,7 +343,7 @@ class WorkerSession::Session {
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return joined_ || end_; });
         // With a relay, a loopback address may be a tunnel to another computer.
-        const bool sameComputer = !options_.byRelayOnly &&
+        const bool sameComputer = !options_.byRelayOnly && options_.tunnelledPort == 0 &&
                                   (options_.url.host == "localhost" || options_.url.host.starts_with("127."));
         while (!end_ && !sameComputer && !member_.clock())
             changed_.wait_for(lock, std::chrono::milliseconds(50), [&] { return end_.has_value(); });
@@ -324,11 +352,16 @@ class WorkerSession::Session {
         net::Ready ready;
         ready.cores = static_cast<unsigned>(std::min(platform::usableCores(), 65535));
         ready.gflops = *identity_.gflops;
-        ready.peerPort = options_.byRelayOnly ? 0 : listener_.port();
+        ready.peerPort = options_.byRelayOnly ? 0 : listener().port();
+        if (hostReadsAddresses_ && !options_.byRelayOnly && !listensOnLoopback(options_)) {
+            ready.addresses = net::ownAddresses();
+            ready.addresses.resize(std::min(ready.addresses.size(), net::Ready::kMaxAddresses));
+        }
         ready.software =
             options_.ownData ? withCapability(options_.software, kLocalDataCapability) : options_.software;
         if (options_.software == Announcement::own())
             ready.software = withCapability(ready.software, kProbeCapability);
+        if (options_.tunnelledPort != 0) ready.software = withCapability(ready.software, kTunnelCapability);
         member_.send(ready);
     }
 
@@ -367,7 +400,8 @@ class WorkerSession::Session {
             for (PeerPlace& peer : world->peers) peer.host.clear();
         probe_ = std::jthread([this, world = std::move(*world)](const std::stop_token& stop) {
             try {
-                connectProbe(listener_, relay(), world, stop, [](const ProbeRank& own) { followProbe(own); });
+                connectProbe(listener(), relay(), world, stop,
+                             [](const ProbeRank& own) { followProbe(own); });
             } catch (
                 const std::exception&) {  // NOLINT(bugprone-empty-catch): the host notices and reports it
             }
@@ -445,7 +479,7 @@ class WorkerSession::Session {
     bool joined_ = false;
     std::atomic<bool> training_ = false;
     std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
-                      hostReadsCoreWait_ = false;
+                      hostReadsCoreWait_ = false, hostReadsAddresses_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
     bool hostFollowsProgress_ = false, downloading_ = false;  ///< the io thread's
     std::atomic<std::int64_t> hostProgress_ = 0;
@@ -458,7 +492,8 @@ class WorkerSession::Session {
     std::string whyEnded_, whyShown_;  ///< the last world: the host's reason; the reason that was shown
     SampleReceiver samples_;
     RankEvents events_;
-    net::PeerListener listener_;
+    std::once_flag listening_;
+    std::unique_ptr<net::PeerListener> listener_;
     RemoteRank rank_;
     std::jthread probe_;
     /// Its handlers use all of the above, and itself, from its construction until its destructor returns.

@@ -33,7 +33,9 @@ class WorkerSession {
         std::string software = Announcement::own();
         bool awaitsSilentHost = false;  ///< dials a suspended host again even if `returns` is false
         bool waits = false;             ///< for a host that has not started yet, and for the next class
-        std::uint16_t peerPort = 0;     ///< where other ranks dial it; 0: any free port
+        /// Where other ranks dial it. With 0, it tries the class's port and then any free one.
+        std::uint16_t peerPort = 0;
+        std::uint16_t tunnelledPort = 0;  ///< the class's port if `url` is a tunnel to it, or else 0
         std::optional<std::chrono::seconds> giveUpAfter = {};  ///< without contact to the host
     };
     explicit WorkerSession(Options options) : options_(std::move(options)) {}

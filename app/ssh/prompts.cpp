@@ -74,13 +74,14 @@ std::optional<std::string> askOnTerminal(const std::string& question, bool secre
     return line;
 }
 
-std::string SshPrompts::answer(const std::string& machine, const std::string& prompt, bool repeated,
+std::string SshPrompts::answer(const SshLogin& login, const std::string& prompt, bool repeated,
                                const std::stop_token& stop) {
     if (mentions(prompt, "(yes/no")) {
-        if (!trustsKey(machine, prompt, stop)) throw std::runtime_error("you did not accept its host key");
+        if (!trustsKey(login.machine, prompt, stop))
+            throw std::runtime_error("you did not accept its host key");
         return "yes";
     }
-    auto secret = password(machine, plainWords(prompt, kMaxPromptBytes), repeated, stop);
+    auto secret = password(login, plainWords(prompt, kMaxPromptBytes), repeated, stop);
     if (!secret) throw std::runtime_error("you gave no password");
     return *std::move(secret);
 }
@@ -119,7 +120,30 @@ bool SshPrompts::trustsKey(const std::string& machine, const std::string& prompt
     return *keys->trusted;
 }
 
-std::optional<std::string> SshPrompts::password(const std::string& machine, const std::string& prompt,
+bool SshPrompts::Password::isProven() const {
+    // It may have been changed since, so an older one is tested on a single machine again.
+    return provenAt && std::chrono::steady_clock::now() - *provenAt < std::chrono::minutes(1);
+}
+
+std::string SshPrompts::Password::knownFor(const std::string& machine) const {
+    if (const auto own = accepted.find(machine); own != accepted.end()) return own->second;
+    const bool mayTry = isProven() || triedBy == machine;
+    return mayTry && !refused.contains({machine, text}) ? text : "";
+}
+
+void SshPrompts::Password::noteRefusal(const std::string& machine) {
+    const auto attempt = given.extract(machine);
+    if (!attempt) return;
+    const std::string& wrong = attempt.mapped();
+    refused.emplace(machine, wrong);
+    const bool hasChanged = accepted.erase(machine) > 0;
+    if (hasChanged) std::erase_if(accepted, [&](const auto& other) { return other.second == wrong; });
+    if (wrong != text || !(hasChanged || triedBy == machine)) return;
+    text.clear();
+    provenAt.reset();
+}
+
+std::optional<std::string> SshPrompts::password(const SshLogin& login, const std::string& prompt,
                                                 bool repeated, const std::stop_token& stop) {
     const std::string question = repeated ? "That was not accepted. " + prompt : prompt;
     // ssh puts "(user@host)" before a server's own prompts, so no server can pose as a key file.
@@ -127,31 +151,39 @@ std::optional<std::string> SshPrompts::password(const std::string& machine, cons
     if (!isPassphrase && !prompt.ends_with("'s password: ") && !prompt.ends_with(") Password: "))
         return ask(question, true, stop);  // perhaps a one-time code
 
+    const std::string& machine = login.machine;
     std::unique_lock lock(mutex_);
-    Password& shared = passwords_[isPassphrase ? prompt : prompt.substr(0, prompt.find('@'))];
+    Password& shared =
+        passwords_[isPassphrase || login.isGateway ? prompt : prompt.substr(0, prompt.find('@'))];
+    if (repeated) shared.noteRefusal(machine);
     // A machine that needs two secrets never waits for the second, because the other one might wait for it.
     bool triesAny = false;
     for (const auto& [key, other] : passwords_) triesAny = triesAny || other.triedBy == machine;
-    if (!changed_.wait(lock, stop, [&] { return triesAny || shared.triedBy.empty(); }) || shared.declined)
-        return std::nullopt;
-    if (shared.accepted && !repeated) return shared.text;
-    if (!shared.accepted && shared.triedBy.empty()) shared.triedBy = machine;
+    if (!changed_.wait(lock, stop, [&] { return triesAny || shared.triedBy.empty(); })) return std::nullopt;
+    if (!shared.isProven() && shared.triedBy.empty()) shared.triedBy = machine;
+    if (const std::string known = shared.knownFor(machine); !known.empty())
+        return shared.given[machine] = known;
+    if (shared.declined) return std::nullopt;
     lock.unlock();
     auto typed = ask(question, true, stop);
     lock.lock();
+    if (typed) shared.given[machine] = *typed;
     if (shared.triedBy == machine) {
         shared.text = typed.value_or("");
-        shared.declined = !typed;
+        shared.declined = !typed && !stop.stop_requested();
     }
     return typed;
 }
 
-void SshPrompts::loginEnded(const std::string& machine, bool succeeded) {
+void SshPrompts::loginEnded(const std::string& machine, Outcome outcome) {
     const std::lock_guard lock(mutex_);
     for (auto& [key, shared] : passwords_) {
-        if (shared.triedBy != machine) continue;
-        shared.triedBy.clear();
-        shared.accepted = succeeded;
+        if (outcome == Outcome::Refused) shared.noteRefusal(machine);
+        if (const auto attempt = shared.given.extract(machine); attempt && outcome == Outcome::Accepted) {
+            shared.accepted[machine] = attempt.mapped();
+            if (attempt.mapped() == shared.text) shared.provenAt = std::chrono::steady_clock::now();
+        }
+        if (shared.triedBy == machine) shared.triedBy.clear();
     }
     changed_.notify_all();
 }
@@ -159,11 +191,6 @@ void SshPrompts::loginEnded(const std::string& machine, bool succeeded) {
 void SshPrompts::allowAskingAgain() {
     const std::lock_guard lock(mutex_);
     for (auto& [key, shared] : passwords_) shared.declined = false;
-}
-
-void SshPrompts::forgetPasswords() {
-    const std::lock_guard lock(mutex_);
-    passwords_.clear();
 }
 
 }  // namespace rondo::cli

@@ -1,11 +1,13 @@
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 
@@ -20,35 +22,48 @@ using AskUser = std::function<std::optional<std::string>(const std::string& ques
 std::optional<std::string> askOnTerminal(const std::string& question, bool secret,
                                          const std::stop_token& stop);
 
+struct SshLogin {
+    std::string machine;
+    bool isGateway = false;  ///< its password is not tried on other machines
+};
+
 /// Answers the prompts of many ssh processes with few questions to the user. Unknown host keys are confirmed
 /// together. A password goes to the other machines only after one has accepted it, because a typing error
-/// on twenty machines would lock the account. Thread: any; the user gets one question at a time.
+/// on twenty machines would lock the account. Passwords stay in memory for later logins, but a machine never
+/// gets one that it has refused. Thread: any; the user gets one question at a time.
 class SshPrompts {
   public:
     explicit SshPrompts(AskUser ask) : ask_(std::move(ask)) {}
 
     /// `repeated`: this connection has had the same prompt before. Throws if the user gives no answer.
-    std::string answer(const std::string& machine, const std::string& prompt, bool repeated,
+    std::string answer(const SshLogin& login, const std::string& prompt, bool repeated,
                        const std::stop_token& stop);
-    /// The machine's login has succeeded or failed.
-    void loginEnded(const std::string& machine, bool succeeded);
+    enum class Outcome { Accepted, Refused, Interrupted };
+    void loginEnded(const std::string& machine, Outcome outcome);
     /// Lets the user be asked again for what they have declined.
     void allowAskingAgain();
-    /// Only while no machine is logging in.
-    void forgetPasswords();
 
   private:
     struct Password {
         std::string text;
         std::string triedBy;  ///< the machine that is testing it
-        bool accepted = false, declined = false;
+        bool declined = false;
+        std::optional<std::chrono::steady_clock::time_point>
+            provenAt;                                           ///< when a machine last accepted `text`
+        std::map<std::string, std::string> given, accepted;     ///< by machine
+        std::set<std::pair<std::string, std::string>> refused;  ///< machines with their wrong passwords
+
+        bool isProven() const;
+        /// Empty if the user has to be asked.
+        std::string knownFor(const std::string& machine) const;
+        void noteRefusal(const std::string& machine);
     };
     struct UnknownKeys {
         std::map<std::string, std::string> fingerprints;  ///< by machine
         std::optional<bool> trusted;
     };
     bool trustsKey(const std::string& machine, const std::string& prompt, const std::stop_token& stop);
-    std::optional<std::string> password(const std::string& machine, const std::string& prompt, bool repeated,
+    std::optional<std::string> password(const SshLogin& login, const std::string& prompt, bool repeated,
                                         const std::stop_token& stop);
     std::optional<std::string> ask(const std::string& question, bool secret, const std::stop_token& stop);
 

@@ -1,31 +1,40 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <set>
-#include <stdexcept>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "app/ssh/prompts.h"
+#include "app/ssh/ssh_failure.h"
 #include "engine/base/platform/subprocess.h"
 
 namespace rondo::cli {
 
-/// ssh has exited. The text is the reason, from its last output.
-struct SshEnded : std::runtime_error {
-    SshEnded(const std::string& reason, bool passing) : std::runtime_error(reason), isTransient(passing) {}
-    bool isTransient;  ///< a busy server, or a tunnel's port that is taken
-};
-
-/// The system's ssh, running `sh` on one machine. Its functions throw once ssh has exited or a stop is
-/// requested. Thread: one.
+/// One process of the system's ssh. Its functions throw SshEnded once ssh has exited, and another exception
+/// if a stop is requested or the user gives no answer. Thread: one.
 class SshConnection {
   public:
-    /// `ssh` is a shell command. `tunnel` is the argument of -R, or empty.
-    SshConnection(const std::string& ssh, std::string destination, const std::string& tunnel,
-                  SshPrompts& prompts, std::stop_token stop);
+    using Clock = std::chrono::steady_clock;
+    /// For every connection: a machine that is off fails within 10 s, and one that falls silent after two
+    /// minutes.
+    static constexpr const char* kOptions =
+        " -T -x -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=24 -o "
+        "RemoteCommand=none ";
+    /// How often a connection is tried in a row after passing failures.
+    static constexpr int kMaxTries = 5;
+
+    struct Helpers {
+        SshPrompts& prompts;
+        std::function<std::string(const std::string&)> shareGateway;  ///< see Gateways::share
+    };
+    /// `command` is shell text, and gets `arguments` as "$@".
+    SshConnection(SshLogin login, const std::string& command, const std::vector<std::string>& arguments,
+                  Helpers helpers, std::stop_token stop);
     /// Closes the remote shell's input, and gives its workers a moment to leave.
     ~SshConnection();
 
@@ -33,26 +42,29 @@ class SshConnection {
     /// The next line that begins with "rondo: " or "{". None after `timeout`, which starts again after a
     /// prompt.
     std::optional<std::string> nextMessage(std::chrono::seconds timeout);
+    /// Discards the output so far. False once ssh has exited.
+    bool isRunning();
     /// The last other line, which is usually an error message.
-    const std::string& lastOutput() const { return lastOutput_; }
+    const std::string& lastOutput() const { return diagnosis_.lastOutput(); }
+    /// When the remote script last said that it is alive.
+    Clock::time_point heardAt() const { return heardAt_; }
 
   private:
-    bool answerPrompt();
-    void noteOutput(const std::string& line);
+    bool serveHelper();
+    [[noreturn]] void throwFailure();
     void throwIfStopped() const;
 
-    const std::string destination_, socketName_;
-    SshPrompts& prompts_;
+    const SshLogin login_;
+    const std::string socketName_;
+    const Helpers helpers_;
     const std::stop_token stop_;
     platform::OwnedDescriptor listener_;
     platform::Subprocess process_;
+    SshDiagnosis diagnosis_;
     std::set<std::string> answered_;
-    std::string unread_, lastOutput_;
-    bool loggedIn_ = false, keyChanged_ = false, transient_ = false;
+    std::string unread_;
+    Clock::time_point heardAt_ = Clock::now();
+    bool loggedIn_ = false, waitedForUser_ = false;
 };
-
-/// ssh starts this program as its SSH_ASKPASS. In that case, passes the prompt to the SshConnection, prints
-/// the answer and returns the exit code. Otherwise returns none.
-std::optional<int> runAsAskpass(int argc, char** argv);
 
 }  // namespace rondo::cli

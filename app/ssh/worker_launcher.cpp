@@ -19,17 +19,34 @@ using Stage = LaunchStatus::Kind;
 constexpr std::chrono::seconds kLoginTimeout{30}, kScriptTimeout{120};
 /// A firewall that drops packets gives no answer.
 constexpr std::chrono::seconds kDirectJoinTimeout{8};
-constexpr int kMaxConnections = 5;
+constexpr std::chrono::seconds kFirstRestartPause{2}, kMaxRestartPause{30};
+/// After a change of address. By then, a connection that works has sent a heartbeat, and the host has dropped
+/// the old workers, so that the new ones get their names.
+constexpr std::chrono::seconds kSilenceAfterMove{6};
+/// An address that has vanished without a successor may return, and the workers with their state.
+constexpr std::chrono::seconds kAddressMayReturn{30};
 
 /// Below the ports that Linux hands out by itself.
 std::uint16_t randomTunnelPort() {
     return static_cast<std::uint16_t>(20000 + std::random_device()() % 12000);
 }
 
-std::string tunnelTo(const net::Url& host, std::uint16_t port) {
-    return port == 0
-               ? ""
-               : "127.0.0.1:" + std::to_string(port) + ":[" + host.host + "]:" + std::to_string(host.port);
+/// Only the user's own command is shell text. The destination is an argument, and follows "--".
+std::vector<std::string> sshArguments(const ListedHost& machine, const net::Url& host,
+                                      std::uint16_t tunnelPort) {
+    std::vector<std::string> arguments;
+    if (machine.port != 0) arguments = {"-p", std::to_string(machine.port)};
+    if (tunnelPort != 0) {
+        const std::string tunnel =
+            "127.0.0.1:" + std::to_string(tunnelPort) + ":[" + host.host + "]:" + std::to_string(host.port);
+        arguments.insert(arguments.end(), {"-o", "ExitOnForwardFailure=yes", "-R", tunnel});
+    }
+    arguments.insert(arguments.end(), {"--", machine.destination, "sh"});
+    return arguments;
+}
+
+bool includesAll(const std::vector<net::Url>& all, const std::vector<net::Url>& some) {
+    return std::ranges::all_of(some, [&](const net::Url& url) { return std::ranges::count(all, url) > 0; });
 }
 
 }  // namespace
@@ -37,50 +54,54 @@ std::string tunnelTo(const net::Url& host, std::uint16_t port) {
 /// One SSH connection to a machine: the launcher's side of kRemoteScript.
 class WorkerLauncher::Attempt {
   public:
-    Attempt(WorkerLauncher& launcher, const ListedHost& host, bool tunnelled)
+    Attempt(WorkerLauncher& launcher, Job& job)
         : launcher_(launcher),
-          options_(launcher.options_),
-          host_(host),
-          stop_(launcher.stop_.get_token()),
-          tunnelPort_(tunnelled ? randomTunnelPort() : 0),
-          ssh_(options_.ssh, host.destination, tunnelTo(options_.addresses.front(), tunnelPort_),
-               launcher.prompts_, stop_) {}
+          job_(job),
+          host_(job.host),
+          addresses_(launcher.addresses().urls),
+          hostUrl_(addresses_.front()),
+          tunnelPort_(job.unreachable == addresses_ ? randomTunnelPort() : 0),
+          ssh_({host_.label()}, job.ssh + SshConnection::kOptions + "\"$@\"",
+               sshArguments(host_, hostUrl_, tunnelPort_), launcher.gateways_.helpers(), job.stop) {}
 
     /// False if the workers cannot reach the host directly. Throws for any other failure.
-    bool startWorkers(int number) {
+    bool startWorkers() {
         ssh_.send(kRemoteScript);
-        const net::Url url = addressFor(nextReply(kLoginTimeout).text);
+        const net::Url url = chooseUrl(nextReply(kLoginTimeout).text);
         utsname system{};
         ::uname(&system);
-        sendWords({system.sysname, system.machine, programVersion(), launcher_.package_.name(stop_),
-                   launcher_.launchId_, std::to_string(number)});
-        if (const Reply reply = nextReply(); reply.word == "lacks") {
-            copyWorker(reply.text);
-            nextReply();
-        }
+        const std::string package = launcher_.package_.name(job_.stop);
+        const std::int64_t megabytes = launcher_.package_.unpackedBytes() / 1'000'000 + 1;
+        sendWords({system.sysname, system.machine, programVersion(), package, std::to_string(megabytes),
+                   launcher_.launchId_, std::to_string(job_.number)});
+        for (Reply reply = nextReply(); reply.word == "lacks"; reply = nextReply()) copyWorker(reply.text);
         report(Stage::Starting);
-        const std::string name = host_.destination.substr(host_.destination.rfind('@') + 1);
-        sendWords({std::to_string(host_.workers), textOf(url), options_.code, name, "--give-up 120",
-                   tunnelPort_ ? "--relay" : ""});
-        if (!awaitJoins()) return false;
-        report(Stage::Ready, tunnelPort_
-                                 ? "through an SSH tunnel, which is slower, because it cannot reach " +
-                                       net::hostField(options_.addresses.front())
-                                 : "");
+        sendWords({std::to_string(host_.workers), textOf(url), launcher_.options_.code, "--give-up 120",
+                   tunnelPort_ != 0 ? "--tunnel " + std::to_string(hostUrl_.port) : ""});
+        for (int slot = 0; slot < host_.workers; ++slot) sendWords({host_.workerName(slot)});
+        if (!awaitJoins()) {
+            job_.unreachable = addresses_;
+            return false;
+        }
+        job_.wasReady = true;
+        report(Stage::Ready, tunnelPort_ != 0 ? "through an SSH tunnel to the host" : "");
         return true;
     }
 
-    /// Returns the machine's last status once all its workers have exited.
+    /// Returns the machine's last status once all its workers have exited, or are cut off for good.
     LaunchStatus awaitEnd() {
         std::optional<JoinStatus> last;
-        for (int exited = 0;;) {
-            const std::string line = ssh_.nextMessage(kScriptTimeout).value_or("");
+        for (int exited = 0; !isCutOffByNewAddress();) {
+            const std::string line = ssh_.nextMessage(std::chrono::seconds(1)).value_or("");
             if (const auto status = parseJoinStatus(line); status && status->kind == JoinStatus::Kind::Over)
                 last = *status;
             if (!line.starts_with(kExited) || ++exited < host_.workers) continue;
-            return {last && last->well ? Stage::Ended : Stage::Failed, host_.destination,
-                    last ? last->why : crashReason(line)};
+            // Nobody has asked it to leave, so its machine is shutting down.
+            if (last && last->why == "left") return restarting("its worker was stopped");
+            if (!last || last->mayRetry) return restarting(last ? last->why : crashReason(line));
+            return {last->well ? Stage::Ended : Stage::Failed, host_.label(), last->why};
         }
+        return restarting("this computer's address has changed");
     }
 
   private:
@@ -90,7 +111,23 @@ class WorkerLauncher::Attempt {
     };
 
     void report(Stage stage, const std::string& text = {}) {
-        launcher_.report({stage, host_.destination, text});
+        launcher_.report(job_, {stage, host_.label(), text});
+    }
+
+    LaunchStatus restarting(const std::string& why) const {
+        return {Stage::Failed, host_.label(), why, {}, true};
+    }
+
+    bool isCutOffByNewAddress() {
+        const auto [current, changedAt] = launcher_.addresses();
+        const bool isOffline = current.front().host == "127.0.0.1";
+        if (isOffline || includesAll(current, addresses_)) return false;
+        const bool hasSuccessor = !includesAll(addresses_, current);
+        if (SshConnection::Clock::now() - changedAt < (hasSuccessor ? kSilenceAfterMove : kAddressMayReturn))
+            return false;
+        const bool isSilent = ssh_.heardAt() < changedAt;
+        if (isSilent) launcher_.gateways_.distrustBefore(changedAt);
+        return isSilent || !includesAll(current, {hostUrl_});
     }
 
     void sendWords(const std::vector<std::string>& words) {
@@ -102,7 +139,8 @@ class WorkerLauncher::Attempt {
     Reply nextReply(std::chrono::seconds timeout = kScriptTimeout) {
         const auto line = ssh_.nextMessage(timeout);
         if (!line)
-            throw std::runtime_error("it has not responded for " + std::to_string(timeout.count()) + " s");
+            throw SshEnded("it has not responded for " + std::to_string(timeout.count()) + " s",
+                           SshEnded::Cause::Unknown);
         if (!line->starts_with(kPrefix))
             throw std::runtime_error("its shell printed something unexpected: " + *line);
         const std::size_t space = line->find(' ', kPrefix.size());
@@ -114,29 +152,31 @@ class WorkerLauncher::Attempt {
 
     /// `seenAs`: the address from which the SSH connection came. If the host listens there, it is the right
     /// one of several networks.
-    net::Url addressFor(const std::string& seenAs) const {
-        const net::Url& preferred = options_.addresses.front();
-        if (tunnelPort_ != 0) return {preferred.secure, "127.0.0.1", tunnelPort_};
-        const auto same = std::ranges::find(options_.addresses, seenAs, &net::Url::host);
-        return same == options_.addresses.end() ? preferred : *same;
+    net::Url chooseUrl(const std::string& seenAs) {
+        if (tunnelPort_ != 0) return {hostUrl_.secure, "127.0.0.1", tunnelPort_};
+        const auto same = std::ranges::find(addresses_, seenAs, &net::Url::host);
+        if (same != addresses_.end()) hostUrl_ = *same;
+        return hostUrl_;
     }
 
     void copyWorker(const std::string& home) {
         report(Stage::Copying, "packing the worker");
-        const std::int64_t size = launcher_.package_.pack(stop_);
+        const std::int64_t size = launcher_.package_.pack(job_.stop);
         std::unique_lock turn(launcher_.mutexOfHome(home), std::try_to_lock);
         if (!turn) {
             report(Stage::Copying, "waiting for a machine with the same home folder");
             turn.lock();
         }
         sendWords({std::to_string(size)});
-        if (nextReply().word != "receives") return;
+        const Reply reply = nextReply();
+        if (reply.word != "receives") return;
+        const std::string otherFolder = reply.text.empty() ? "" : ' ' + reply.text;
         std::chrono::steady_clock::time_point shown;
         for (std::int64_t sent = 0; sent < size;) {
             if (const auto now = std::chrono::steady_clock::now(); now - shown > std::chrono::seconds(3)) {
                 shown = now;
                 report(Stage::Copying, std::to_string(100 * sent / size) + "% of " +
-                                           std::to_string(size / 1'000'000) + " MB");
+                                           std::to_string(size / 1'000'000) + " MB" + otherFolder);
             }
             const std::string piece = launcher_.package_.pieceAt(sent);
             ssh_.send(piece);
@@ -150,12 +190,13 @@ class WorkerLauncher::Attempt {
         for (int joined = 0; joined < host_.workers;) {
             const bool mayBeBlocked = dialling && joined == 0 && tunnelPort_ == 0;
             const auto line = ssh_.nextMessage(mayBeBlocked ? kDirectJoinTimeout : kScriptTimeout);
-            if (line && line->starts_with(kExited)) throw std::runtime_error(crashReason(*line));
+            if (line && line->starts_with(kExited))
+                throw SshEnded(crashReason(*line), SshEnded::Cause::Unknown);
             const auto status = parseJoinStatus(line.value_or(""));
             if (!line || (status && status->kind == JoinStatus::Kind::Over)) {
                 if (mayBeBlocked) return false;
-                throw std::runtime_error("its worker could not join: " +
-                                         (line ? status->why : "no response"));
+                throw SshEnded("its worker could not join: " + (line ? status->why : "no response"),
+                               SshEnded::Cause::Unknown);
             }
             dialling = true;
             if (status && status->kind == JoinStatus::Kind::Joined) ++joined;
@@ -170,67 +211,122 @@ class WorkerLauncher::Attempt {
     }
 
     WorkerLauncher& launcher_;
-    const Options& options_;
+    Job& job_;
     const ListedHost& host_;
-    const std::stop_token stop_;
-    const std::uint16_t tunnelPort_;  ///< on the machine; 0 without a tunnel
+    const std::vector<net::Url> addresses_;  ///< of the host, when this connection began
+    net::Url hostUrl_;                       ///< the one that the workers or their tunnel lead to
+    const std::uint16_t tunnelPort_;         ///< on the machine; 0 without a tunnel
     SshConnection ssh_;
 };
 
 WorkerLauncher::WorkerLauncher(Options options)
     : options_(std::move(options)),
       launchId_(std::to_string(std::random_device()())),
-      prompts_(options_.ask) {}
+      prompts_(options_.ask),
+      gateways_(prompts_, stop_.get_token()),
+      addresses_{options_.addresses} {}
 
 WorkerLauncher::~WorkerLauncher() {
+    {
+        const std::lock_guard lock(mutex_);
+        for (auto& [label, machine] : machines_) retire(machine);
+    }
     stop_.request_stop();
-    for (auto& [name, machine] : machines_) machine.thread = {};
+    retired_.clear();
 }
 
-void WorkerLauncher::start(const ListedHost& host) {
+void WorkerLauncher::start(const ListedHost& host, const std::string& ssh) {
     const std::lock_guard lock(mutex_);
-    Machine& machine = machines_[host.destination];
-    if (machine.thread.joinable() && !machine.status.isOver()) return;
+    Machine& machine = machines_[host.label()];
+    if (machine.thread.joinable() && !machine.status.isOver() && machine.host == host) return;
+    retire(machine);
     prompts_.allowAskingAgain();
-    machine.workers = host.workers;
-    machine.status = {Stage::Connecting, host.destination, {}};
+    gateways_.allowAnotherLogin();
+    if (machine.number == 0) machine.number = static_cast<int>(machines_.size());
+    machine.host = host;
+    machine.status = {Stage::Connecting, host.label(), {}};
     options_.onStatus(machine.status);
-    machine.thread = std::jthread([this, host, number = ++started_] { run(host, number); });
+    machine.thread = std::jthread([this, job = Job{host, ssh, machine.number}](std::stop_token stop) mutable {
+        job.stop = std::move(stop);
+        keepRunning(job);
+    });
 }
 
-void WorkerLauncher::run(const ListedHost& host, int number) {
-    LaunchStatus last{Stage::Failed, host.destination, {}};
-    bool tunnelled = false, ready = false;
-    for (int connections = 1; !ready; ++connections) {
+void WorkerLauncher::stop(const ListedHost& host) {
+    const std::lock_guard lock(mutex_);
+    if (const auto machine = machines_.find(host.label()); machine != machines_.end())
+        retire(machine->second);
+}
+
+void WorkerLauncher::retire(Machine& machine) {
+    if (!machine.thread.joinable()) return;
+    machine.thread.request_stop();
+    retired_.push_back(std::move(machine.thread));
+}
+
+void WorkerLauncher::setAddresses(std::vector<net::Url> addresses) {
+    const std::lock_guard lock(mutex_);
+    if (addresses.empty() || addresses == addresses_.urls) return;
+    addresses_ = {std::move(addresses), SshConnection::Clock::now()};
+    addressesChanged_.notify_all();
+}
+
+WorkerLauncher::Addresses WorkerLauncher::addresses() {
+    const std::lock_guard lock(mutex_);
+    return addresses_;
+}
+
+void WorkerLauncher::keepRunning(Job& job) {
+    for (auto pause = kFirstRestartPause; !job.stop.stop_requested();
+         pause = std::min(2 * pause, kMaxRestartPause)) {
+        const auto began = SshConnection::Clock::now();
+        const LaunchStatus last = runOnce(job);
+        const bool hasJustFailed = statusOf(job.host).kind == Stage::Ready;
+        report(job, last);
+        if (!last.retries) return;
+        if (hasJustFailed && SshConnection::Clock::now() - began > kMaxRestartPause)
+            pause = kFirstRestartPause;
+        std::unique_lock lock(mutex_);
+        addressesChanged_.wait_for(lock, job.stop, pause, [this, seen = addresses_.changedAt] {
+            return addresses_.changedAt != seen;
+        });
+    }
+}
+
+LaunchStatus WorkerLauncher::runOnce(Job& job) {
+    using Cause = SshEnded::Cause;
+    for (int tries = 1;;) {
+        bool ready = false;
         try {
-            Attempt attempt(*this, host, tunnelled);
-            ready = attempt.startWorkers(number);
-            if (ready)
-                last = attempt.awaitEnd();
-            else
-                tunnelled = true;
+            Attempt attempt(*this, job);
+            ready = attempt.startWorkers();
+            if (ready) return attempt.awaitEnd();
         } catch (const SshEnded& ended) {
-            last.text = ended.what();
-            if (tunnelled && !ready)
-                last.text = "it cannot reach " + net::hostField(options_.addresses.front()) +
-                            ", and the SSH tunnel failed: " + last.text;
-            if (!ended.isTransient || connections >= kMaxConnections) break;
-            std::this_thread::sleep_for(std::chrono::milliseconds(std::random_device()() % 1000));
+            if (ended.cause == Cause::Passing && !ready && ++tries <= SshConnection::kMaxTries) {
+                std::this_thread::sleep_for(std::chrono::milliseconds(std::random_device()() % 1000));
+                continue;
+            }
+            const bool mayReturn =
+                ended.cause == Cause::Unreachable || (job.wasReady && ended.cause != Cause::Denied);
+            std::string reason = ended.what();
+            if (!job.wasReady && !job.unreachable.empty())
+                reason = "it cannot reach " + net::hostField(job.unreachable.front()) + ", and " + reason;
+            return {Stage::Failed, job.host.label(), reason, ended.detail, mayReturn};
         } catch (const std::exception& error) {
-            last.text = error.what();
-            break;
+            return {Stage::Failed, job.host.label(), error.what()};
         }
     }
-    report(last);
 }
 
-void WorkerLauncher::report(const LaunchStatus& status) {
+void WorkerLauncher::report(const Job& job, const LaunchStatus& status) {
     const std::lock_guard lock(mutex_);
-    if (stop_.stop_requested()) return;
-    machines_.at(status.machine).status = status;
-    options_.onStatus(status);
-    if (std::ranges::all_of(machines_, [](const auto& entry) { return entry.second.status.isSettled(); }))
-        prompts_.forgetPasswords();
+    if (job.stop.stop_requested()) return;
+    if (std::exchange(machines_.at(status.machine).status, status) != status) options_.onStatus(status);
+}
+
+LaunchStatus WorkerLauncher::statusOf(const ListedHost& host) {
+    const std::lock_guard lock(mutex_);
+    return machines_.at(host.label()).status;
 }
 
 std::mutex& WorkerLauncher::mutexOfHome(const std::string& home) {
@@ -242,9 +338,9 @@ WorkerLauncher::Counts WorkerLauncher::counts() {
     const std::lock_guard lock(mutex_);
     Counts counts;
     for (const auto& [name, machine] : machines_) {
-        counts.listed += machine.workers;
-        if (!machine.status.isSettled()) counts.starting += machine.workers;
-        if (machine.status.isOver()) counts.gone += machine.workers;
+        counts.listed += machine.host.workers;
+        if (!machine.status.isSettled()) counts.starting += machine.host.workers;
+        if (machine.status.isOver()) counts.gone += machine.host.workers;
     }
     return counts;
 }

@@ -56,6 +56,7 @@ std::string WorkerPackage::name(const std::stop_token& stop) {
     for (const auto& [place, file] : files_)
         facts << place << ' ' << fs::file_size(file) << ' '
               << fs::last_write_time(file).time_since_epoch().count();
+    for (const auto& [place, file] : files_) unpackedBytes_ += static_cast<std::int64_t>(fs::file_size(file));
     name_ =
         std::string(programVersion()) + '-' + sha256(std::as_bytes(std::span(facts.view()))).substr(0, 12);
     return name_;

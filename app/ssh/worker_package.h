@@ -18,6 +18,8 @@ class WorkerPackage {
   public:
     /// A folder name that changes with the files. Throws if they cannot be listed.
     std::string name(const std::stop_token& stop);
+    /// The size of the unpacked files. After name().
+    std::int64_t unpackedBytes() const { return unpackedBytes_; }
     /// Makes the archive on the first call, and returns its size. After name(). Throws.
     std::int64_t pack(const std::stop_token& stop);
     /// The next piece of the archive. After pack().
@@ -28,7 +30,7 @@ class WorkerPackage {
     std::map<std::string, std::filesystem::path> files_;  ///< by their path in the archive
     std::string name_;
     platform::OwnedDescriptor archive_;  ///< has no name, so it cannot be left behind
-    std::int64_t size_ = 0;
+    std::int64_t size_ = 0, unpackedBytes_ = 0;
 };
 
 }  // namespace rondo::cli

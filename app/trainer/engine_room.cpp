@@ -25,6 +25,7 @@ RoomChanged placeOf(const net::HostPlace& place) {
     for (const std::string& url : place.others) change.others += (change.others.empty() ? "" : "\n") + url;
     change.code = shown(place.code);
     change.joinLine = place.joinLine;
+    change.detail = place.problem;
     if (place.fingerprint) change.fingerprint = digitsOf(*place.fingerprint);
     return change;
 }
@@ -65,6 +66,7 @@ void EngineRoom::openNow(const OpenRoom& command) {
     const auto listen = net::readListenAddress(command.listen);
     if (!listen) return report(notOpen(listen.error()));
     options.votes = &window_;
+    options.placeChanged = [this](const net::HostPlace& place) { report(placeOf(place)); };
     options.host.address = listen->host;
     options.host.port = listen->port;
     options.host.secure = command.secure;
@@ -124,6 +126,10 @@ void EngineRoom::rename(const RenameMember& command) {
 
 void EngineRoom::remove(const RemoveMember& command) {
     if (Room* here = room()) here->host().remove(command.member, command.why);
+}
+
+void EngineRoom::order(const OrderWorkers& command) {
+    if (Room* here = room()) here->orderWorkers(command.names);
 }
 
 void EngineRoom::showPoll(const Poll& poll) {

@@ -27,6 +27,7 @@ class EngineRoom {
     void close();
     void rename(const RenameMember& command);
     void remove(const RemoveMember& command);
+    void order(const OrderWorkers& command);
     void showPoll(const Poll& poll);  ///< a valid one
     void allowBrowsers(bool allowed);
     /// Null if no room is open.

@@ -81,6 +81,7 @@ bool EngineService::carryOut(const ControlCommand& command) {
             [&](const CloseRoom&) { return endRunInRoom(), room_.close(), true; },
             [&](const RenameMember& command) { return room_.rename(command), true; },
             [&](const RemoveMember& command) { return room_.remove(command), true; },
+            [&](const OrderWorkers& command) { return room_.order(command), true; },
             [&](const ShowPoll& command) { return showPoll(command.poll), true; },
             [&](const AllowBrowsers& command) { return room_.allowBrowsers(command.allowed), true; },
             [&](const InvitePhones& command) { return invite(command.settings), true; },

@@ -169,7 +169,14 @@ int hostCommand(const HostOptions& options) {
         opening.log = [quiet = options.output.quiet](const std::string& line) {
             if (quiet || !tellsOfDeparture(line)) std::fprintf(stderr, "%s\n", line.c_str());
         };
+        opening.placeChanged = [&](const net::HostPlace& changed) {
+            listed.follow(changed);
+            const std::string moved =
+                "This computer's addresses have changed. Workers join with: " + changed.joinLine;
+            std::fprintf(stderr, "%s\n", (changed.problem.empty() ? moved : changed.problem).c_str());
+        };
         Room room(std::move(opening), outputs.events());
+        room.orderWorkers(listed.workerNames());
         room.expect(spec);
         const net::HostPlace& place = room.open();
         kept.keep(own);
@@ -193,7 +200,7 @@ int hostCommand(const HostOptions& options) {
             listed.start(place);
             if (!room.waitFor([&] { return listed.expected(); }, control.stopToken(), onChange))
                 return kRunFailed;
-            listed.awaitSpares();
+            listed.awaitSpares(control.stopToken());
             result = room.train(spec, control, outputs.watching(training));
         }
         room.dismiss();

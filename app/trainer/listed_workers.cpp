@@ -11,18 +11,10 @@ namespace rondo::cli {
 
 namespace {
 
-void printMachine(const LaunchStatus& status, const OutputOptions& output) {
-    if (status.kind == LaunchStatus::Kind::Ended) return;
-    const std::string state(nameOf(status.kind));
-    if (output.json) {
-        const boost::json::object line{
-            {"news", "machine"}, {"name", status.machine}, {"state", state}, {"detail", status.text}};
-        std::fprintf(stderr, "%s\n", boost::json::serialize(line).c_str());
-    } else if (!output.quiet || status.isOver()) {
-        const char* separator = status.text.empty() ? "" : status.isOver() ? ": " : ", ";
-        std::fprintf(stderr, "%s: %s%s%s\n", status.machine.c_str(), state.c_str(), separator,
-                     status.text.c_str());
-    }
+std::vector<net::Url> urlsOf(const net::HostPlace& place) {
+    std::vector<net::Url> urls{valueOrThrow(net::readUrl(place.url))};
+    for (const std::string& other : place.others) urls.push_back(valueOrThrow(net::readUrl(other)));
+    return urls;
 }
 
 }  // namespace
@@ -36,18 +28,49 @@ ListedWorkers::ListedWorkers(const HostOptions& options, int needed) : options_(
 
 void ListedWorkers::start(const net::HostPlace& place) {
     if (hosts_.empty()) return;
-    std::vector<net::Url> addresses{valueOrThrow(net::readUrl(place.url))};
-    for (const std::string& other : place.others) addresses.push_back(valueOrThrow(net::readUrl(other)));
-    launcher_.emplace(WorkerLauncher::Options{
-        options_.ssh, addresses, shown(place.code), askOnTerminal,
-        [this](const LaunchStatus& status) { printMachine(status, options_.output); }});
-    for (const ListedHost& host : hosts_) launcher_->start(host);
+    const std::lock_guard lock(startMutex_);
+    launcher_.emplace(WorkerLauncher::Options{urlsOf(place), shown(place.code), askOnTerminal,
+                                              std::bind_front(&ListedWorkers::print, this)});
+    for (const ListedHost& host : hosts_) launcher_->start(host, options_.ssh);
     const int listed = launcher_->counts().listed;
     if (listed != needed_ && !options_.output.quiet && !options_.output.json)
         std::fprintf(stderr,
                      "note: the run has workers=%d, but %s starts %d; to train with exactly those, pass "
                      "--set workers=%d\n",
                      needed_, options_.hosts.c_str(), listed, listed);
+}
+
+void ListedWorkers::print(const LaunchStatus& status) {
+    if (status.kind == LaunchStatus::Kind::Ended) return;
+    // A machine that is being retried is named again once it is ready, or once Rondo gives up.
+    if (status.kind == LaunchStatus::Kind::Ready) namedAsFailed_.erase(status.machine);
+    if (namedAsFailed_.contains(status.machine) && (status.retries || !status.isOver())) return;
+    if (status.retries) namedAsFailed_.insert(status.machine);
+
+    const std::string state(nameOf(status.kind));
+    std::string text = status.text;
+    if (!status.detail.empty()) text += " (" + status.detail + ")";
+    if (status.retries) text += ". Rondo keeps trying.";
+    if (options_.output.json) {
+        const boost::json::object line{
+            {"news", "machine"}, {"name", status.machine}, {"state", state}, {"detail", text}};
+        std::fprintf(stderr, "%s\n", boost::json::serialize(line).c_str());
+    } else if (!options_.output.quiet || status.isOver()) {
+        if (!text.empty()) text.insert(0, status.isOver() ? ": " : ", ");
+        std::fprintf(stderr, "%s: %s%s\n", status.machine.c_str(), state.c_str(), text.c_str());
+    }
+}
+
+void ListedWorkers::follow(const net::HostPlace& place) {
+    const std::lock_guard lock(startMutex_);
+    if (launcher_) launcher_->setAddresses(urlsOf(place));
+}
+
+std::vector<std::string> ListedWorkers::workerNames() const {
+    std::vector<std::string> names;
+    for (const ListedHost& host : hosts_)
+        for (int slot = 0; slot < host.workers; ++slot) names.push_back(host.workerName(slot));
+    return names;
 }
 
 int ListedWorkers::expected() {
@@ -58,8 +81,20 @@ int ListedWorkers::expected() {
     return std::min(needed_, std::max(needed_, counts.listed) - counts.gone);
 }
 
-void ListedWorkers::awaitSpares() {
+bool ListedWorkers::firstMachinesHaveSettled() {
+    int ready = 0;
+    for (const ListedHost& host : hosts_) {
+        const LaunchStatus status = launcher_->statusOf(host);
+        if (ready < needed_ && !status.isSettled()) return false;
+        if (!status.isOver()) ready += host.workers;
+    }
+    return true;
+}
+
+void ListedWorkers::awaitSpares(const std::stop_token& stop) {
     if (!launcher_ || launcher_->counts().listed <= needed_) return;
+    while (!firstMachinesHaveSettled() && !stop.stop_requested())
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
     constexpr int kMaxPauses = 3;
     for (int pauses = 0, starting = 1; starting > 0 && pauses < kMaxPauses; ++pauses) {
         starting = launcher_->counts().starting;

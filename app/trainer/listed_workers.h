@@ -1,6 +1,8 @@
 #pragma once
 
+#include <mutex>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "app/command_line/options.h"
@@ -16,15 +18,25 @@ class ListedWorkers {
     ListedWorkers(const HostOptions& options, int needed);
 
     void start(const net::HostPlace& place);
+    /// The host's addresses have changed. Any thread.
+    void follow(const net::HostPlace& place);
+    /// In the order of the list.
+    std::vector<std::string> workerNames() const;
     /// How many workers to wait for: fewer than the run's if machines have failed. Throws if that is none.
     int expected();
-    /// Gives machines that the run does not need a moment to become spares, instead of joining it midway.
-    void awaitSpares();
+    /// If the list is longer than the run needs, waits for its first machines. It also gives the others a
+    /// moment to become spares, instead of joining the run midway.
+    void awaitSpares(const std::stop_token& stop);
 
   private:
+    void print(const LaunchStatus& status);
+    bool firstMachinesHaveSettled();
+
     const HostOptions& options_;
     const int needed_;
     std::vector<ListedHost> hosts_;
+    std::set<std::string> namedAsFailed_;
+    std::mutex startMutex_;
     std::optional<WorkerLauncher> launcher_;
 };
 

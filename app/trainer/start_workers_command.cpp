@@ -1,6 +1,7 @@
 #include <condition_variable>
 #include <cstdio>
 #include <latch>
+#include <sstream>
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/joining.h"
@@ -23,6 +24,7 @@ class WindowQuestions {
   public:
     std::optional<std::string> ask(const std::string& question, bool secret, const std::stop_token& stop) {
         std::unique_lock lock(mutex_);
+        reply_.reset();  // it may answer a question that was withdrawn
         printLaunchStatus(
             {secret ? LaunchStatus::Kind::AsksSecret : LaunchStatus::Kind::AsksYesOrNo, {}, question});
         if (!answered_.wait(lock, stop, [this] { return reply_.has_value(); })) return std::nullopt;
@@ -41,6 +43,14 @@ class WindowQuestions {
     std::optional<LaunchRequest> reply_;
 };
 
+std::vector<net::Url> urlsInLines(const std::string& text) {
+    std::vector<net::Url> urls;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);)
+        if (const auto url = net::readUrl(line)) urls.push_back(*url);
+    return urls;
+}
+
 }  // namespace
 
 int startWorkersCommand(const StartWorkersOptions& options) {
@@ -50,14 +60,22 @@ int startWorkersCommand(const StartWorkersOptions& options) {
     for (const std::string& address : options.addresses)
         addresses.push_back(hostToJoin(address, code, {}).url);
     WindowQuestions questions;
-    WorkerLauncher launcher({options.ssh, addresses, code, std::bind_front(&WindowQuestions::ask, &questions),
-                             printLaunchStatus});
+    WorkerLauncher launcher(
+        {addresses, code, std::bind_front(&WindowQuestions::ask, &questions), printLaunchStatus});
     const auto takeLine = [&](const std::string& line) {
         const auto request = parseJsonLine<LaunchRequest>(line, "request");
         if (!request) return;
-        if (request->kind != LaunchRequest::Kind::Start) return questions.take(*request);
-        if (const auto hosts = parseHostList(request->text, "request"))
-            for (const ListedHost& host : *hosts) launcher.start(host);
+        switch (request->kind) {
+            case LaunchRequest::Kind::Start:
+                return launcher.start(request->host, request->text.empty() ? "ssh" : request->text);
+            case LaunchRequest::Kind::Stop:
+                return launcher.stop(request->host);
+            case LaunchRequest::Kind::Addresses:
+                return launcher.setAddresses(urlsInLines(request->text));
+            case LaunchRequest::Kind::Answer:
+            case LaunchRequest::Kind::Decline:
+                return questions.take(*request);
+        }
     };
     std::latch ended(1);
     const InputReader input([&] { ended.count_down(); }, takeLine);

@@ -45,6 +45,7 @@ int workerCommand(const WorkerOptions& options) {
                            .onStatus = onStatus,
                            .waits = options.wait,
                            .peerPort = static_cast<std::uint16_t>(options.port),
+                           .tunnelledPort = static_cast<std::uint16_t>(options.tunnelledPort),
                            .giveUpAfter = std::optional<std::chrono::seconds>(options.giveUpSeconds)});
     std::optional<InputReader> parent;
     if (options.parent.leaveOnEof) parent.emplace([&] { session.leave(); });

@@ -11,8 +11,9 @@ namespace rondo {
 /// A new, empty temporary folder, which is removed with its contents when this object is destroyed.
 class ScratchFolder {
   public:
-    explicit ScratchFolder(const std::string& purpose)
-        : path_(std::filesystem::temp_directory_path() / ("rondo-" + purpose + "-XXXXXX")) {
+    explicit ScratchFolder(const std::string& purpose,
+                           const std::filesystem::path& parent = std::filesystem::temp_directory_path())
+        : path_(parent / ("rondo-" + purpose + "-XXXXXX")) {
         if (!::mkdtemp(path_.data())) throw std::system_error(errno, std::generic_category(), path_);
     }
     ScratchFolder(const ScratchFolder&) = delete;

@@ -131,10 +131,10 @@ Result<std::string> beginningOf(const std::string& file, std::size_t most, const
 
 Result<std::string> readBytes(const std::string& file, std::size_t most, const std::string& what) {
     auto bytes = beginningOf(file, most + 1);
-    if (bytes && bytes->size() > most)
-        return Problem{file,
-                       "is larger than " + std::to_string(most / 1'000'000) + " MB, the limit for " + what};
-    return bytes;
+    if (!bytes || bytes->size() <= most) return bytes;
+    const std::string limit =
+        most < 1'000'000 ? std::to_string(most / 1000) + " kB" : std::to_string(most / 1'000'000) + " MB";
+    return Problem{file, "is larger than " + limit + ", the limit for " + what};
 }
 
 Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what) {

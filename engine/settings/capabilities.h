@@ -37,6 +37,11 @@ inline constexpr std::string_view kLocalDataCapability = "local_data";
 /// Announced by programs that read the normalisation and the schema at the end of BeginWorld.
 inline constexpr std::string_view kImageTransformsCapability = "image_transforms";
 
+/// Announced by programs that offer and dial several addresses of a rank (net/PROTOCOL.md, "Peers").
+inline constexpr std::string_view kAddressesCapability = "addresses";
+/// Announced by a worker that reaches the host through a tunnel, so that the host does not see its address.
+inline constexpr std::string_view kTunnelCapability = "tunnel";
+
 /// The capabilities that a run uses.
 std::vector<const Capability*> capabilitiesOf(const RunSpec& spec);
 

@@ -1,5 +1,6 @@
 #include "net/membership/host.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "net/browser/live_view.h"
@@ -71,6 +72,8 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
         if (!port) return port.problems();
         startedAt =
             placeOf(address(), *port, code, identity ? std::optional(identity->fingerprint()) : std::nullopt);
+        shownPlace = startedAt;
+        listensAtOneInterface = handlers.placeChanged && hasListenAddress();
         authenticator = std::make_unique<Authenticator>(
             io,
             Authenticator::Options{startedAt.code, options.firstDelay, options.mostDelay,
@@ -91,8 +94,23 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
             if (self->over) return;
             self->workers->beat();
             if (self->handlers.beat) self->handlers.beat();
+            if (self->handlers.placeChanged) self->followAddresses();
             self->nextBeat();
         });
+    }
+
+    bool hasListenAddress() const { return std::ranges::count(ownAddresses(), options.address) > 0; }
+
+    void followAddresses() {
+        HostPlace place = placeOf(address(), startedAt.port, startedAt.code, startedAt.fingerprint);
+        if (listensAtOneInterface && !hasListenAddress())
+            place.problem = "The class listens only on " + options.address +
+                            ", which is no longer an address of this computer.";
+        if (place.url == shownPlace.url && place.others == shownPlace.others &&
+            place.problem == shownPlace.problem)
+            return;
+        shownPlace = std::move(place);
+        handlers.placeChanged(shownPlace);
     }
 
     /// An unchanged view is repeated as a heartbeat, because a page can't see WebSocket pings.
@@ -217,7 +235,9 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
     LiveView liveView;
     Timer heartbeat, liveTimer;
     std::chrono::steady_clock::time_point liveSent;
-    HostPlace startedAt;     ///< doesn't change once it has started
+    HostPlace startedAt;  ///< doesn't change once it has started
+    HostPlace shownPlace;
+    bool listensAtOneInterface = false;
     bool dismissed = false;  ///< members need not dial again
     bool over = false;
 };

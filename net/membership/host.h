@@ -92,7 +92,8 @@ struct HostHandlers {
     std::function<void(const Vote&)> voted;                   ///< a valid one for the present poll
     std::function<void(const PhonesChanged&)> phonesChanged;  ///< on any thread
     std::function<void(MemberId, const Progress&)> progressed = {};
-    std::function<void()> beat = {};  ///< once per HostOptions::heartbeat
+    std::function<void()> beat = {};                          ///< once per HostOptions::heartbeat
+    std::function<void(const HostPlace&)> placeChanged = {};  ///< this computer's addresses have changed
 };
 
 /// The host of a room: accepts members and viewers, keeps the roster, and sends and receives messages. Any

@@ -34,6 +34,7 @@ struct HostPlace {
     std::vector<std::string> others;  ///< further addresses of this machine, as URLs
     std::string joinLine;             ///< rondo-cli worker --join … --code …
     std::optional<Fingerprint> fingerprint;
+    std::string problem;  ///< why it can no longer be reached there; usually empty
 };
 
 /// The link that opens the voting page with the code: http://192.168.1.20:7077/#K7MQ2X.

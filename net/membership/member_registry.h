@@ -35,6 +35,7 @@ struct MemberInfo {
     std::string address;                                            ///< as this machine sees it
     std::string reachedAt;       ///< the address of this machine that it has dialled
     std::uint16_t peerPort = 0;  ///< where other ranks dial it; 0: nowhere
+    std::vector<std::string> offeredAddresses;
     std::string software;
     bool present() const {
         return state == MemberState::Joining || state == MemberState::Ready || state == MemberState::Training;

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "engine/base/functions.h"
+#include "engine/settings/capabilities.h"
 
 namespace rondo::net {
 
@@ -117,6 +118,9 @@ void WorkerSessions::readied(MemberId member, const Ready& ready) {
         info.gflops = ready.gflops;
         info.peerPort = ready.peerPort;
         info.software = ready.software;
+        info.offeredAddresses = ready.addresses;
+        if (!ready.addresses.empty() && Announcement(ready.software).has(kTunnelCapability))
+            info.address = ready.addresses.front();
         if (info.state == MemberState::Joining) info.state = MemberState::Ready;
     });
 }

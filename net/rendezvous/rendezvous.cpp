@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <boost/asio/error.hpp>
+#include <span>
+#include <sstream>
 #include <stdexcept>
 #include <utility>
 
@@ -10,6 +12,9 @@ namespace rondo::net {
 namespace {
 
 constexpr std::chrono::milliseconds kPause{100};  // between two attempts
+/// Each of a peer's addresses is dialled this long before the next one, since a firewall gives no answer.
+constexpr std::chrono::milliseconds kHeadStart{150};
+constexpr std::size_t kMaxDialledAddresses = Ready::kMaxAddresses + 1;
 constexpr std::chrono::milliseconds kOneDial{5'000};
 /// A peer that was reached this way may still be getting ready: no relay is opened for this long.
 constexpr std::chrono::milliseconds kAnsweredFor{8'000};
@@ -17,8 +22,9 @@ constexpr std::chrono::milliseconds kAnsweredFor{8'000};
 constexpr std::chrono::milliseconds kOneRelay{15'000};
 
 std::string nameOf(const PeerPlace& place) {
+    const std::string preferred = place.host.substr(0, place.host.find(' '));
     return "rank " + std::to_string(place.rank.value) + " (" +
-           (place.host.empty() ? "no address" : place.host + ':' + std::to_string(place.port)) + ")";
+           (preferred.empty() ? "no address" : preferred + ':' + std::to_string(place.port)) + ")";
 }
 
 }  // namespace
@@ -35,8 +41,14 @@ Rendezvous::Rendezvous(IoThread& io, const WorldPlan& plan, bool secure)
         if (place.key.size() != sizeof(Secret32))
             throw std::invalid_argument("the key for rank " + std::to_string(place.rank.value) +
                                         " isn't 32 bytes long");
-        for (const Lane lane : plan.lanes)
-            pairs_.push_back(std::make_unique<Pair>(Pair{place, lane, keyFrom(place.key)}));
+        Pair pair{.place = place, .key = keyFrom(place.key)};
+        std::istringstream hosts(place.host);
+        for (std::string host; pair.dialling.size() < kMaxDialledAddresses && hosts >> host;)
+            pair.dialling.push_back({{}, host});
+        for (const Lane lane : plan.lanes) {
+            pair.lane = lane;
+            pairs_.push_back(std::make_unique<Pair>(pair));
+        }
     }
     for (int rank = 0; rank < plan.worldSize; ++rank)
         if (plan.fullMesh && rank != plan.rank.value && !known[static_cast<std::size_t>(rank)])
@@ -49,22 +61,24 @@ void Rendezvous::begin() {
     const Time now = std::chrono::steady_clock::now();
     for (const auto& owned : pairs_) {
         Pair* const pair = owned.get();
-        const bool hasAddress = !pair->place.host.empty();
-        const Time relayFrom = hasAddress ? now + plan_.relayAfter : now;
-        const Time dialFrom = pair->place.dial ? now : now + plan_.reverseAfter;
+        const Time relayFrom = pair->dialling.empty() ? now : now + plan_.relayAfter;
+        Time dialFrom = pair->place.dial ? now : now + plan_.reverseAfter;
         if (plan_.relay)
             spawn(io_.context(),
                   [self = shared_from_this(), pair, relayFrom] { return self->relay(*pair, relayFrom); });
-        if (hasAddress)
-            spawn(io_.context(),
-                  [self = shared_from_this(), pair, dialFrom] { return self->dial(*pair, dialFrom); });
+        for (Dialling& attempts : pair->dialling) {
+            spawn(io_.context(), [self = shared_from_this(), pair, &attempts, dialFrom] {
+                return self->dial(*pair, attempts, dialFrom);
+            });
+            dialFrom += kHeadStart;
+        }
     }
 }
 
 void Rendezvous::abandon() {
     over_ = true;
     for (const auto& pair : pairs_) {
-        pair->dialling.cancel();
+        for (Dialling& attempts : pair->dialling) attempts.cancel();
         pair->relaying.cancel();
     }
 }
@@ -109,34 +123,37 @@ void Rendezvous::failed(Attempts& attempts, const std::string& problem) {
 
 // Dialling.
 
-asio::awaitable<void> Rendezvous::dial(Pair& pair, Time from) {
-    for (Time next = from; co_await mayTry(pair, pair.dialling, next);
+asio::awaitable<void> Rendezvous::dial(Pair& pair, Dialling& attempts, Time from) {
+    const std::span<const Dialling> preferred(pair.dialling.data(), &attempts);
+    const auto isPromising = [](const Dialling& other) { return other.answered && other.problem.empty(); };
+    for (Time next = from; co_await mayTry(pair, attempts, next);
          next = std::chrono::steady_clock::now() + kPause) {
         if (pair.reserved) continue;  // another connection of this pair is about to be used
+        if (std::ranges::any_of(preferred, isPromising)) continue;
         std::string problem;
         try {
-            co_await dialOnce(pair);
+            co_await dialOnce(pair, attempts);
         } catch (const boost::system::system_error& error) {
             problem = error.code() == asio::error::operation_aborted ? "timed out" : error.code().message();
         } catch (const std::exception& error) {
             problem = error.what();
         }
-        pair.dialling.connection = nullptr;
-        pair.answered = false;
-        if (!problem.empty()) failed(pair.dialling, problem);
+        attempts.connection = nullptr;
+        attempts.answered = false;
+        if (!problem.empty()) failed(attempts, problem);
     }
 }
 
-asio::awaitable<void> Rendezvous::dialOnce(Pair& pair) {
-    const Url place{false, pair.place.host, pair.place.port};
-    const auto endpoints = co_await lookUp(pair.dialling, place);
+asio::awaitable<void> Rendezvous::dialOnce(Pair& pair, Dialling& attempts) {
+    const Url place{false, attempts.host, pair.place.port};
+    const auto endpoints = co_await lookUp(attempts, place);
     auto connection = std::make_unique<WebSocket>(StreamSocket::Socket(io_.context().get_executor()), true);
-    pair.dialling.connection = connection.get();
+    attempts.connection = connection.get();
     Timer limit(io_);
     closeAt(limit, *connection, std::chrono::steady_clock::now() + kOneDial);
     co_await connection->socket.connect(endpoints);
     if (tls_) co_await encrypt(connection->socket, *tls_, TlsSession::Side::Client, place.host);
-    pair.answered = pair.reachable = true;
+    attempts.answered = pair.reachable = true;
     const PeerHello hello{plan_.generation, plan_.rank, pair.place.rank, pair.lane};
     co_await greetPeer(*connection, place, hello, pair.key);
     // The rank that should dial decides: another connection of this pair may have been chosen meanwhile. If
@@ -164,10 +181,12 @@ asio::awaitable<void> Rendezvous::relay(Pair& pair, Time from) {
         // connection.
         if (pair.place.dial) {
             const Time now = std::chrono::steady_clock::now();
-            if (pair.answered && now < from + kAnsweredFor) continue;
+            if (std::ranges::any_of(pair.dialling, &Dialling::answered) && now < from + kAnsweredFor)
+                continue;
             if (pair.reachable && now < progressAt_.load() + plan_.relayAfter) continue;
             if (std::exchange(pair.reserved, true)) continue;
-            if (pair.dialling.connection) pair.dialling.connection->socket.close();
+            for (const Dialling& attempts : pair.dialling)
+                if (attempts.connection) attempts.connection->socket.close();
         }
         std::string problem;
         try {
@@ -232,10 +251,12 @@ void Rendezvous::lost(const PeerHello& hello) {
 void Rendezvous::keep(Pair& pair, Way way, std::unique_ptr<WebSocket> connection) {
     if (over_) return;
     pair.connected = true;
-    for (Attempts* const attempts : {&pair.dialling, &pair.relaying}) {
-        if (attempts->connection == connection.get()) attempts->connection = nullptr;
-        attempts->cancel();
-    }
+    const auto cancelUnlessKept = [&](Attempts& attempts) {
+        if (attempts.connection == connection.get()) attempts.connection = nullptr;
+        attempts.cancel();
+    };
+    std::ranges::for_each(pair.dialling, cancelUnlessKept);
+    cancelUnlessKept(pair.relaying);
     boost::system::error_code unknown;
     const auto end = connection->socket.socket().remote_endpoint(unknown);
     const bool sameComputer = way != Way::Relayed && connection->socket.withinComputer();
@@ -254,7 +275,8 @@ std::string Rendezvous::missingRanks() const {
     for (const auto& pair : pairs_) {
         if (pair->connected) continue;
         std::string one = nameOf(pair->place);
-        if (!pair->dialling.problem.empty()) one += ": " + pair->dialling.problem;
+        if (!pair->dialling.empty() && !pair->dialling.front().problem.empty())
+            one += ": " + pair->dialling.front().problem;
         if (!pair->relaying.problem.empty()) one += "; via the relay: " + pair->relaying.problem;
         if (all.find(one) != std::string::npos) continue;  // already named for the other lane
         all += (all.empty() ? "" : ", ") + one;

@@ -53,20 +53,24 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
         std::string problem;  ///< why the last attempt failed
         void cancel();
     };
+    /// The attempts at one of a peer's addresses.
+    struct Dialling : Attempts {
+        std::string host;
+        bool answered = false;  ///< that machine has accepted; the rank may not have begun this world yet
+    };
     struct Pair {
         PeerPlace place;
         Lane lane = Lane::Compute;
         Secret32 key{};
         bool reserved = false;  ///< a connection has been chosen, but isn't ready yet
         bool connected = false;
-        bool answered =
-            false;  ///< the peer's machine has accepted; the rank may not have begun this world yet
-        bool reachable = false;  ///< it has answered at least once
-        Attempts dialling, relaying;
+        bool reachable = false;          ///< it has answered at least once
+        std::vector<Dialling> dialling;  ///< the preferred address first
+        Attempts relaying;
     };
 
-    asio::awaitable<void> dial(Pair& pair, Time from);
-    asio::awaitable<void> dialOnce(Pair& pair);
+    asio::awaitable<void> dial(Pair& pair, Dialling& attempts, Time from);
+    asio::awaitable<void> dialOnce(Pair& pair, Dialling& attempts);
     asio::awaitable<void> relay(Pair& pair, Time from);
     asio::awaitable<void> relayOnce(Pair& pair);
     /// Waits until then; false: no further attempt is needed.

@@ -1,5 +1,7 @@
 #include "net/wire/control_message.h"
 
+#include <arpa/inet.h>
+
 #include <algorithm>
 #include <boost/json.hpp>
 
@@ -32,6 +34,12 @@ constexpr std::string_view kHexDigits = "0123456789abcdef";
 
 bool isHex(std::string_view text, std::size_t digits) {
     return text.size() == digits && text.find_first_not_of(kHexDigits) == std::string_view::npos;
+}
+
+bool isNumericAddress(const std::string& text) {
+    in6_addr parsed{};
+    return arePlainWords(text) && (inet_pton(AF_INET, text.c_str(), &parsed) == 1 ||
+                                   inet_pton(AF_INET6, text.c_str(), &parsed) == 1);
 }
 
 /// The encoding and the fields of every message, as in PROTOCOL.md.
@@ -123,11 +131,18 @@ struct WireFormat : PlainJson {
         io("code", m.code);
         freeText(io, "why", m.why);
     }
-    static void fields(auto& io, MaybeConst<Ready> auto& m) {
+    template <class Io>
+    static void fields(Io& io, MaybeConst<Ready> auto& m) {
         io("cores", m.cores, 1, 65535);
         io("gflops", m.gflops, 0);
         io("peer_port", m.peerPort);
         freeText(io, "software", m.software);
+        io.optional("addresses", m.addresses);
+        if constexpr (Io::reads)
+            io.require("addresses",
+                       m.addresses.size() <= Ready::kMaxAddresses &&
+                           std::ranges::all_of(m.addresses, isNumericAddress),
+                       "at most " + std::to_string(Ready::kMaxAddresses) + " numeric addresses");
     }
     static void fields(auto& io, MaybeConst<Rename> auto& m) { name(io, m.name); }
     static void fields(auto& io, MaybeConst<Leave> auto& m) { freeText(io, "why", m.why); }

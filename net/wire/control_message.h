@@ -86,6 +86,8 @@ struct Ready {
     double gflops = 0;           ///< of one core; 0: not measured
     std::uint16_t peerPort = 0;  ///< where other ranks can dial it; 0: they can't
     std::string software;
+    std::vector<std::string> addresses = {};  ///< its own numeric addresses, the most promising first
+    static constexpr std::size_t kMaxAddresses = 6;
     bool operator==(const Ready&) const = default;
 };
 /// To the host: the name that the member wants. From the host: the name that it has now.

@@ -1,5 +1,6 @@
 // Lists of machines, as people write them for mpirun, DeepSpeed, Dask and Slurm.
 #include <QTest>
+#include <set>
 
 #include "engine/training/messages/host_list.h"
 #include "tests/support/test_main.h"
@@ -11,7 +12,7 @@ QString parsed(const QString& text) {
     if (!hosts) return QString::fromStdString(hosts.error());
     QStringList names;
     for (const auto& host : *hosts)
-        names << QString::fromStdString(host.destination) +
+        names << QString::fromStdString(host.label()) +
                      (host.workers > 1 ? QString("*%1").arg(host.workers) : "");
     return names.join(' ');
 }
@@ -27,6 +28,21 @@ class TestHostList : public QObject {
         QCOMPARE(parsed("me@school.example@fe80::1%eth0 10.0.0.[1-2]"),
                  "me@school.example@fe80::1%eth0 10.0.0.1 10.0.0.2");
     }
+    void hostfilesOfMpichAndOpenMpi() {
+        QCOMPARE(parsed("a:4 # big\nb\npc[1-2]:2,c\na:1"), "a*5 b pc1*2 pc2*2 c");
+        QCOMPARE(parsed("a:2 binding=user:0,1 ifhn=a-ib user=joe\nb"), "joe@a*2 b");
+        QCOMPARE(parsed("a cpu=2 max-cpu=4\nb port=2222 count=3\nb"), "a*2 b port=2222*3 b");
+    }
+    void workers_haveDistinctNamesThatAHostAccepts() {
+        const std::string longName(200, 'x');
+        const auto hosts =
+            rondo::parseHostList("me@a:2 you@a\na port=23\n" + longName + "[1-3]:300", "hosts");
+        std::set<std::string> names;
+        for (const auto& host : *hosts)
+            for (int slot = 0; slot < host.workers; ++slot) names.insert(host.workerName(slot).substr(0, 64));
+        QCOMPARE(names.size(), 904U);
+        QVERIFY(names.contains("a") && names.contains("a (2)") && names.contains("you@a"));
+    }
     void badEntries_areRefusedWithTheirLine() {
         QStringList entries{"-oProxyCommand=x",
                             "-v",
@@ -37,7 +53,16 @@ class TestHostList : public QObject {
                             "a'b",
                             "me@",
                             "@a",
-                            "a:22",
+                            "a:2222",
+                            "a:0",
+                            "a:",
+                            ":4",
+                            "a port=0",
+                            "a port=70000",
+                            "port=22",
+                            "a user=-oProxyCommand",
+                            "a user=x;y",
+                            "a gpus=2",
                             "pc[1-",
                             "pc[]",
                             "pc]1[",

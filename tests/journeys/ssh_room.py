@@ -16,7 +16,7 @@ PROGRAMS = {
     "bare": {"rondo-cli": "echo rondo-cli 0.0.1"},
     "installed": {"rondo-cli": 'exec {app}/rondo-cli "$@"'},
     "other": {"rondo-cli": "exit 127", "uname": '[ "$1" = -s ] && echo Linux || echo riscv64'},
-    "wall": {"rondo-cli": 'case "$*" in *--relay*) ;; *--join*) shift 3; set -- worker --join ws://127.0.0.1:{closed} "$@";; esac\n'
+    "wall": {"rondo-cli": 'case "$*" in *--tunnel*) ;; *--join*) shift 3; set -- worker --join ws://127.0.0.1:{closed} "$@";; esac\n'
                           'exec {app}/rondo-cli "$@"'},
 }
 
@@ -35,7 +35,8 @@ def wait_until(condition):
 
 
 class SshRoom:
-    """Any name is a machine with Rondo, and `off` refuses connections. `new*` have unknown host keys and need a password."""
+    """Any name is a machine with Rondo, and `off` refuses connections. `new*` have unknown host keys and need a password.
+    `gate` and `locked*` are known and need a password, and `inner*` are behind `gate`."""
 
     def __init__(self, test):
         self.folder = folder = Path(test.enterContext(tempfile.TemporaryDirectory()))
@@ -50,21 +51,32 @@ class SshRoom:
         self.write_accounts()
         self.write_configurations()
         subprocess.run(["chown", "-R", f"{self.user}:{self.group}", folder], check=True)
+        self.test = test
+        self.server = self.serve()
+
+    def serve(self, *prefix, options=()):
+        """Starts an SSH server after the command `prefix`, which needs root."""
+        folder, started = self.folder, self.log().count("listening")
         environment = {"LD_LIBRARY_PATH": ":".join(map(str, folder.glob("usr/lib/*-linux-*"))), "LD_PRELOAD": "libnss_wrapper.so",
                        "NSS_WRAPPER_PASSWD": f"{folder}/passwd", "NSS_WRAPPER_GROUP": "/etc/group"}
-        server = subprocess.Popen([folder / "usr/sbin/sshd", "-D", "-f", folder / "sshd_config", "-E", folder / "log"],
-                                  env=environment, cwd=folder, user=self.user, group=self.group)
-        test.addCleanup(server.wait)
-        test.addCleanup(server.terminate)
-        wait_until(lambda: "listening" in self.log() or server.poll() is not None)
-        test.assertIsNone(server.poll(), self.log())
+        as_user = [] if os.geteuid() else ["setpriv", f"--reuid={self.user}", f"--regid={self.group}", "--clear-groups"]
+        server = subprocess.Popen([*prefix, *as_user, "env", "-i", *(f"{key}={value}" for key, value in environment.items()),
+                                   folder / "usr/sbin/sshd", "-D", "-f", folder / "sshd_config", "-E", folder / "log", *options], cwd=folder)
+        self.test.addCleanup(server.wait)
+        self.test.addCleanup(server.kill)
+        wait_until(lambda: self.log().count("listening") > started or server.poll() is not None)
+        self.test.assertIsNone(server.poll(), self.log())
+        return server
 
-    def write_accounts(self):
+    def set_password(self, password):
         crypt = ctypes.CDLL("libcrypt.so.1").crypt
         crypt.restype = ctypes.c_char_p
-        digest = crypt(PASSWORD.encode(), b"$6$room").decode()
+        digest = crypt(password.encode(), b"$6$room").decode()
         (self.folder / "passwd").write_text("".join(
             f"{name}:{digest}:{self.user}:{self.group}::{self.home(name)}:/bin/sh\n" for name in PROGRAMS))
+
+    def write_accounts(self):
+        self.set_password(PASSWORD)
         for name, programs in PROGRAMS.items():
             self.home(name).mkdir()
             (self.folder / name).mkdir()
@@ -85,7 +97,7 @@ class SshRoom:
             "PidFile none", "StrictModes no", "KbdInteractiveAuthentication no", *newer, "PerSourcePenalties no" if newer else "",
             *(f"Match User {name}\nSetEnv PATH={folder}/{name}:/usr/bin:/bin" for name in PROGRAMS), ""]))
         (folder / "config").write_text("\n".join([
-            f"Host off\nPort {self.closed}", "Host new*\nPubkeyAuthentication no",
+            f"Host off\nPort {self.closed}", "Host new* gate locked*\nPubkeyAuthentication no", "Host inner*\nProxyJump gate",
             *(f"Host {name}\nHostKeyAlias {name}" for name in ("changed", "new1", "new2", "new3")),
             f"Host *\nHostName 127.0.0.1\nPort {self.port}\nUser installed\nHostKeyAlias room\nIdentityAgent none",
             f"IdentityFile {folder}/key\nUserKnownHostsFile {folder}/known\nGlobalKnownHostsFile none\n"]))
@@ -95,6 +107,9 @@ class SshRoom:
 
     def log(self):
         return (self.folder / "log").read_text()
+
+    def kill_workers(self):
+        subprocess.run(["pkill", "-KILL", "-f", f"^{self.folder}/.* worker --join"], check=True)
 
     def workers(self):
         """The command lines of the workers that run on these machines."""

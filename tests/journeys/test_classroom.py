@@ -5,7 +5,7 @@ from journey import Journey
 from ssh_room import PASSWORD, SshRoom, free_port
 
 
-class Classroom(Journey):
+class ClassJourney(Journey):
     def fill(self, path, text):
         self.click(".*", path)
         self.xdotool("key", "ctrl+a", "type", "--", text)
@@ -18,35 +18,14 @@ class Classroom(Journey):
         self.xdotool("key", "ctrl+a", "type", steps)
         self.xdotool("key", "Return")
 
-    def test_start_workers_train_and_keep_the_code(self):
-        room = SshRoom(self)
-        self.start()
-        self.click("Class", "TopBar")
-        self.fill("listenAt", f"127.0.0.1:{free_port()}")
-        self.xdotool(*self.point(self.find(path="keepCode"), 0.05), "click", 1)
-        self.click("Host")
-        invitation = self.find("rondo-cli .*", "joinLine")["text"]
-        self.click("Start workers…")
-        self.focus("Start workers")
-        self.fill("sshCommand", room.ssh)
-        self.fill("machineList", "pc[2-1]")
-        self.click("Start")
-        self.find("Machines, line 1: .* invalid range.*")
-        self.fill("machineList", "pc[1-2] wall@pc3 new1")
-        self.click("Start")
-        self.click("Cancel", "sshQuestion")
-        self.find("you did not accept its host key")
-        self.find("Machines ready: 3 of 4")
-        self.find("through an SSH tunnel.*")
-        self.click("Retry")
-        self.click("Trust and connect")
+    def log_in(self):
         self.find("Log in")
         self.focus("SSH login")
         self.fill("sshQuestion.*QLineEdit", PASSWORD)
         self.click("Log in")
-        self.find("Machines ready: 4 of 4")
-        self.click("Close", "StartWorkersDialog")
+        self.focus("Rondo")
 
+    def train_until_stopped(self):
         self.click("Lab", "TopBar")
         self.click("Optimiser", "SummaryRow")
         self.set_steps(1_000_000)  # Only Stop can end this run.
@@ -54,8 +33,39 @@ class Classroom(Journey):
         self.click("Run", "TopBar")
         self.click(".*class.*", "QMessageBox.*QPushButton")
         self.click("Class", "TopBar")
-        self.find("relayed to 3 peers")
-        self.find("relayed to pc3")
+
+
+class Classroom(ClassJourney):
+    def test_start_workers_train_and_keep_the_code(self):
+        room = SshRoom(self)
+        self.start()
+        self.click("Cluster", "TopBar")
+        self.click("Class", "TopBar")
+        port = free_port()
+        self.fill("listenAt", f"127.0.0.1:{port}")
+        self.xdotool(*self.point(self.find(path="keepCode"), 0.05), "click", 1)
+        self.fill("sshCommand", room.ssh)
+        self.fill("machineList", "pc[2-1]")
+        self.click("Start workers", "QPushButton")
+        self.find("Machines, line 1: .* invalid range.*")
+        self.fill("machineList", "pc[1-2] wall@pc3 new1")
+        self.click("Start workers", "QPushButton")
+        self.click("Cancel", "sshQuestion")
+        self.focus("Rondo")
+        invitation = self.find("rondo-cli .*", "joinLine")["text"]
+        self.find(f"The class listens on 127.0.0.1 only, port {port}.")
+        self.find("failed: you did not accept its host key")
+        self.find("4 machines: 3 ready, 1 failed")
+        self.click("Try now")
+        self.click("Trust and connect")
+        self.log_in()
+        self.find("4 machines: 4 ready")
+
+        self.train_until_stopped()
+        self.find("4 machines: 4 training")
+        self.assertEqual([cell["text"] for cell in self.widgets(r"pc\d|new1", "Cell")], ["pc1", "pc2", "pc3", "new1"])
+        self.assertEqual([cell["text"] for cell in self.widgets(r"\d+", "Cell")][::2], ["0", "1", "2", "3"])  # ranks and cores
+        self.assertEqual(self.widgets("relayed.*"), [])
         self.find("at least .*bit/s")
         self.click("Lab", "TopBar")
         self.find(r".*step [1-9]\d.*", "TopBar")

@@ -44,14 +44,14 @@ class OverSsh(Terminal):
         super().setUp()
         self.room = SshRoom(self)
 
-    def launch(self, machines, workers):
+    def launch(self, machines, workers, *options):
         (self.folder / "hosts").write_text(machines, encoding="utf-8-sig", newline="\r\n")
-        return self.host(workers, "--hosts", "hosts", "--ssh", self.room.ssh)
+        return self.host(workers, "--hosts", "hosts", "--ssh", self.room.ssh, *options)
 
-    def answer(self, *answers):
+    def answer(self, *answers, pause=0):
         (self.folder / "answers").write_text("".join(f"{answer}\n" for answer in answers))
         askpass = self.folder / "askpass"
-        askpass.write_text('#!/bin/sh\necho "ASKED $1" >> asked\nhead -n 1 answers | grep . && sed -i 1d answers\n')
+        askpass.write_text(f'#!/bin/sh\necho "ASKED $1" >> asked\nsleep {pause}\nhead -n 1 answers | grep . && sed -i 1d answers\n')
         askpass.chmod(0o755)
         self.environment["SSH_ASKPASS"] = str(askpass)
 
@@ -71,9 +71,46 @@ class OverSsh(Terminal):
     @exhaustive_only
     def test_bad_machines_get_a_reason_and_the_others_train(self):
         text = self.output(self.launch("off, changed, other@board, new1, wall@pc1, pc2", 6))
-        for line in ("off: failed: .*refused", "changed: failed: its host key has changed", "board: failed: .*riscv64",
+        for line in (r"off: failed: it accepts no SSH .*\(ssh: .*refused\)", "changed: failed: its host key has changed", "board: failed: .*riscv64",
                      "new1: failed: its host key is unknown", "pc1: ready, through an SSH tunnel", "pc2: ready\n", "with 2 workers"):
             self.assertRegex(text, line)
+        self.assertEqual(text.count("off: failed"), 1)
+
+    def test_one_login_to_the_gateway_serves_all_machines_in_the_order_of_the_list(self):
+        self.answer(PASSWORD)
+        self.output(self.launch("inner3:2\ninner1\ninner2", 4, "--report", "report.json"))
+        self.assertEqual((self.room.log().count("Accepted password"), self.room.log().count("Accepted publickey")), (1, 3))
+        machines = json.loads((self.folder / "report.json").read_text())["machines"]
+        self.assertEqual([machine["name"] for machine in machines], ["inner3", "inner3 (2)", "inner1", "inner2"])
+        wait_until(lambda: subprocess.run(["pgrep", "-f", f"ControlMaster.*{self.room.folder}"], capture_output=True).returncode)
+
+    @exhaustive_only
+    def test_the_user_may_take_longer_than_any_timeout(self):
+        self.room.server.kill()
+        self.room.server.wait()
+        self.room.serve(options=["-o", "LoginGraceTime=4"])
+        self.answer(PASSWORD, PASSWORD, pause=12)
+        self.assertNotIn("failed", self.output(self.launch("inner[1-2] locked[1-2]", 4)))
+        self.assertEqual((self.folder / "asked").read_text().count("ASKED"), 2)
+
+    @exhaustive_only
+    def test_a_cancelled_login_to_the_gateway_is_not_repeated(self):
+        self.answer()
+        self.assertEqual(self.output(self.launch("inner[1-3]", 3), 1).count("failed: you gave no password"), 3)
+        self.assertEqual((self.folder / "asked").read_text().count("ASKED"), 1)
+
+    @exhaustive_only
+    def test_lost_workers_are_restarted_but_a_refused_password_is_not_repeated(self):
+        self.answer(PASSWORD)
+        host = self.launch("locked1", 1, "--set", "stop.steps=100000000")
+        wait_until(lambda: "1 of 1" in host.text())
+        self.room.kill_workers()
+        wait_until(lambda: host.text().count("locked1: ready\n") >= 2 and self.room.workers())
+        self.assertEqual((self.folder / "asked").read_text().count("ASKED"), 1)
+        self.room.set_password("changed")
+        self.room.kill_workers()
+        wait_until(lambda: "locked1: failed: you gave no password" in host.text())
+        self.assertEqual(self.room.log().count("Failed password"), 1)
 
     def test_keys_are_confirmed_and_a_mistyped_password_reaches_one_machine(self):
         askpass = self.folder / "askpass"

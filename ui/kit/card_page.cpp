@@ -8,10 +8,10 @@ namespace rondo::ui {
 
 namespace {
 
-QVBoxLayout* addHeadedCard(QHBoxLayout& row, const CardPage::Heading& heading, int stretch) {
+QVBoxLayout* addHeadedCard(QHBoxLayout& row, const CardPage::Heading& heading, int stretch, int index = -1) {
     QFrame* card = surfaceFrame(Surface::Card);
     card->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
-    row.addWidget(card, stretch);
+    row.insertWidget(index, card, stretch);
     auto* column = new QVBoxLayout(card);
     column->setContentsMargins(16, 14, 16, 14);
     column->setSpacing(8);
@@ -32,6 +32,10 @@ CardPage::CardPage(const Heading& wide, const Heading& narrow, QWidget* parent) 
     row->setSpacing(8);
     wide_ = addHeadedCard(*row, wide, 3);
     narrow_ = addHeadedCard(*row, narrow, 1);
+}
+
+QVBoxLayout& CardPage::addLeadingCard(const Heading& heading) {
+    return *addHeadedCard(*static_cast<QHBoxLayout*>(layout()), heading, 1, 0);
 }
 
 }  // namespace rondo::ui

@@ -19,6 +19,8 @@ class CardPage : public QWidget {
   protected:
     QVBoxLayout& wideCard() const { return *wide_; }
     QVBoxLayout& narrowCard() const { return *narrow_; }
+    /// Adds another narrow card, to the left of the wide one.
+    QVBoxLayout& addLeadingCard(const Heading& heading);
 
   private:
     QVBoxLayout *wide_, *narrow_;

@@ -16,7 +16,7 @@ namespace rondo::ui {
 
 void MainWindow::makePlaces() {
     home_ = new HomePlaces(*frame_, *topBar().search(), *lessons_, session_, places_.resources);
-    auto* classPage = new ClassPage(panels_->get<ClassPanel>(), *hosted_->phonesAction(), *joined_, frame_);
+    auto* classPage = new ClassPage(panels_->get<ClassPanel>(), *hosted_, *joined_, frame_);
     classPage->hide();
     frame_->setPage(Place::Class, [classPage] { return classPage; });
     frame_->setPage(Place::Runs, [this] {

@@ -11,6 +11,7 @@
 #include <QMainWindow>
 #include <QMenuBar>
 #include <QPlainTextEdit>
+#include <utility>
 
 #include "ui/pages/course/lesson_header.h"
 #include "ui/pages/course/lesson_screen.h"
@@ -43,7 +44,8 @@ bool TransportKeys::eventFilter(QObject* watched, QEvent* event) {
     if (!widget || widget->window() != &window_) return false;
     if (event->type() == QEvent::FocusIn) {
         const auto reason = static_cast<QFocusEvent*>(event)->reason();
-        if (reason == Qt::MouseFocusReason) reachedByKeys_ = false;
+        reachedByMouse_ = reason == Qt::MouseFocusReason;
+        if (reachedByMouse_) reachedByKeys_ = false;
         if (reason == Qt::ShortcutFocusReason) reachedByKeys_ = true;
         return false;
     }
@@ -77,6 +79,8 @@ bool TransportKeys::needsSpace(const QWidget* widget) const {
 }
 
 void TransportKeys::onFocus(QWidget* old) {
+    // A control of a page that was left may have kept the focus until this click.
+    if (std::exchange(reachedByMouse_, false)) return;
     if (!old || !window_.isAncestorOf(old) || (old->isEnabled() && old->isVisible())) return;
     // A control that is disabled or hidden passes the keyboard to its neighbour, and the next Space would
     // press that one. Run gets it instead; while Run is disabled, no control does.

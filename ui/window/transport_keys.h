@@ -31,6 +31,7 @@ class TransportKeys final : public QObject {
     QWidget* runButton_;
     const QAction* run_;
     bool reachedByKeys_ = false;  ///< the control that has the keyboard got it by Tab or a mnemonic
+    bool reachedByMouse_ = false;
 };
 
 }  // namespace rondo::ui

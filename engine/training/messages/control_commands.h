@@ -218,6 +218,13 @@ struct RemoveMember {
     }
     bool operator==(const RemoveMember&) const = default;
 };
+/// Members with these names get the first ranks of later runs, in this order.
+struct OrderWorkers {
+    static constexpr std::string_view kind = "order_workers";
+    std::vector<std::string> names;
+    static void fields(auto& io, auto& c) { io("names", c.names); }
+    bool operator==(const OrderWorkers&) const = default;
+};
 /// Replaces what the machines of the room are asked. Their answers come as VoteCast events.
 struct ShowPoll {
     static constexpr std::string_view kind = "poll";
@@ -233,7 +240,7 @@ struct Quit {
 using ControlCommand =
     std::variant<StartRun, PauseRun, ResumeRun, StepRun, StopRun, SetSpeed, InjectFault, WriteCheckpoint,
                  WriteModel, AskModel, ExamineModel, ReconstructPicture, OpenRoom, CloseRoom, RenameMember,
-                 RemoveMember, ShowPoll, AllowBrowsers, InvitePhones, Quit>;
+                 RemoveMember, ShowPoll, AllowBrowsers, InvitePhones, OrderWorkers, Quit>;
 
 /// Without the line end; no line end is inside.
 std::string toLine(const ControlCommand& command);

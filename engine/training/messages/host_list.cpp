@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <set>
 #include <sstream>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 #include "engine/base/plain_words.h"
 
@@ -14,6 +16,8 @@ namespace rondo {
 namespace {
 
 constexpr std::size_t kMaxDestinationBytes = 255;
+/// A member's name has up to 64 bytes, which must include the number of its slot.
+constexpr std::size_t kMaxListedNameBytes = 50;
 
 [[noreturn]] void refuseListed(std::string_view entry, const std::string& why) {
     throw std::invalid_argument('"' + plainWords(entry, 60) + "\" " + why);
@@ -61,8 +65,7 @@ void checkDestination(const std::string& name) {
         !std::ranges::all_of(name, isAllowed))
         refuseListed(name, "is not a machine's name; write it like pc01, user@pc01 or pc[01-20]");
     if (std::ranges::count(host, ':') == 1)
-        refuseListed(
-            name, "has a colon; write slots=N for several workers, or set a Port in your SSH configuration");
+        refuseListed(name, "has a colon; write pc01:4 for four workers, or pc01 port=2222 for an SSH port");
 }
 
 void expandRanges(const std::string& entry, std::vector<std::string>& names) {
@@ -88,37 +91,105 @@ void expandRanges(const std::string& entry, std::vector<std::string>& names) {
     }
 }
 
-void addListedHosts(std::vector<std::string>& names, int workers, std::vector<ListedHost>& hosts) {
-    if (names.empty()) return;
-    std::size_t total = names.size() * static_cast<std::size_t>(workers);
+/// Names of one line, and the options that follow them.
+struct ListedGroup {
+    std::vector<std::string> names;
+    int workers = 1, port = 0;
+    std::string user;
+    bool hasOptions = false;
+};
+
+void addListedHosts(const ListedGroup& group, std::vector<ListedHost>& hosts) {
+    if (group.names.empty()) return;
+    std::size_t total = group.names.size() * static_cast<std::size_t>(group.workers);
     for (const ListedHost& host : hosts) total += static_cast<std::size_t>(host.workers);
     requireListLimit(total);
-    for (const std::string& name : names) {
-        const auto known = std::ranges::find(hosts, name, &ListedHost::destination);
-        if (known == hosts.end())
-            hosts.push_back({name, workers});
-        else
-            known->workers += workers;
+    for (const std::string& name : group.names) {
+        const bool addsUser = !group.user.empty() && name.find('@') == std::string::npos;
+        ListedHost host{addsUser ? group.user + '@' + name : name, group.workers, group.port};
+        checkDestination(host.destination);
+        const auto known = std::ranges::find_if(hosts, [&](const ListedHost& other) {
+            return other.destination == host.destination && other.port == host.port;
+        });
+        if (known != hosts.end()) {
+            known->workers += host.workers;
+            continue;
+        }
+        nameApartFrom(host, hosts);
+        hosts.push_back(std::move(host));
     }
-    names.clear();
+}
+
+void readListedOption(const std::string& entry, ListedGroup& group) {
+    static const std::set<std::string> kSlots{"slots", "cpu", "count"};
+    // These limit oversubscription, or place MPI's processes on cores and interfaces.
+    static const std::set<std::string> kIgnored{"max_slots", "slots_max", "max_cpu", "cpu_max",
+                                                "max_count", "count_max", "binding", "ifhn"};
+    std::string key = entry.substr(0, entry.find('='));
+    std::ranges::replace(key, '-', '_');
+    const std::string value = entry.substr(key.size() + 1);
+    const int number = listedNumber(value);
+    if (kIgnored.contains(key)) return;
+    if (kSlots.contains(key)) {
+        if (number < 1 || group.names.empty())
+            refuseListed(entry, "must follow a name, with a number of at least 1, as in pc01 slots=2");
+        group.workers = number;
+    } else if (key == "port") {
+        if (number < 1 || number > 65535 || group.names.empty())
+            refuseListed(entry, "must follow a name, with a number from 1 to 65535, as in pc01 port=2222");
+        group.port = number;
+    } else if ((key == "user" || key == "username") && !value.empty() && !group.names.empty()) {
+        group.user = value;
+    } else {
+        refuseListed(entry,
+                     "is not a known option; a machine's name may be followed by slots=, port= and user=");
+    }
+    group.hasOptions = true;
+}
+
+/// The 4 of MPICH's pc01:4, or 0. An IPv6 address has several colons.
+int slotsAfterColon(const std::string& entry) {
+    if (std::ranges::count(entry, ':') != 1) return 0;
+    const int slots = listedNumber(entry.substr(entry.find(':') + 1));
+    return slots >= 1 && slots <= kMaxListedWorkers ? slots : 0;
 }
 
 void readHostLine(const std::string& line, std::vector<ListedHost>& hosts) {
-    std::vector<std::string> names;
+    ListedGroup group;
+    bool inBinding = false;  // its value may have commas, as in binding=user:0,1
     for (const std::string& entry : entriesOfLine(line)) {
-        if (entry.starts_with("slots=")) {
-            const int workers = listedNumber(entry.substr(entry.find('=') + 1));
-            if (workers < 1 || names.empty())
-                refuseListed(entry, "must follow a name, with a number of at least 1, as in pc01 slots=2");
-            addListedHosts(names, workers, hosts);
-        } else if (!entry.starts_with("max_slots=") && !entry.starts_with("max-slots=")) {
-            expandRanges(entry, names);
+        if (entry.find('=') != std::string::npos) {
+            readListedOption(entry, group);
+            inBinding = entry.starts_with("binding=");
+            continue;
         }
+        if (inBinding) continue;
+        const int slots = slotsAfterColon(entry);
+        if (group.hasOptions || slots > 0) addListedHosts(std::exchange(group, {}), hosts);
+        expandRanges(slots > 0 ? entry.substr(0, entry.find(':')) : entry, group.names);
+        if (slots == 0) continue;
+        group.workers = slots;
+        group.hasOptions = true;
     }
-    addListedHosts(names, 1, hosts);
+    addListedHosts(group, hosts);
 }
 
 }  // namespace
+
+std::string ListedHost::label() const {
+    return port == 0 ? destination : destination + " port=" + std::to_string(port);
+}
+
+std::string ListedHost::workerName(int slot) const {
+    return slot == 0 ? name : name + " (" + std::to_string(slot + 1) + ")";
+}
+
+void nameApartFrom(ListedHost& host, std::span<const ListedHost> others) {
+    const auto isTaken = [&] { return std::ranges::count(others, host.name, &ListedHost::name) > 0; };
+    host.name = host.destination.substr(host.destination.rfind('@') + 1, kMaxListedNameBytes);
+    if (isTaken()) host.name = host.label().substr(0, kMaxListedNameBytes);
+    if (isTaken()) host.name += " #" + std::to_string(others.size() + 1);
+}
 
 Result<std::vector<ListedHost>> parseHostList(const std::string& text, const std::string& source) {
     std::vector<ListedHost> hosts;

@@ -37,6 +37,7 @@ class TestControl : public QObject {
                                                       CloseRoom{},
                                                       RenameMember{1, "Platz 7"},
                                                       RemoveMember{4294967295u, "it is late"},
+                                                      OrderWorkers{{"pc1", "pc1 (2)"}},
                                                       Quit{}};
         for (const ControlCommand& command : commands) {
             const std::string line = toLine(command);

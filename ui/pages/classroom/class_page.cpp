@@ -5,6 +5,7 @@
 
 #include "ui/kit/card_page.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/classroom/hosted_class.h"
 #include "ui/pages/classroom/joined_class.h"
 #include "ui/pages/classroom/student_stage.h"
 #include "ui/tr.h"
@@ -16,7 +17,7 @@ namespace {
 
 class HostOrJoin final : public CardPage {
   public:
-    HostOrJoin(QWidget& hostPanel, QAction& phones, const JoinedClass& joined)
+    HostOrJoin(QWidget& hostPanel, const HostedClass& hosted, const JoinedClass& joined)
         : CardPage(
               {ui::tr("Host a class"),
                ui::tr("Students vote from their phones, and computers with Rondo become your workers.")},
@@ -24,7 +25,11 @@ class HostOrJoin final : public CardPage {
               nullptr) {
         layout()->setContentsMargins(0, 0, 0, 0);
         wideCard().addWidget(&hostPanel, 1);
-        addPhones(phones);
+        addLeadingCard({ui::tr("Start workers"),
+                        ui::tr("List Linux machines that you can log in to with SSH. They need no Rondo.")})
+            .addWidget(hosted.machineList(), 1);
+        const RoomStore& room = hosted.room();
+        addPhones(*hosted.phonesAction(), room);
         addChoice(
             ui::tr("Train as a worker"),
             ui::tr("This computer trains in the class's runs under your name. You also watch and vote."),
@@ -32,11 +37,16 @@ class HostOrJoin final : public CardPage {
         addChoice(ui::tr("Watch and vote"), ui::tr("Follow the class's runs without training."),
                   *joined.watchAction());
         narrowCard().addStretch();
+        // The table of machines needs the room.
+        connect(&room, &RoomStore::changed, this, [this, &room] {
+            narrowCard().parentWidget()->setVisible(room.state() == RoomStore::State::Closed ||
+                                                    room.state() == RoomStore::State::Opening);
+        });
     }
 
   private:
-    /// It gives way to the PhonesBar while the phones are invited.
-    void addPhones(QAction& action) {
+    /// It gives way to the PhonesBar while the phones are invited, and to the table of machines.
+    void addPhones(QAction& action, const RoomStore& room) {
         QFrame* well = surfaceFrame(Surface::Well);
         QLabel* sentence = styledLabel(
             ui::tr(
@@ -50,8 +60,12 @@ class HostOrJoin final : public CardPage {
         row->addWidget(button);
         wideCard().addWidget(well);
         connect(button, &QPushButton::clicked, &action, &QAction::trigger);
-        connect(&action, &QAction::changed, well, [well, &action] { well->setVisible(action.isEnabled()); });
-        well->setVisible(action.isEnabled());
+        const auto refresh = [well, &action, &room] {
+            well->setVisible(action.isEnabled() && room.listed().empty() && room.members().empty());
+        };
+        connect(&action, &QAction::changed, well, refresh);
+        connect(&room, &RoomStore::changed, well, refresh);
+        refresh();
     }
 
     void addChoice(const QString& title, const QString& sentence, QAction& action) {
@@ -71,10 +85,11 @@ class HostOrJoin final : public CardPage {
 
 }  // namespace
 
-ClassPage::ClassPage(QWidget& hostPanel, QAction& phones, const JoinedClass& joined, QWidget* parent)
+ClassPage::ClassPage(QWidget& hostPanel, const HostedClass& hosted, const JoinedClass& joined,
+                     QWidget* parent)
     : QWidget(parent) {
     setObjectName(QStringLiteral("classPage"));
-    auto* choices = new HostOrJoin(hostPanel, phones, joined);
+    auto* choices = new HostOrJoin(hostPanel, hosted, joined);
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(8, 8, 8, 8);
     column->setSpacing(8);

@@ -4,6 +4,7 @@
 
 namespace rondo::ui {
 
+class HostedClass;
 class JoinedClass;
 
 /// The Class place. It offers to host a class or to join one. For a student it shows this machine's role
@@ -11,7 +12,7 @@ class JoinedClass;
 class ClassPage final : public QWidget {
     Q_OBJECT
   public:
-    ClassPage(QWidget& hostPanel, QAction& phones, const JoinedClass& joined, QWidget* parent);
+    ClassPage(QWidget& hostPanel, const HostedClass& hosted, const JoinedClass& joined, QWidget* parent);
 };
 
 }  // namespace rondo::ui

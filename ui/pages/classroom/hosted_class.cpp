@@ -5,7 +5,7 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/toast.h"
 #include "ui/kit/widgets.h"
-#include "ui/pages/classroom/start_workers_dialog.h"
+#include "ui/pages/classroom/machine_list.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
 
@@ -24,7 +24,9 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
       showCode_(windowAction(window, tr("&Show the code to the class"))),
       copyLine_(windowAction(window, tr("&Copy the join command"))),
       close_(windowAction(window, tr("C&lose the class"))),
-      roster_(styledButton({}, ButtonStyle::Link, &window)) {
+      roster_(styledButton({}, ButtonStyle::Link, &window)),
+      starter_(keeper.store(), window),
+      machineList_(new MachineList(starter_, session, &window)) {
     roster_->setObjectName(QStringLiteral("roomText"));
     connect(roster_, &QPushButton::clicked, this, &HostedClass::panelWanted);
     connect(&room_, &RoomStore::changed, this, &HostedClass::refresh);
@@ -42,16 +44,20 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
         Q_EMIT panelWanted();
         if (room_.state() == RoomStore::State::Closed) panel.host();
     });
-    connect(&panel, &ClassPanel::workersWanted, startWorkers_, &QAction::trigger);
-    connect(startWorkers_, &QAction::triggered, this, [this, &window, &session] {
-        if (!launcher_) {
-            launcher_ = new StartWorkersDialog(room_, session, &window);
-            connect(launcher_, &StartWorkersDialog::classWanted, host_, &QAction::trigger);
-        }
-        launcher_->show();
-        launcher_->raise();
-        launcher_->activateWindow();
+    connect(startWorkers_, &QAction::triggered, this, [this] {
+        Q_EMIT panelWanted();
+        machineList_->setFocus();
     });
+    connect(&starter_, &WorkerStarter::classWanted, host_, &QAction::trigger);
+    connect(&panel.table(), &MachineTable::retryWanted, &starter_, &WorkerStarter::retry);
+    connect(&panel, &ClassPanel::listedMachineRemoved, &starter_, &WorkerStarter::stop);
+    const auto showListening = [this, &keeper, &panel] {
+        machineList_->setListening(
+            listenWords(room_.open() ? keeper.listen() : panel.listen(), room_.open()));
+    };
+    showListening();
+    connect(&panel, &ClassPanel::listenEdited, this, showListening);
+    connect(&room_, &RoomStore::roomChanged, this, showListening);
     connect(phones_, &QAction::triggered, this, [this, &keeper] {
         Q_EMIT phonesWanted();
         keeper.allowBrowsers(true);
@@ -67,6 +73,10 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
     });
     connect(close_, &QAction::triggered, &panel, &ClassPanel::closeRoom);
     refresh();
+}
+
+QWidget* HostedClass::machineList() const {
+    return machineList_;
 }
 
 void HostedClass::fillMenu(QMenu& menu) {

@@ -2,6 +2,7 @@
 
 #include <QObject>
 
+#include "ui/pages/classroom/worker_starter.h"
 #include "ui/pages/session.h"
 #include "ui/run/settings/settings_document.h"
 #include "ui/views/classroom/room_keeper.h"
@@ -14,7 +15,7 @@ class QWidget;
 namespace rondo::ui {
 
 class ClassPanel;
-class StartWorkersDialog;
+class MachineList;
 
 /// The class that is open on this computer, as the menus, the menu bar and the Lab show it. Thread: GUI
 /// only.
@@ -28,6 +29,9 @@ class HostedClass final : public QObject {
     QPushButton* roster() const { return roster_; }
     /// Opens the class if necessary, and invites its phones to train.
     QAction* phonesAction() const { return phones_; }
+    /// For the Class page, which takes it over.
+    QWidget* machineList() const;
+    const RoomStore& room() const { return room_; }
     /// Says whether enough machines are ready for the settings; empty if the class doesn't matter to them.
     QString note() const;
 
@@ -43,7 +47,8 @@ class HostedClass final : public QObject {
     const SettingsDocument& document_;
     QAction *host_, *startWorkers_, *phones_, *showCode_, *copyLine_, *close_;
     QPushButton* roster_;
-    StartWorkersDialog* launcher_ = nullptr;  ///< made on first use
+    WorkerStarter starter_;
+    MachineList* machineList_;
 };
 
 }  // namespace rondo::ui

@@ -1,5 +1,8 @@
 #include "ui/views/classroom/class_model.h"
 
+#include <QSet>
+#include <algorithm>
+
 #include "ui/views/classroom/room_words.h"
 
 namespace rondo::ui {
@@ -14,103 +17,143 @@ QVariant alignmentOf(int column) {
 }  // namespace
 
 ClassModel::ClassModel(RoomKeeper& keeper, QObject* parent) : Themed(parent), keeper_(keeper) {
-    RoomStore& store = keeper_.store();
-    rows_ = static_cast<int>(store.members().size());
-    connect(&store, &RoomStore::memberAdded, this, [this](int row) {
-        beginInsertRows({}, row, row);
-        ++rows_;
-        endInsertRows();
-    });
-    connect(&store, &RoomStore::memberChanged, this,
-            [this](int row) { Q_EMIT dataChanged(index(row, 0), index(row, kColumns - 1)); });
-    connect(&store, &RoomStore::memberRemoved, this, [this](int row) {
-        beginRemoveRows({}, row, row);
-        --rows_;
-        endRemoveRows();
-    });
-    connect(&store, &RoomStore::membersReset, this, [this] {
-        beginResetModel();
-        rows_ = static_cast<int>(keeper_.store().members().size());
-        endResetModel();
-    });
+    connect(&keeper_.store(), &RoomStore::changed, this, &ClassModel::refresh);
+    refresh();
 }
 
 void ClassModel::themeChanged() {
-    if (rows_ > 0) Q_EMIT dataChanged(index(0, 0), index(rows_ - 1, kColumns - 1));
+    if (!rows_.empty()) Q_EMIT dataChanged(index(0, 0), index(rowCount() - 1, kColumns - 1));
 }
 
 int ClassModel::rowCount(const QModelIndex& parent) const {
-    return parent.isValid() ? 0 : rows_;
+    return parent.isValid() ? 0 : static_cast<int>(rows_.size());
 }
 
 int ClassModel::columnCount(const QModelIndex& parent) const {
     return parent.isValid() ? 0 : kColumns;
 }
 
-QString ClassModel::textOf(const RoomStore::Member& member, int column) const {
-    const MemberChanged& known = member.known;
-    switch (column) {
-        case Name:
-            return QString::fromStdString(known.name);
-        case State:
-            return stateWords(member);
-        case RankColumn:
-            return known.rank.value >= 0 ? QString::number(known.rank.value) : QStringLiteral("–");
-        case Cores:
-            return known.cores > 0 ? QString::number(known.cores) : QStringLiteral("–");
-        case Speed:
-            return speedWords(known);
-        case Bandwidth:
-            return member.bandwidth.isEmpty() ? QStringLiteral("–") : member.bandwidth;
-        case RoundTrip:
-            return roundTripWords(known);
-        case Clock:
-            return clockWords(known);
-        case Address:
-            return QString::fromStdString(known.address);
-        case Detail:
-            if (const QStringList& peers = member.relayedTo;
-                member.present() && known.detail.empty() && !peers.isEmpty())
-                return peers.size() == 1 ? tr("relayed to %1").arg(peers.first())
-                                         : tr("relayed to %1 peers").arg(peers.size());
-            return member.awaited ? tr("the host restarted; this machine will reconnect automatically")
-                                  : QString::fromStdString(known.detail);
-        default:
-            return {};
+ClassModel::Row ClassModel::rowOf(const MachineRow& machine) const {
+    Row row{.key = machine.key(), .stage = machine.stage(), .connected = machine.present() > 0};
+    if (machine.listed) row.listed = *machine.listed;
+    QStringList ranks;
+    for (const RoomStore::Member* worker : machine.workers) {
+        row.members.push_back(static_cast<int>(worker - keeper_.store().members().data()));
+        if (worker->known.rank.value >= 0) ranks << QString::number(worker->known.rank.value);
     }
+    row.texts[Name] = machine.name();
+    row.texts[State] = machine.stateText();
+    if (!row.connected) {
+        if (row.listed && row.listed->status.isOver()) row.texts[Path] = tr("Try now");
+        return row;
+    }
+    const RoomStore::Member& first = *machine.workers.front();
+    row.canRename = !row.listed || row.listed->host.workers == 1;
+    row.texts[RankColumn] = ranks.join(QLatin1String(", "));
+    row.texts[Bandwidth] = first.bandwidth;
+    row.texts[Speed] = speedWords(first.known);
+    row.texts[RoundTrip] = roundTripWords(first.known);
+    if (first.known.cores > 0) row.texts[Cores] = QString::number(first.known.cores);
+    row.texts[Clock] = clockWords(first.known);
+    row.texts[Address] = QString::fromStdString(first.known.address);
+    row.texts[Path] = machine.pathText();
+    std::ranges::replace(row.texts, QString(), QStringLiteral("–"));
+    return row;
+}
+
+/// Changes rows in place, so that the selection and an open editor stay.
+void ClassModel::refresh() {
+    std::vector<Row> next;
+    QSet<QString> keys;
+    for (const MachineRow& machine : machineRows(keeper_.store()))
+        keys << next.emplace_back(rowOf(machine)).key;
+    const auto removeAt = [this](int row) {
+        beginRemoveRows({}, row, row);
+        rows_.erase(rows_.begin() + row);
+        endRemoveRows();
+    };
+    int at = 0;
+    for (const Row& row : next) {
+        while (at < rowCount() && !keys.contains(rowAt(at).key)) removeAt(at);
+        keys.remove(row.key);  // if it has moved up, its old row goes
+        if (at == rowCount() || rowAt(at).key != row.key) {
+            beginInsertRows({}, at, at);
+            rows_.insert(rows_.begin() + at, row);
+            endInsertRows();
+        }
+        const Row before = std::exchange(rows_[static_cast<std::size_t>(at)], row);
+        if (before.texts[Name] != row.texts[Name] || before.connected != row.connected)
+            Q_EMIT dataChanged(index(at, Name), index(at, Name));
+        if (before.texts != row.texts) Q_EMIT dataChanged(index(at, State), index(at, kColumns - 1));
+        ++at;
+    }
+    while (rowCount() > at) removeAt(rowCount() - 1);
+}
+
+std::optional<ListedHost> ClassModel::retriable(int row) const {
+    const Row& machine = rowAt(row);
+    if (machine.connected || !machine.listed || !machine.listed->status.isOver()) return std::nullopt;
+    return machine.listed->host;
+}
+
+std::optional<ListedHost> ClassModel::remove(int row) {
+    Row machine = rowAt(row);
+    std::ranges::sort(machine.members, std::greater());  // forgetting a member moves the later ones
+    for (const int member : machine.members) keeper_.remove(member, tr("removed by the host"));
+    if (!machine.listed) return std::nullopt;
+    std::vector<RoomStore::Listed> others = keeper_.store().listed();
+    std::erase_if(others, [&](const RoomStore::Listed& other) { return other.host == machine.listed->host; });
+    keeper_.store().setListed(std::move(others));
+    return machine.listed->host;
+}
+
+QVariant ClassModel::colourOf(const Row& row, int column) const {
+    if (row.connected) return {};
+    if (column == Path) return theme().accent;
+    const bool hasTrouble =
+        row.stage == MachineRow::Stage::Failed || row.stage == MachineRow::Stage::Reconnecting;
+    return column == State && hasTrouble ? theme().fault : theme().mutedText;
+}
+
+/// The name's tool tip has the columns for which there may be no room.
+QString ClassModel::tipOf(const Row& row, int column) const {
+    if (column == State) return {};
+    QStringList lines{row.texts[static_cast<std::size_t>(column)]};
+    if (column != Name) return lines.first();
+    for (int other = RankColumn; row.connected && other < kColumns; ++other)
+        lines << tr("%1: %2").arg(headerData(other, Qt::Horizontal, Qt::DisplayRole).toString(),
+                                  row.texts[static_cast<std::size_t>(other)]);
+    if (row.listed && row.listed->status.kind == LaunchStatus::Kind::Ready)
+        lines << tr("Started as %1 %2")
+                     .arg(QString::fromStdString(row.listed->host.label()),
+                          QString::fromStdString(row.listed->status.text))
+                     .trimmed();
+    return lines.join(QLatin1Char('\n'));
 }
 
 QVariant ClassModel::data(const QModelIndex& index, int role) const {
-    const auto& members = keeper_.store().members();
-    const auto row = static_cast<std::size_t>(index.row());
-    // A view may ask for a row while the store is still emitting its signals.
-    if (!index.isValid() || row >= members.size()) return {};
-    const RoomStore::Member& member = members[row];
+    if (!index.isValid()) return {};
+    const Row& row = rowAt(index.row());
     switch (role) {
         case Qt::DisplayRole:
         case Qt::EditRole:
+            return row.texts[static_cast<std::size_t>(index.column())];
         case Qt::ToolTipRole:
-            return textOf(member, index.column());
+            return tipOf(row, index.column());
         case Qt::TextAlignmentRole:
             return alignmentOf(index.column());
         case Qt::ForegroundRole:
-            if (member.present()) return {};
-            return !member.awaited && member.known.state == MemberChanged::State::Lost &&
-                           index.column() == State
-                       ? theme().fault
-                       : theme().mutedText;
+            return colourOf(row, index.column());
         default:
             return {};
     }
 }
 
 bool ClassModel::setData(const QModelIndex& index, const QVariant& value, int role) {
-    if (role != Qt::EditRole || index.column() != Name) return false;
+    if (role != Qt::EditRole || !(flags(index) & Qt::ItemIsEditable)) return false;
     const QString name = value.toString().trimmed();
-    if (name.isEmpty() ||
-        name == textOf(keeper_.store().members().at(static_cast<std::size_t>(index.row())), Name))
-        return false;
-    keeper_.rename(index.row(), name);
+    if (name.isEmpty() || name == rowAt(index.row()).texts[Name]) return false;
+    keeper_.rename(rowAt(index.row()).members.front(), name);
     return true;
 }
 
@@ -132,7 +175,10 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
                     "The offset of the machine's clock from the host's, and its uncertainty. All times are "
                     "shown on the host's clock.");
             case Address:
-                return tr("As seen from this computer");
+                return tr("As seen from this computer, or the machine's own if it uses an SSH tunnel");
+            case Path:
+                return tr(
+                    "Whether its messages to other workers go directly, or are relayed by this computer");
             default:
                 return {};
         }
@@ -140,7 +186,7 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
     if (role != Qt::DisplayRole) return {};
     switch (section) {
         case Name:
-            return tr("Name");
+            return tr("Machine");
         case State:
             return tr("State");
         case RankColumn:
@@ -157,18 +203,15 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
             return tr("Clock offset");
         case Address:
             return tr("Address");
-        case Detail:
-            return tr("Details");
+        case Path:
+            return tr("Path");
         default:
             return {};
     }
 }
 
 Qt::ItemFlags ClassModel::flags(const QModelIndex& index) const {
-    const auto& members = keeper_.store().members();
-    const auto row = static_cast<std::size_t>(index.row());
-    const bool named =
-        index.isValid() && index.column() == Name && row < members.size() && !members[row].awaited;
+    const bool named = index.isValid() && index.column() == Name && rowAt(index.row()).canRename;
     return QAbstractTableModel::flags(index) | (named ? Qt::ItemIsEditable : Qt::NoItemFlags);
 }
 

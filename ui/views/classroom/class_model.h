@@ -1,8 +1,10 @@
 #pragma once
 
 #include <QAbstractTableModel>
+#include <array>
 
 #include "ui/kit/themed.h"
+#include "ui/views/classroom/machine_rows.h"
 #include "ui/views/classroom/room_keeper.h"
 
 namespace rondo::ui {
@@ -12,18 +14,17 @@ namespace rondo::ui {
 class ClassModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
-    /// The most important columns come first, because the last ones may have to be scrolled to.
     enum Column {
         Name,
         State,
-        Detail,
         RankColumn,
-        Cores,
-        Speed,
         Bandwidth,
+        Speed,
         RoundTrip,
+        Cores,
         Clock,
         Address,
+        Path,
         kColumns
     };
     explicit ClassModel(RoomKeeper& keeper, QObject* parent = nullptr);
@@ -35,12 +36,31 @@ class ClassModel final : public Themed<QAbstractTableModel> {
     QVariant headerData(int section, Qt::Orientation orientation, int role) const override;
     Qt::ItemFlags flags(const QModelIndex& index) const override;
 
+    /// True if a worker of that machine is connected. Otherwise it has no metrics.
+    bool isConnected(int row) const { return rowAt(row).connected; }
+    /// The machine if it was started over SSH and has failed or ended.
+    std::optional<ListedHost> retriable(int row) const;
+    /// Disconnects the machine's workers, and forgets it. Returns the machine if it was started over SSH.
+    std::optional<ListedHost> remove(int row);
+
   private:
+    struct Row {
+        QString key;
+        std::array<QString, kColumns> texts;
+        MachineRow::Stage stage{};
+        std::optional<RoomStore::Listed> listed;
+        std::vector<int> members;  ///< indices in the store
+        bool connected = false, canRename = false;
+    };
     void themeChanged() override;
-    QString textOf(const RoomStore::Member& member, int column) const;
+    void refresh();
+    Row rowOf(const MachineRow& machine) const;
+    const Row& rowAt(int row) const { return rows_.at(static_cast<std::size_t>(row)); }
+    QVariant colourOf(const Row& row, int column) const;
+    QString tipOf(const Row& row, int column) const;
 
     RoomKeeper& keeper_;
-    int rows_ = 0;  ///< the number that the views know of
+    std::vector<Row> rows_;
 };
 
 }  // namespace rondo::ui

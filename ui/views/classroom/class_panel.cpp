@@ -143,6 +143,7 @@ QWidget* ClassPanel::makeClosedPage() {
     column->addLayout(hostingSteps());
     column->addStretch(1);
     connect(host_, &QPushButton::clicked, this, &ClassPanel::host);
+    connect(listen_, &QLineEdit::textChanged, this, &ClassPanel::listenEdited);
     connect(listen_, &QLineEdit::returnPressed, this, &ClassPanel::host);
     return page;
 }
@@ -158,21 +159,13 @@ QLayout* ClassPanel::makeRoster() {
     bar->setSpacing(4);
     bar->addWidget(count_, 1);
     bar->addWidget(voterCount(keeper_));
-    QToolButton* start = framedButton(tr("Start workers…"), tr("Starts workers on other machines over SSH"));
-    connect(start, &QToolButton::clicked, this, &ClassPanel::workersWanted);
-    bar->addWidget(start);
     bar->addWidget(rename_);
     bar->addWidget(remove_);
 
-    table_ = new QTableView;
-    table_->setModel(model_);
-    table_->setAccessibleName(tr("Machines of the class"));
-    table_->setAccessibleDescription(tr("F2 renames a machine, Delete removes the selected ones."));
-    makePlain(*table_);
-    table_->viewport()->installEventFilter(this);
+    table_ = new MachineTable(*model_);
     table_->setContextMenuPolicy(Qt::CustomContextMenu);
     table_->installEventFilter(this);
-    empty_ = words(tr("To add machines, press Start workers…, run the command on them, or choose Class → "
+    empty_ = words(tr("To add machines, start them over SSH, run the command on them, or choose Class → "
                       "Join a class there. This computer can join too."),
                    "muted");
     empty_->setAlignment(Qt::AlignCenter);
@@ -214,9 +207,6 @@ QWidget* ClassPanel::makeOpenPage() {
 }
 
 void ClassPanel::themeChanged() {
-    dress(*table_, theme());
-    widths_.fill(0);
-    fitColumns();
     fitCard();
 }
 
@@ -224,8 +214,7 @@ void ClassPanel::mirror(const ClassPanel&) {
     empty_->clear();
     fitCard();
     layout()->activate();
-    using enum ClassModel::Column;
-    leaveOut(*table_, {Address, Clock, RoundTrip, Cores, RankColumn, Speed, Bandwidth, Detail});
+    table_->fit();
 }
 
 QSize ClassPanel::pictureSize() const {
@@ -292,7 +281,7 @@ void ClassPanel::copyLine() const {
 
 QSize ClassPanel::minimumSizeHint() const {
     // The table can scroll and the QR code can be hidden; the command line and its buttons need their space.
-    return {54 * theme().fontPixels, 9 * theme().fontPixels};
+    return {34 * theme().fontPixels, 9 * theme().fontPixels};
 }
 
 void ClassPanel::refresh() {
@@ -309,69 +298,53 @@ void ClassPanel::refresh() {
     problem_->setText(!shown && !room.problem().isEmpty() ? tr("The class isn't open: %1").arg(room.problem())
                                                           : QString());
     problem_->setVisible(!problem_->text().isEmpty());
+}
 
-    QString notice;
-    if (room.state() == State::Lost)
-        notice =
-            tr("%1 The class is reopening with the same code, and its machines will reconnect automatically.")
-                .arg(room.problem());
-    else if (room.codeIsNew())
-        notice = tr("The class reopened with a new certificate, so machines must join with the new command.");
-    else if (room.open() && onlyHere(room.place()))
-        notice = tr("Only this computer can reach this address.");
-    notice_->setText(notice);
-    notice_->setVisible(!notice.isEmpty());
-    fitCard();
+QString ClassPanel::notice() const {
+    const RoomStore& room = keeper_.store();
+    if (room.state() == RoomStore::State::Lost)
+        return tr("%1 The class is reopening with the same code, and its machines will reconnect "
+                  "automatically.")
+            .arg(room.problem());
+    if (!room.open()) return {};
+    if (!room.problem().isEmpty()) return tr("%1 Close the class, and change Listen on.").arg(room.problem());
+    if (room.codeIsNew())
+        return tr("The class reopened with a new certificate, so machines must join with the new command.");
+    if (onlyHere(room.place())) return tr("Only this computer can reach this address.");
+    if (room.hasMoved() && room.present() < std::ssize(room.members()))
+        return tr(
+            "This computer's address has changed. Machines that were not started over SSH must join again.");
+    return {};
 }
 
 void ClassPanel::refreshCounts() {
     const RoomStore& room = keeper_.store();
     count_->setText(rosterWords(room));
-    const bool any = !room.members().empty();
-    if (roster_->currentIndex() != (any ? 1 : 0)) {
-        roster_->setCurrentIndex(any ? 1 : 0);
+    notice_->setText(notice());
+    notice_->setVisible(!notice_->text().isEmpty());
+    if (const int page = model_->rowCount() > 0 ? 1 : 0; roster_->currentIndex() != page) {
+        roster_->setCurrentIndex(page);
+        fitCard();
     }
     const auto rows = table_->selectionModel()->selectedRows();
     rename_->setEnabled(rows.size() == 1 &&
                         rows.first().siblingAtColumn(ClassModel::Name).flags() & Qt::ItemIsEditable);
     remove_->setEnabled(!rows.isEmpty());
-    fitColumns();
-}
-
-void ClassPanel::fitColumns() {
-    // Columns only grow here: values that come and go would move them all the time, and a column that the
-    // user made narrower stays narrow.
-    const QFontMetrics metrics(bodyFont(theme()));
-    if (model_->rowCount() == 0) widths_.fill(0);
-    for (int column = 0; column + 1 < ClassModel::kColumns; ++column) {
-        int wide =
-            metrics.horizontalAdvance(model_->headerData(column, Qt::Horizontal, Qt::DisplayRole).toString());
-        for (int row = 0; row < model_->rowCount(); ++row)
-            wide = std::max(wide, metrics.horizontalAdvance(model_->index(row, column).data().toString()));
-        wide = std::min(wide + theme().fontPixels * 3 / 2 + 2, 18 * theme().fontPixels);
-        // A long reason is cut off instead of making the table scroll; its tool tip has all of it.
-        if (column == ClassModel::Detail)
-            wide = std::min(wide, std::max(8 * theme().fontPixels, table_->viewport()->width() -
-                                                                       widths_[ClassModel::Name] -
-                                                                       widths_[ClassModel::State]));
-        int& width = widths_[static_cast<std::size_t>(column)];
-        if (wide <= width) continue;
-        width = wide;
-        table_->setColumnWidth(column, wide);
-    }
+    table_->fit();
 }
 
 void ClassPanel::fitCard() {
     // The card is above the machines, or beside them in a panel that is much wider than it is high.
     const int em = theme().fontPixels;
-    const bool beside = height() < 24 * em && width() >= minimumSizeHint().width();
+    const bool beside = height() < 24 * em && width() >= 54 * em;
     openRow_->setDirection(beside ? QBoxLayout::LeftToRight : QBoxLayout::TopToBottom);
     const int besideWidth = std::clamp(width() * 2 / 5, 26 * em, 46 * em);
     card_->setSizePolicy(QSizePolicy::Preferred, beside ? QSizePolicy::Preferred : QSizePolicy::Maximum);
     card_->setMinimumWidth(beside ? besideWidth : 0);
     card_->setMaximumWidth(beside ? besideWidth : QWIDGETSIZE_MAX);
+    const int maxSide = model_->rowCount() > 0 ? height() * 3 / 10 : height() * 9 / 20;
     card_->setQrSide(std::max(0, beside ? std::min(height() - 6 * em, besideWidth - 26 * em)
-                                        : std::min(height() * 9 / 20, width() - 28 * em)));
+                                        : std::min(maxSide, width() - 28 * em)));
 }
 
 void ClassPanel::resizeEvent(QResizeEvent*) {
@@ -391,13 +364,11 @@ void ClassPanel::removeSelected() {
     const auto nameOf = [](const QModelIndex& row) {
         return row.siblingAtColumn(ClassModel::Name).data().toString();
     };
-    const auto& members = keeper_.store().members();
-    const auto present = std::count_if(rows.begin(), rows.end(), [&](const QModelIndex& row) {
-        return members[static_cast<std::size_t>(row.row())].present();
-    });
+    const bool anyIsConnected =
+        std::ranges::any_of(rows, [this](const QModelIndex& row) { return model_->isConnected(row.row()); });
     // Rows may disappear while the question is open.
     QList<QPersistentModelIndex> kept(rows.begin(), rows.end());
-    if (present > 0) {
+    if (anyIsConnected) {
         const QString question =
             rows.size() == 1 ? tr("Remove %1? The run continues without it.").arg(nameOf(rows.first()))
                              : tr("Remove %1 machines? The run continues without them.").arg(rows.size());
@@ -410,7 +381,8 @@ void ClassPanel::removeSelected() {
     }
     const int row = table_->currentIndex().row();
     for (const QPersistentModelIndex& one : kept)
-        if (one.isValid()) keeper_.remove(one.row(), tr("removed by the host"));
+        if (const auto host = one.isValid() ? model_->remove(one.row()) : std::nullopt)
+            Q_EMIT listedMachineRemoved(*host);
     // Keep the keyboard focus in the table.
     if (model_->rowCount() > 0)
         table_->setCurrentIndex(model_->index(std::clamp(row, 0, model_->rowCount() - 1), 0));
@@ -429,10 +401,6 @@ void ClassPanel::showMenu(const QPoint& place) {
 }
 
 bool ClassPanel::eventFilter(QObject* watched, QEvent* event) {
-    if (watched == table_->viewport() && event->type() == QEvent::Resize) {
-        widths_[ClassModel::Detail] = 0;  // there is another amount of space for reasons now
-        fitColumns();
-    }
     if (watched != table_ || event->type() != QEvent::KeyPress) return QWidget::eventFilter(watched, event);
     switch (static_cast<QKeyEvent*>(event)->key()) {
         case Qt::Key_Delete:

@@ -2,10 +2,9 @@
 
 #include <QPointer>
 #include <QWidget>
-#include <array>
 
 #include "ui/kit/themed.h"
-#include "ui/views/classroom/class_model.h"
+#include "ui/views/classroom/machine_table.h"
 
 class QBoxLayout;
 class QCheckBox;
@@ -14,7 +13,6 @@ class QLayout;
 class QLineEdit;
 class QPushButton;
 class QStackedWidget;
-class QTableView;
 class QToolButton;
 
 namespace rondo::ui {
@@ -31,7 +29,7 @@ class ClassPanel final : public Themed<QWidget> {
     /// For a picture.
     void mirror(const ClassPanel& shown);
     QSize pictureSize() const;
-    QTableView& table() { return *table_; }
+    MachineTable& table() { return *table_; }
     ClassModel& model() { return *model_; }
 
     void setListen(const QString& listen, bool secure);
@@ -50,7 +48,8 @@ class ClassPanel final : public Themed<QWidget> {
   Q_SIGNALS:
     /// The user opened a room with these options.
     void hosted(const QString& listen, bool secure);
-    void workersWanted();
+    void listenEdited();
+    void listedMachineRemoved(const rondo::ListedHost& host);
 
   protected:
     void themeChanged() override;
@@ -63,7 +62,7 @@ class ClassPanel final : public Themed<QWidget> {
     QLayout* makeRoster();
     void refresh();
     void refreshCounts();
-    void fitColumns();
+    QString notice() const;
     void fitCard();
     void removeSelected();
     void renameCurrent();
@@ -80,10 +79,9 @@ class ClassPanel final : public Themed<QWidget> {
     QBoxLayout* openRow_;  ///< card and machines
     QLabel *count_, *empty_, *notice_;
     QToolButton *rename_, *remove_;
-    QTableView* table_;
+    MachineTable* table_;
     QStackedWidget* roster_;
-    QPointer<ClassBoard> shown_;                      ///< deletes itself when it is closed
-    std::array<int, ClassModel::kColumns> widths_{};  ///< the largest width that the texts of a column needed
+    QPointer<ClassBoard> shown_;  ///< deletes itself when it is closed
 };
 
 }  // namespace rondo::ui

@@ -1,21 +1,17 @@
 #include "ui/views/classroom/room_keeper.h"
 
+#include "ui/views/classroom/machine_rows.h"
+#include "ui/views/classroom/room_words.h"
+
 namespace rondo::ui {
 
 namespace {
 
 /// `listen` with the port that was opened, which the system chose if it was 0.
 std::string withPortOf(const std::string& listen, const std::string& url) {
-    const std::size_t own = listen.rfind(':'), given = url.rfind(':');
+    const std::size_t given = url.rfind(':');
     if (given == std::string::npos) return listen;
-    // "7077" alone is a port, and so is the part behind the last colon; "[::1]" has none.
-    const bool bracket = !listen.empty() && listen.back() == ']';
-    const std::string address =
-        bracket ? listen
-        : own == std::string::npos && listen.find_first_not_of("0123456789") == std::string::npos
-            ? ""
-            : listen.substr(0, own);
-    return address + url.substr(given);
+    return listenedAddress(QString::fromStdString(listen)).toStdString() + url.substr(given);
 }
 
 }  // namespace
@@ -26,6 +22,13 @@ RoomKeeper::RoomKeeper(EngineProcess& engine, QObject* parent) : QObject(parent)
     connect(&engine_, &EngineProcess::gaveUp, this, [this] {
         if (wanted_) store_.setLost(tr("The training process keeps crashing."));
     });
+    connect(&store_, &RoomStore::changed, this, &RoomKeeper::sendOrder);
+}
+
+void RoomKeeper::sendOrder() {
+    const std::vector<std::string> names =
+        store_.open() ? listedWorkerNames(store_) : std::vector<std::string>();
+    if (std::exchange(sentOrder_, names) != names && store_.open()) engine_.send(OrderWorkers{names});
 }
 
 void RoomKeeper::open(const QString& listen, bool secure, bool keepsCode) {
@@ -117,6 +120,7 @@ void RoomKeeper::take(const std::vector<Event>& events) {
         }
         wanted_->listen = withPortOf(wanted_->listen, room->url);
         wanted_->code = room->code;
+        if (store_.open()) continue;  // only its addresses have changed
         if (poll_.id != 0) engine_.send(ShowPoll{poll_});
         if (phoneSettings_.invited) engine_.send(InvitePhones{phoneSettings_});
     }

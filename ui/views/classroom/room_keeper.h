@@ -19,6 +19,8 @@ class RoomKeeper final : public QObject {
     /// `listen`: address:port, or :port on all addresses.
     void open(const QString& listen, bool secure, bool keepsCode = false);
     void close();
+    /// As given to open(), but with the port that was opened. Empty if the class is closed.
+    QString listen() const { return wanted_ ? QString::fromStdString(wanted_->listen) : QString(); }
     /// Turns the voting page on or off, in the open class and in later ones.
     void allowBrowsers(bool allowed);
     void rename(int row, const QString& name);
@@ -46,6 +48,7 @@ class RoomKeeper final : public QObject {
     void voted(const rondo::Vote& vote);
 
   private:
+    void sendOrder();
     void onStream();
     void onEnded(const QString& why);
 
@@ -55,6 +58,7 @@ class RoomKeeper final : public QObject {
     PhoneSettings phoneSettings_;
     PhonesChanged phones_;
     int respondents_ = 0;
+    std::vector<std::string> sentOrder_;
     std::optional<OpenRoom> wanted_;  ///< the room that should be open, as it was opened first
     bool again_ = false;              ///< the room has to be opened again
 };

@@ -22,7 +22,7 @@ void RoomStore::apply(std::span<const Event> events) {
             take(*room);
         else if (const auto* member = std::get_if<MemberChanged>(&event))
             take(*member);
-        else if (const auto* route = std::get_if<RouteChosen>(&event); route && route->relayed)
+        else if (const auto* route = std::get_if<RouteChosen>(&event))
             take(*route);
         else if (const auto* measured = std::get_if<ClassMeasured>(&event))
             take(*measured);
@@ -72,11 +72,10 @@ void RoomStore::setLost(const QString& why) {
     if (state_ == State::Closed) return;
     state_ = State::Lost;
     problem_ = why;
-    for (std::size_t row = 0; row < members_.size(); ++row) {
-        if (!members_[row].present()) continue;
-        members_[row].awaited = true;
-        members_[row].known.rank = Rank{kNone};
-        Q_EMIT memberChanged(static_cast<int>(row));
+    for (Member& member : members_) {
+        if (!member.present()) continue;
+        member.awaited = true;
+        member.known.rank = Rank{kNone};
     }
     Q_EMIT roomChanged();
     Q_EMIT changed();
@@ -86,6 +85,17 @@ void RoomStore::forget(int row) {
     const auto place = static_cast<std::size_t>(row);
     if (row < 0 || place >= members_.size() || members_[place].present()) return;
     removeRow(place);
+    Q_EMIT changed();
+}
+
+void RoomStore::setListed(std::vector<Listed> listed) {
+    listed_ = std::move(listed);
+    Q_EMIT changed();
+}
+
+void RoomStore::setLaunchStatus(const LaunchStatus& status) {
+    for (Listed& machine : listed_)
+        if (machine.host.label() == status.machine) machine.status = status;
     Q_EMIT changed();
 }
 
@@ -100,16 +110,16 @@ int RoomStore::ready() const {
 }
 
 void RoomStore::take(const RoomChanged& event) {
-    phones_ = 0;
+    const bool onlyAddressesChanged = open() && event.open && event.code == place_.code;
     const bool again = state_ == State::Lost && event.open;
-    codeIsNew_ = again && event.code != place_.code;
-    if (again) {
+    if (!onlyAddressesChanged) {
+        phones_ = 0;
+        codeIsNew_ = again && event.code != place_.code;
+        firstAddress_ = QString::fromStdString(event.url);
         // The numbers of the old host are no longer valid. Members that had left before are removed.
-        for (std::size_t row = members_.size(); row-- > 0;)
-            if (!members_[row].awaited) removeRow(row);
-    } else {
-        clearMembers();
+        std::erase_if(members_, [again](const Member& member) { return !again || !member.awaited; });
     }
+    if (!event.open) listed_.clear();
     state_ = event.open ? State::Open : State::Closed;
     place_ = event.open ? event : RoomChanged{};
     addresses_ = QString::fromStdString(place_.url + '\n' + place_.others).split('\n', Qt::SkipEmptyParts);
@@ -140,7 +150,6 @@ void RoomStore::take(const MemberChanged& event) {
     if (!isNew) {
         members_[row].known = event;
         members_[row].awaited = false;
-        Q_EMIT memberChanged(static_cast<int>(row));
         return;
     }
     if (members_.size() >= kMostMembers)
@@ -149,8 +158,7 @@ void RoomStore::take(const MemberChanged& event) {
             removeRow(old);
             break;
         }
-    members_.push_back({event, false});
-    Q_EMIT memberAdded(static_cast<int>(members_.size()) - 1);
+    members_.push_back({.known = event, .joinedAs = event.name, .serial = ++lastSerial_});
 }
 
 void RoomStore::take(const RouteChosen& event) {
@@ -164,38 +172,32 @@ void RoomStore::take(const RouteChosen& event) {
         if (member == members_.end()) continue;
         const QString name =
             peer == members_.end() ? tr("the server") : QString::fromStdString(peer->known.name);
-        if (!member->relayedTo.contains(name)) member->relayedTo << name;
-        Q_EMIT memberChanged(static_cast<int>(member - members_.begin()));
+        if (!event.relayed)
+            member->connectsDirectly = true;
+        else if (!member->relayedTo.contains(name))
+            member->relayedTo << name;
     }
 }
 
 void RoomStore::take(const ClassMeasured& event) {
     Prediction unused;
     const MeasuredClass measured = readClassEvent(event, unused);
-    for (std::size_t row = 0; row < members_.size(); ++row) {
-        const auto machine =
-            std::ranges::find(measured.machines, members_[row].known.name, &MeasuredMachine::name);
-        if (machine == measured.machines.end()) continue;
-        members_[row].bandwidth = QString::fromStdString(machine->bandwidthText());
-        Q_EMIT memberChanged(static_cast<int>(row));
+    for (Member& member : members_) {
+        const auto machine = std::ranges::find(measured.machines, member.known.name, &MeasuredMachine::name);
+        if (machine != measured.machines.end())
+            member.bandwidth = QString::fromStdString(machine->bandwidthText());
     }
 }
 
 void RoomStore::forgetRoutes() {
-    for (std::size_t row = 0; row < members_.size(); ++row)
-        if (!std::exchange(members_[row].relayedTo, {}).isEmpty())
-            Q_EMIT memberChanged(static_cast<int>(row));
-}
-
-void RoomStore::clearMembers() {
-    if (members_.empty()) return;
-    members_.clear();
-    Q_EMIT membersReset();
+    for (Member& member : members_) {
+        member.relayedTo.clear();
+        member.connectsDirectly = false;
+    }
 }
 
 void RoomStore::removeRow(std::size_t row) {
     members_.erase(members_.begin() + static_cast<std::ptrdiff_t>(row));
-    Q_EMIT memberRemoved(static_cast<int>(row));
 }
 
 }  // namespace rondo::ui

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/events/event.h"
+#include "engine/training/messages/launch_status.h"
 
 namespace rondo::ui {
 
@@ -26,10 +27,18 @@ class RoomStore final : public QObject {
         MemberChanged known;  ///< the latest
         /// The host was started again, and no member of this name has returned yet. Its number is not valid.
         bool awaited = false;
-        QStringList relayedTo = {};  ///< the peers that it reached through the host in the latest run
-        QString bandwidth = {};      ///< as the latest run with this machine measured it
+        QStringList relayedTo = {};     ///< the peers that it reached through the host in the latest run
+        QString bandwidth = {};         ///< as the latest run with this machine measured it
+        bool connectsDirectly = false;  ///< to at least one peer in the latest run
+        std::string joinedAs = {};      ///< its name before any renaming
+        int serial = 0;                 ///< stays the same when the host is started again
         bool present() const;
         bool ready() const;  ///< ready to train
+    };
+    /// A machine on which workers are started over SSH.
+    struct Listed {
+        ListedHost host;
+        LaunchStatus status;
     };
     /// When there are more, those that left first are forgotten.
     static constexpr std::size_t kMostMembers = 2048;
@@ -46,12 +55,19 @@ class RoomStore final : public QObject {
     /// Makes one of addresses() the one in place(), also after the class has reopened.
     void chooseAddress(const QString& url);
 
+    /// Closing the class empties this list.
+    void setListed(std::vector<Listed> listed);
+    void setLaunchStatus(const LaunchStatus& status);
+    const std::vector<Listed>& listed() const { return listed_; }
+
     State state() const { return state_; }
     bool open() const { return state_ == State::Open; }
     const RoomChanged& place() const { return place_; }  ///< how to join, while the room is open or lost
     /// The URLs at which the class listens, in the host's order of preference.
     const QStringList& addresses() const { return addresses_; }
-    QString problem() const { return problem_; }  ///< why it isn't open; may be empty
+    QString problem() const { return problem_; }  ///< why it isn't open or reachable; may be empty
+    /// True if this computer no longer has the address at which the class was opened.
+    bool hasMoved() const { return open() && !addresses_.contains(firstAddress_); }
     /// The room was opened again with a new certificate, so the old code is no longer valid.
     bool codeIsNew() const { return codeIsNew_; }
     /// The teacher's choice, which also applies to classes that open later.
@@ -64,12 +80,7 @@ class RoomStore final : public QObject {
 
   Q_SIGNALS:
     void roomChanged();
-    /// Row numbers are indices in members().
-    void memberAdded(int row);
-    void memberChanged(int row);
-    void memberRemoved(int row);
-    void membersReset();
-    /// Any of these.
+    /// The room, its members or the listed machines.
     void changed();
 
   private:
@@ -79,19 +90,19 @@ class RoomStore final : public QObject {
     void take(const ClassMeasured& event);
     void forgetRoutes();
     void showChosenAddress();
-    void clearMembers();
     void removeRow(std::size_t row);
     std::size_t rowOf(const MemberChanged& event) const;  ///< size() for a new one
 
     State state_ = State::Closed;
     RoomChanged place_;
     QStringList addresses_;
-    QString chosenAddress_;
+    QString chosenAddress_, firstAddress_;
     QString problem_;
     bool codeIsNew_ = false;
     bool browsersAllowed_ = true;
     std::vector<Member> members_;
-    int phones_ = 0;
+    std::vector<Listed> listed_;
+    int phones_ = 0, lastSerial_ = 0;
 };
 
 }  // namespace rondo::ui

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "engine/comm/control/progress_rule.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
+#include "ui/views/classroom/machine_rows.h"
 
 namespace rondo::ui {
 
@@ -72,26 +74,25 @@ QString speedWords(const MemberChanged& member) {
 }
 
 QString rosterWords(const RoomStore& room) {
-    int joining = 0, ready = 0, training = 0, gone = 0, awaited = 0;
-    for (const RoomStore::Member& member : room.members()) {
-        using S = MemberChanged::State;
-        if (member.awaited)
-            ++awaited;
-        else if (!member.present())
-            ++gone;
-        else
-            ++(member.known.state == S::Joining ? joining
-               : member.known.state == S::Ready ? ready
-                                                : training);
+    using enum MachineRow::Stage;
+    std::map<MachineRow::Stage, int> counts;
+    int connected = 0;
+    for (const MachineRow& row : machineRows(room)) {
+        ++counts[row.stage()];
+        if (row.present() > 0) ++connected;
     }
     QStringList parts;
-    if (ready > 0) parts << tr("%1 ready").arg(ready);
-    if (training > 0) parts << tr("%1 training").arg(training);
-    if (joining > 0) parts << tr("%1 joining").arg(joining);
-    if (awaited > 0) parts << tr("%1 reconnecting").arg(awaited);
-    if (gone > 0) parts << tr("%1 disconnected").arg(gone);
-    const QString here = machines(joining + ready + training);
-    const QString workers = here + QStringLiteral(": ") + parts.join(tr(", "));
+    for (const auto& [stage, words] : {std::pair(Ready, tr("%1 ready")),
+                                       {Training, tr("%1 training")},
+                                       {Joining, tr("%1 joining")},
+                                       {Reconnecting, tr("%1 reconnecting")},
+                                       {Failed, tr("%1 failed")},
+                                       {Disconnected, tr("%1 disconnected")}})
+        if (counts[stage] > 0) parts << words.arg(counts[stage]);
+    int all = 0;
+    for (const auto& [stage, count] : counts) all += count;
+    QString workers = machines(all) + QStringLiteral(": ") + parts.join(tr(", "));
+    if (room.present() > connected) workers += tr(" · %1 workers").arg(room.present());
     if (room.phones() == 0) return parts.isEmpty() ? tr("No worker has joined yet") : workers;
     const QString phones = countedText(room.phones(), tr("1 phone has joined"), tr("%1 phones have joined"));
     return parts.isEmpty() ? phones : tr("%1 · %2").arg(phones, workers);
@@ -129,6 +130,23 @@ QString labWords(const RoomStore& room, int workers) {
     if (ready == workers)
         return ready == 1 ? tr("The machine is ready.") : tr("All %1 are ready.").arg(machines(ready));
     return tr("%1 are ready. The run uses the first %2.").arg(machines(ready)).arg(workers);
+}
+
+QString listenedAddress(const QString& listen) {
+    // "7077" alone is a port, and so is the part behind the last colon; "[::1]" has none.
+    const bool isPort = std::ranges::all_of(listen, [](QChar c) { return c.isDigit(); });
+    if (isPort) return {};
+    return listen.endsWith(QLatin1Char(']')) ? listen : listen.left(listen.lastIndexOf(QLatin1Char(':')));
+}
+
+QString listenWords(const QString& listen, bool isOpen) {
+    const QString address = listenedAddress(listen);
+    const QString port = listen.mid(address.size()).remove(QLatin1Char(':'));
+    const bool everywhere =
+        address.isEmpty() || address == QLatin1String("0.0.0.0") || address == QLatin1String("[::]");
+    QString where = everywhere ? tr("all of this computer's addresses") : tr("%1 only").arg(address);
+    if (port.toInt() > 0) where += tr(", port %1").arg(port);
+    return (isOpen ? tr("The class listens on %1.") : tr("This opens the class on %1.")).arg(where);
 }
 
 bool onlyHere(const RoomChanged& place) {

@@ -23,6 +23,10 @@ QString rosterWords(const RoomStore& room);
 QString whyNoLab(const RoomStore& room, int workers);
 /// Whether such a run can start, in a line: "2 of the 4 machines it needs are ready".
 QString labWords(const RoomStore& room, int workers);
+/// The address in the text of Listen on; empty if it only has a port.
+QString listenedAddress(const QString& listen);
+/// Where the class listens, or where it will once workers are started.
+QString listenWords(const QString& listen, bool isOpen);
 /// The address can only be reached from this computer.
 bool onlyHere(const RoomChanged& place);
 

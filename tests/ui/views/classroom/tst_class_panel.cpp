@@ -333,7 +333,7 @@ class tst_class_panel final : public QObject {
         room.hostAt(":2");
         QTRY_VERIFY_WITH_TIMEOUT(!lost.notice.isEmpty(), 30'000);
         QVERIFY2(lost.notice.contains("reopening with the same code"), qPrintable(lost.notice));
-        QCOMPARE(lost.state, QString("reconnecting"));
+        QVERIFY(lost.state.startsWith("reconnecting\n"));
         QVERIFY(lost.code);
         QVERIFY(room.full());  // the fake engine sends its members when a room opens with a code
         QVERIFY(room.keeper.store().open());
@@ -363,8 +363,7 @@ class tst_class_panel final : public QObject {
         QCOMPARE(table.verticalScrollBar()->value(), place);
         QCOMPARE(table.selectionModel()->selectedRows().size(), 1);
         QCOMPARE(table.selectionModel()->selectedRows().first().row(), 20);
-        QCOMPARE(room.cell(38, ClassModel::State), QString("lost"));
-        QCOMPARE(room.cell(38, ClassModel::Detail), QString("has sent no byte for 5 s"));
+        QCOMPARE(room.cell(38, ClassModel::State), QString("lost\nhas sent no byte for 5 s"));
     }
 
     void nameStateAndReason_areInSightWithoutScrolling_data() {
@@ -389,18 +388,16 @@ class tst_class_panel final : public QObject {
         room.panel.resize(width, 260);
         QCoreApplication::processEvents();
         QTableView& table = room.panel.table();
-        table.scrollToBottom();
+        table.scrollTo(room.panel.model().index(38, 0));
         using M = ClassModel;
-        for (const int column : {M::Name, M::State, M::Detail}) {
+        for (const int column : {M::Name, M::State, M::Path}) {
             const QRect cell = table.visualRect(room.panel.model().index(38, column));
             QVERIFY2(table.viewport()->rect().contains(cell), qPrintable(QString::number(column)));
         }
         const QFontMetrics metrics(table.font());
-        for (const int column : {M::Name, M::State})
-            QVERIFY(table.columnWidth(column) > metrics.horizontalAdvance(room.cell(38, column)));
-        // Text that is cut is in the tooltip.
-        QCOMPARE(room.panel.model().index(38, M::Detail).data(Qt::ToolTipRole).toString(),
-                 QString::fromStdString(lost.detail));
+        QVERIFY(table.columnWidth(M::Name) > metrics.horizontalAdvance(room.cell(38, M::Name)));
+        QVERIFY(room.cell(38, M::State).endsWith(QString::fromStdString(lost.detail)));
+        QVERIFY(table.rowHeight(38) >= 2 * metrics.height());
     }
 
     void board_showsTheCodeOverTheScreen_untilEsc() {

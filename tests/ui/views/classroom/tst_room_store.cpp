@@ -5,6 +5,7 @@
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
 #include "ui/views/classroom/class_board.h"
+#include "ui/views/classroom/machine_rows.h"
 #include "ui/views/classroom/room_words.h"
 
 namespace tst_room_store {
@@ -58,17 +59,56 @@ class tst_room_store final : public QObject {
                      madeMember(3, "c", State::Training), madeMember(4, "d", State::Lost)});
         QCOMPARE(store.present(), 3);
         QCOMPARE(store.ready(), 2);
-        QCOMPARE(rosterWords(store), QString("3 machines: 1 ready, 1 training, 1 joining, 1 disconnected"));
+        QCOMPARE(rosterWords(store), QString("4 machines: 1 ready, 1 training, 1 joining, 1 disconnected"));
     }
 
     void removedMember_isNotShown() {
         RoomStore store;
         feed(store, {madeRoom(), madeMember(1, "a"), madeMember(2, "b")});
-        QSignalSpy removed(&store, &RoomStore::memberRemoved);
         feed(store, {madeMember(1, "a", State::Removed)});
         QCOMPARE(namesOf(store), QStringList({"b"}));
-        QCOMPARE(removed.size(), 1);
-        QCOMPARE(removed[0][0].toInt(), 0);
+    }
+
+    void listedMachine_hasOneRowFromConnectingToTraining_inTheOrderOfTheList() {
+        using Kind = LaunchStatus::Kind;
+        RoomStore store;
+        const auto rows = [&store] {
+            QStringList all;
+            for (const MachineRow& row : machineRows(store)) all << row.name() + ": " + row.stateText();
+            return all.join(" | ");
+        };
+        std::vector<RoomStore::Listed> listed;
+        for (const ListedHost& host : valueOrThrow(parseHostList("me@b:2\na", "list")))
+            listed.push_back({host, {Kind::Connecting, host.label(), {}}});
+        feed(store, {madeRoom(), madeMember(1, "guest")});
+        store.setListed(listed);
+        QCOMPARE(rows(), "b (2 workers): connecting | a: connecting | guest: ready");
+
+        feed(store, {madeMember(2, "a"), madeMember(3, "b (2)"), madeMember(4, "b"), madeMember(2, "Ada")});
+        store.setLaunchStatus({Kind::Ready, "a", {}});
+        QCOMPARE(rows(), "b (2 workers): ready | Ada: ready | guest: ready");
+        QCOMPARE(listedWorkerNames(store), (std::vector<std::string>{"b", "b (2)", "Ada"}));
+        QCOMPARE(rosterWords(store), "3 machines: 3 ready · 4 workers");
+
+        // The host notices a dead machine long before ssh does.
+        feed(store, {madeMember(2, "Ada", State::Lost)});
+        QVERIFY2(rows().contains("Ada: reconnecting"), qPrintable(rows()));
+        store.setLaunchStatus({Kind::Failed, "a", "it does not answer", "No route to host", true});
+        QVERIFY(rows().contains("Ada: failed: it does not answer. Rondo keeps trying.\nNo route to host"));
+        feed(store, {madeMember(5, "a", State::Training)});
+        QCOMPARE(rows(), "b (2 workers): ready | a: training | guest: ready");
+    }
+
+    void newAddress_keepsTheMembers() {
+        RoomStore store;
+        feed(store, madeClass(3));
+        RoomChanged moved = madeRoom();
+        moved.url = "ws://10.9.9.9:7077";
+        moved.others.clear();
+        feed(store, {moved});
+        QVERIFY(store.hasMoved());
+        QCOMPARE(store.members().size(), 3U);
+        QCOMPARE(store.addresses(), QStringList{"ws://10.9.9.9:7077"});
     }
 
     void closedRoom_hasNoMembers() {
@@ -133,14 +173,10 @@ class tst_room_store final : public QObject {
         QCOMPARE(store.members().back().known.member, 4999u);
     }
 
-    void everyChange_isSignalledWithItsRow() {
+    void aBatchOfChanges_isSignalledOnce() {
         RoomStore store;
-        QSignalSpy added(&store, &RoomStore::memberAdded), changed(&store, &RoomStore::memberChanged),
-            any(&store, &RoomStore::changed);
+        const QSignalSpy any(&store, &RoomStore::changed);
         feed(store, {madeRoom(), madeMember(1, "a"), madeMember(2, "b"), madeMember(2, "b2")});
-        QCOMPARE(added.size(), 2);
-        QCOMPARE(changed.size(), 1);
-        QCOMPARE(changed[0][0].toInt(), 1);
         QCOMPARE(any.size(), 1);
         feed(store, {Notice{}});
         QCOMPARE(any.size(), 1);

@@ -1,0 +1,66 @@
+#include "app/ssh/ssh_failure.h"
+
+#include "engine/base/plain_words.h"
+
+namespace rondo::cli {
+
+struct SshDiagnosis::Known {
+    const char* printed;
+    SshEnded::Cause cause;
+    const char* reason;
+};
+
+void SshDiagnosis::note(const std::string& line) {
+    using enum SshEnded::Cause;
+    constexpr const char* kSilent = "it does not answer; check that it is switched on";
+    constexpr const char* kRefused =
+        "it has refused the login; check the user name, and your key or password";
+    constexpr const char* kNotForwarded =
+        "the gateway cannot reach it; check its name, and that it is switched on";
+    // If several lines match, the earliest entry decides.
+    static constexpr Known kKnown[]{
+        {"HOST IDENTIFICATION HAS CHANGED", Denied,
+         "its host key has changed; if it was reinstalled, remove the old key with ssh-keygen -R"},
+        {"Host key verification failed", Denied, "its host key is not trusted"},
+        {"System is booting up", Unreachable, "it is still starting"},
+        {"System is going down", Unreachable, "it is shutting down"},
+        {"Permission denied (", Denied, kRefused},
+        {"Too many authentication failures", Denied, kRefused},
+        {"Could not resolve hostname", Unknown, "its name is unknown; check the spelling"},
+        {"forwarding request failed", Unreachable, kNotForwarded},
+        {"stdio forwarding failed", Unreachable, kNotForwarded},
+        {"Connection refused", Unreachable,
+         "it accepts no SSH connections; check that its SSH server is running"},
+        {"Network is unreachable", Unreachable,
+         "its network is out of reach; check your connection, or use a gateway"},
+        {"No route to host", Unreachable, kSilent},
+        {"timed out", Unreachable, kSilent},
+        {"remote port forwarding failed", Passing, "it does not allow a tunnel"},
+        {"kex_exchange_identification", Passing, "it has closed the connection before the login"}};
+
+    const auto has = [&](const char* words) { return line.find(words) != std::string::npos; };
+    for (const Known& known : kKnown) {
+        if (&known == known_) break;
+        // After the login, most output is the worker's.
+        if (!has(known.printed) || (loggedIn_ && known.cause != Passing)) continue;
+        known_ = &known;
+        knownLine_ = plainWords(line, 300);
+        break;
+    }
+    if (!line.empty() && !has("Permanently added") && !has("UNKNOWN port"))
+        lastOutput_ = plainWords(line, 300);
+}
+
+void SshDiagnosis::loggedIn() {
+    loggedIn_ = true;
+    lastOutput_.clear();
+    if (known_ && known_->cause != SshEnded::Cause::Passing) known_ = nullptr;
+}
+
+SshEnded SshDiagnosis::failure() const {
+    if (known_) return {known_->reason, known_->cause, knownLine_};
+    if (loggedIn_) return {"its SSH connection was lost", SshEnded::Cause::Unreachable, lastOutput_};
+    return {"SSH could not log in", SshEnded::Cause::Unknown, lastOutput_};
+}
+
+}  // namespace rondo::cli
