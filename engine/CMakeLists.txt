@@ -51,6 +51,7 @@ set_source_files_properties(data/digits.cpp PROPERTIES COMPILE_OPTIONS "-fno-mat
 # stb_image relies on signed integers that wrap around.
 set_source_files_properties(data/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
 # These libraries' headers define macros with common names, which must not reach other sources.
+set_source_files_properties(base/platform/tcp_state.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # <linux/tcp.h> clashes with glibc
 set_source_files_properties(data/image_jpeg.cpp data/image_png.cpp outside/profiler/trace_stream.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Headers of LibTorch that nothing else needs.

@@ -1,7 +1,9 @@
-// How HostWorkerPool measures its machines: their links by a probe, and their speeds from their spans.
+// How HostWorkerPool measures its machines: their links by a probe and from their transfers, and their speeds
+// from their spans.
 #include <algorithm>
 
 #include "app/room/host_worker_pool.h"
+#include "app/room/rank_endpoint.h"
 #include "app/room/rank_transport.h"
 #include "engine/base/scope_exit.h"
 #include "engine/results/bottleneck.h"
@@ -24,6 +26,26 @@ void setLink(MeasuredMachine& machine, const LinkEstimate& link) {
 /// The shortest of the recent ones, which has not waited behind other messages.
 double roundTripSeconds(const net::MemberInfo& member) {
     return 2 * secondsOf(member.clockUncertainty);
+}
+
+/// Numbers the computers of these members from 0. The host's is the last, and belongs to `host` too.
+std::map<MemberId, int> numberComputers(const std::vector<net::MemberInfo>& members, MemberId host) {
+    std::map<MemberId, int> computers;
+    std::vector<RankEndpoint> known;
+    std::vector<MemberId> onHost{host};
+    for (const net::MemberInfo& member : members) {
+        const RankEndpoint endpoint = RankEndpoint::of(member);
+        if (!endpoint.tunnelled && endpoint.address == endpoint.hostAddress) {
+            onHost.push_back(member.member);
+            continue;
+        }
+        const auto same = std::ranges::find_if(
+            known, [&](const RankEndpoint& other) { return other.sharesComputerWith(endpoint); });
+        computers[member.member] = static_cast<int>(same - known.begin());
+        if (same == known.end()) known.push_back(endpoint);
+    }
+    for (const MemberId member : onHost) computers[member] = static_cast<int>(known.size());
+    return computers;
 }
 
 }  // namespace
@@ -82,11 +104,19 @@ void HostWorkerPool::probe(std::vector<MemberId> members, std::span<const double
 
     const std::int64_t relayed = relayedBytes_();
     const std::lock_guard lock(mutex_);
-    for (std::size_t rank = 0; rank < members.size(); ++rank)
-        present_->links[members[rank]] = result.network.machines[rank];
-    present_->medium = result.network.medium;
+    present_->links.setProbe(members, result.network);
     present_->overhead.probe = result.bytes;
     present_->relayedBefore = relayed;
+}
+
+void HostWorkerPool::recordTransfers(MemberId sender, std::span<const TransferSlice> transfers) {
+    const std::int64_t now = steadyNow() / kTransferSlice;
+    for (const TransferSlice& transfer : transfers) {
+        const auto receiver = std::ranges::find(present_->rankOf, transfer.to,
+                                                [](const auto& entry) { return entry.second.value; });
+        if (receiver != present_->rankOf.end() && transfer.slice <= now + 1)
+            present_->links.add(sender, std::min(receiver->first, kFirstServer), transfer);
+    }
 }
 
 void HostWorkerPool::tally(MemberId member, const Event& event) {
@@ -111,9 +141,15 @@ std::vector<ComputeTally> HostWorkerPool::computeTallies(std::span<const MemberI
     return tallies;
 }
 
-MeasuredClass HostWorkerPool::describe(std::span<const MemberId> workers) {
+ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, Nanoseconds latestChange) {
     std::map<MemberId, net::MemberInfo> roster;
     for (net::MemberInfo& member : host_.roster()) roster[member.member] = std::move(member);
+    std::vector<net::MemberInfo> members;
+    for (const MemberId worker : workers) {
+        members.push_back(roster[worker]);
+        members.back().member = worker;  // it may have left before the run
+    }
+    const std::map<MemberId, int> computers = numberComputers(members, kFirstServer);
     const std::int64_t relayed = relayedBytes_(), data = samples_.bytesSent();
     const std::lock_guard lock(mutex_);
     Present& present = *present_;
@@ -125,13 +161,28 @@ MeasuredClass HostWorkerPool::describe(std::span<const MemberId> workers) {
     MeasuredClass measured{.overhead = present.overhead};
     measured.overhead.relaying = relayed - present.relayedBefore;
     measured.overhead.data = data;
-    setLink(measured.host, present.links[kFirstServer]);
-    if (present.medium) measured.mediumMbitPerS = megabitsOf(*present.medium);
+    const std::vector<LinkFinding> links = present.links.estimate(computers, latestChange);
+    const auto linkOf = [&](MemberId member) {
+        return links[static_cast<std::size_t>(computers.at(member))];
+    };
+    const auto findingsOf = [&](MemberId member) {
+        const LinkFinding link = linkOf(member);
+        MachineFindings findings{.packetLoss = link.loss, .coreWait = present.coreWaits[member]};
+        if (link.slowSince) findings.slowSince = *link.slowSince * kTransferSlice;
+        for (const auto& [other, computer] : computers)
+            if (computer == link.orOther)
+                findings.orOther = other == kFirstServer ? "the host" : roster[other].name;
+        return findings;
+    };
+    std::vector<MachineFindings> findings;
+    setLink(measured.host, links.back().link);
+    if (const auto medium = present.links.medium()) measured.mediumMbitPerS = megabitsOf(*medium);
     for (const MemberId worker : workers) {
         const net::MemberInfo& member = roster[worker];
         MeasuredMachine machine{.name = member.name,
                                 .relayed = member.peerPort == 0 || behindRelay.contains(worker)};
-        setLink(machine, present.links[worker]);
+        setLink(machine, linkOf(worker).link);
+        findings.push_back(findingsOf(worker));
         if (member.clockKnown) {
             double& shortest = present.roundTrips.try_emplace(worker, roundTripSeconds(member)).first->second;
             shortest = std::min(shortest, roundTripSeconds(member));
@@ -139,7 +190,8 @@ MeasuredClass HostWorkerPool::describe(std::span<const MemberId> workers) {
         }
         measured.machines.push_back(std::move(machine));
     }
-    return measured;
+    findings.push_back(findingsOf(kFirstServer));
+    return {std::move(measured), std::move(findings)};
 }
 
 }  // namespace rondo::cli

@@ -96,8 +96,11 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
     if (std::exchange(traffic_[member].reported, progress.bytes) != progress.bytes) noteProgress(member);
     showDownload(member, progress.dataPercent);
     const auto rank = present_->rankOf.find(member);
-    if (rank != present_->rankOf.end() && progress.generation == present_->world && present_->stalls)
-        present_->stalls->report(rank->second, progress.links);
+    if (rank == present_->rankOf.end() || progress.generation != present_->world) return;
+    if (present_->stalls) present_->stalls->report(rank->second, progress.links);
+    if (progress.transfers.size() <= net::Progress::kMaxTransfers)
+        recordTransfers(member, progress.transfers);
+    if (progress.coreWait > 0) present_->coreWaits[member] = std::min(1.0, progress.coreWait);
 }
 
 void HostWorkerPool::noteProgress(MemberId member) {
@@ -111,6 +114,8 @@ void HostWorkerPool::noteProgress(MemberId member) {
 void HostWorkerPool::beat(const net::Relay& relay) {
     const std::lock_guard lock(mutex_);
     if (!present_) return;
+    for (const auto& [rank, monitor] : present_->serverLinks)
+        recordTransfers(kFirstServer, monitor->transfers().take({}));
     findStalls(relay);
     const auto roster = host_.roster();
     for (const net::MemberInfo& member : roster) {

@@ -408,6 +408,7 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
         present.serverLinks.clear();
         present.stalls.emplace(quietReports_);
         present.tallies.clear();
+        present.coreWaits.clear();
         for (std::size_t i = 0; i < world.size(); ++i) {
             world[i].generation = present.world;
             present.rankOf[members[i]] = world[i].rank;

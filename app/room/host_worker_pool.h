@@ -9,11 +9,11 @@
 #include <thread>
 
 #include "app/room/fork_server.h"
+#include "app/room/link_record.h"
 #include "app/room/sample_transfer.h"
 #include "app/room/stall_detector.h"
 #include "engine/base/platform/suspend_watch.h"
 #include "engine/comm/gloo/gloo_network.h"
-#include "engine/comm/probe/link_estimate.h"
 #include "engine/training/coordinator/worker_pool.h"
 #include "engine/training/ranks/remote_rank.h"
 #include "net/data/link_monitor.h"
@@ -81,7 +81,7 @@ class HostWorkerPool final : public WorkerPool {
     void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
     std::vector<MemberId> downloading() override;
     std::string probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) override;
-    MeasuredClass describe(std::span<const MemberId> workers) override;
+    ClassEvidence describe(std::span<const MemberId> workers, Nanoseconds latestChange) override;
     std::vector<ComputeTally> computeTallies(std::span<const MemberId> workers) override;
     /// `total` gives the bytes that the relay has forwarded so far.
     void countRelayedBytesBy(std::function<std::int64_t()> total) { relayedBytes_ = std::move(total); }
@@ -133,6 +133,7 @@ class HostWorkerPool final : public WorkerPool {
     void endDownload(MemberId member);
     void showDownload(MemberId member, std::optional<int> percent);
     void noteProgress(MemberId member);
+    void recordTransfers(MemberId sender, std::span<const TransferSlice> transfers);
     void findStalls(const net::Relay& relay);
     void orderServer(MemberId server, RankCommand command);
 
@@ -187,8 +188,8 @@ class HostWorkerPool final : public WorkerPool {
         std::map<Rank, std::shared_ptr<net::LinkMonitor>> serverLinks;
         std::set<std::pair<MemberId, MemberId>> relayed;  ///< pairs whose link has died
 
-        std::map<MemberId, LinkEstimate> links;  ///< the host's is that of its first server
-        std::optional<double> medium;
+        LinkRecord links;  ///< the host is its first server
+        std::map<MemberId, double> coreWaits;
         std::map<MemberId, double> roundTrips;
         std::map<MemberId, ComputeTally> tallies;
         std::set<std::pair<MemberId, MemberId>> relayedRoutes;  ///< between workers, for whatever reason

@@ -4,6 +4,7 @@
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/spec_visitor.h"
+#include "net/data/link_monitor.h"
 #include "net/rendezvous/connect_world.h"
 #include "net/websocket/url.h"
 
@@ -68,6 +69,7 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     plan.stop = std::move(stop);
     plan.relay = std::move(place.relay);
     plan.progress = std::move(place.progress);
+    if (spec->runOn == RunOn::Lab) plan.clockOffset = place.clockOffset;
     auto network = net::connectWorld(place.listener, plan);
     place.connected(network->monitor());
     publishRoutes(*network, world, plan.now(), place.events);
@@ -98,10 +100,12 @@ void connectProbe(net::PeerListener& listener, std::optional<net::RelayAccess> r
                                                       .reverseAfter = milliseconds(400),
                                                       .relay = std::move(relay),
                                                       .relayAfter = milliseconds(1200),
-                                                      .stop = stop});
+                                                      .stop = stop,
+                                                      .clockOffset = Nanoseconds{0}});
     const std::stop_callback cancel(stop, [&] { network->cancel("the probe has ended"); });
     ProbeRank own{network->communicator(Lane::Compute),
                   [began = steadyNow()] { return secondsOf(steadyNow() - began); }};
+    own.transferredTo = [&](int peer) { return network->monitor()->transfers().totalTo(Rank{peer}); };
     // The relay is on the host, so it is no detour on the way there.
     for (const auto& [peer, route] : network->routes())
         if (route.relayed ? peer != host && world.rank != host : route.sameComputer)

@@ -44,6 +44,7 @@ struct RankPlace {
     std::function<std::int64_t()> progress;  ///< see WorldPlan::progress
     /// Called once the rank is connected, unless that is over Gloo.
     std::function<void(std::shared_ptr<net::LinkMonitor>)> connected;
+    Nanoseconds clockOffset{0};  ///< this computer's clock minus the host's
 };
 
 /// Connects a rank with its peers: over WebSockets, or over Gloo if the world names a store. Throws

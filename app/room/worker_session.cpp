@@ -9,6 +9,7 @@
 #include "app/room/sample_transfer.h"
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/functions.h"
+#include "engine/base/platform/core_wait_watch.h"
 #include "engine/base/platform/cores.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
@@ -216,9 +217,10 @@ class WorkerSession::Session {
             const std::lock_guard lock(mutex_);
             links_ = std::move(links);
             linksGeneration_ = world.generation;
+            coreWait_.emplace();
         };
         return connectRank({listener(), options_.url.host, relay(), options_.byRelayOnly, events_,
-                            [this] { return hostProgress_.load(); }, connected},
+                            [this] { return hostProgress_.load(); }, connected, clockOffset()},
                            world, std::move(now), std::move(stop));
     }
     void sendProgress(std::int64_t controlBytes) {
@@ -228,6 +230,12 @@ class WorkerSession::Session {
         if (links_) progress.links = links_->sample();
         for (const net::LinkProgress& link : progress.links) progress.bytes += link.bytes;
         if (steadyNow() - lastStepEnded_.load() < std::chrono::milliseconds(500)) progress.links.clear();
+        if (links_ && hostReadsTransfers_) {
+            progress.transfers = links_->transfers().take(clockOffset());
+            // A part of them would understate the link's load.
+            if (progress.transfers.size() > net::Progress::kMaxTransfers) progress.transfers.clear();
+            if (training_) progress.coreWait = coreWait_->fraction();
+        }
         member_.send(progress);
     }
     /// Leaves out what an older host would refuse, and weights that the host has itself.
@@ -315,6 +323,7 @@ class WorkerSession::Session {
                                Announcement(options_.software).has(kProgressCapability);
         hostReadsAddresses_ = Announcement(welcome.software).has(kAddressesCapability) &&
                               Announcement(options_.software).has(kAddressesCapability);
+        hostReadsTransfers_ = Announcement(welcome.software).has(kTransfersCapability);
         hostHasServerCopy_ = Announcement(welcome.software).has(kServerCopyCapability);
         {
             const std::lock_guard lock(mutex_);
@@ -467,10 +476,11 @@ class WorkerSession::Session {
                                 *identity_.token,
                                 {options_.fingerprint, options_.code.fingerprint}};
     }
-    Nanoseconds hostNow() const {
+    Nanoseconds clockOffset() const {
         const auto clock = member_.clock();
-        return steadyNow() - (clock ? clock->offset : Nanoseconds{0});
+        return clock ? clock->offset : Nanoseconds{0};
     }
+    Nanoseconds hostNow() const { return steadyNow() - clockOffset(); }
 
     const WorkerSession::Options& options_;
     WorkerSession::Identity& identity_;
@@ -481,12 +491,14 @@ class WorkerSession::Session {
     std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
                       hostReadsCoreWait_ = false, hostReadsAddresses_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
-    bool hostFollowsProgress_ = false, downloading_ = false;  ///< the io thread's
+    bool hostFollowsProgress_ = false, hostReadsTransfers_ = false,
+         downloading_ = false;  ///< the io thread's
     std::atomic<std::int64_t> hostProgress_ = 0;
     std::atomic<Nanoseconds> lastStepEnded_{};
     std::shared_ptr<net::LinkMonitor> links_;  ///< of the last world that was connected
     std::uint32_t linksGeneration_ = 0;
-    std::optional<JoinStatus> lastRank_;  ///< none before the first world; the io thread's
+    std::optional<platform::CoreWaitWatch> coreWait_;  ///< since that world was connected
+    std::optional<JoinStatus> lastRank_;               ///< none before the first world; the io thread's
     std::optional<net::MemberEnd> end_;
     std::string dataSha256_;           ///< of the last world
     std::string whyEnded_, whyShown_;  ///< the last world: the host's reason; the reason that was shown

@@ -44,7 +44,8 @@ void SshDiagnosis::note(const std::string& line) {
         // After the login, most output is the worker's.
         if (!has(known.printed) || (loggedIn_ && known.cause != Passing)) continue;
         known_ = &known;
-        knownLine_ = plainWords(line, 300);
+        const std::size_t begin = line.find_first_not_of("@ ");  // ssh frames its warnings
+        knownLine_ = plainWords(line.substr(begin, line.find_last_not_of("@ ") + 1 - begin), 300);
         break;
     }
     if (!line.empty() && !has("Permanently added") && !has("UNKNOWN port"))

@@ -116,12 +116,15 @@ bool saveSimulation(const std::string& file, const Report& report) {
         return false;
     };
     if (!report.measuredClass.hasLinks()) return refuse("the links were not measured");
-    const RunSpec spec = simulatedClass(report.spec, report.measuredClass);
+    const RunSpec spec = simulationOf(report, report.spec.name);
     if (const Problems problems = validate(spec); !problems.empty())
         return refuse("the settings do not fit the remaining machines: " + textOf(problems));
     if (const std::string assumed = assumptionsOfSimulation(report.spec, report.measuredClass);
         !assumed.empty())
         std::fprintf(stderr, "note: %s: %s\n", file.c_str(), assumed.c_str());
+    if (const std::string error = errorOfSimulation(report); !error.empty())
+        std::fprintf(stderr, "warning: %s: the simulated step is %s, compared with the measured one\n",
+                     file.c_str(), error.c_str());
     const std::string folder = std::filesystem::absolute(file).parent_path();
     return writeFile(file, prettyPrint(withPathsFor(toStandardJson(spec), folder)) + "\n");
 }

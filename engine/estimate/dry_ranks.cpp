@@ -439,10 +439,32 @@ DryTimes DryRanks::finish() {
     return std::move(world.times);
 }
 
+namespace {
+
+/// In one ring of all workers, no two messages use the same direction of a NIC or of a rack's uplink. It then
+/// takes as long with fair sharing as without, and DryNetwork can compute it without its N² messages.
+bool isLargeRingThatSharesNoLink(const RunSpec& spec) {
+    constexpr std::int64_t kLargeRing = 64;
+    const ClusterSpec& cluster = spec.cluster;
+    const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+    const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
+    const bool isOneRing =
+        (allReduce && allReduce->collective == Collective::Ring) || (zero && zero->shardGroup == 0);
+    return cluster.link.sharing == LinkSharing::Fair && spec.workers > kLargeRing && isOneRing &&
+           !cluster.mediumGbitPerS && std::ranges::none_of(cluster.overrides, &WorkerOverride::relayed);
+}
+
+}  // namespace
+
 std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
                                     const DrySteps& steps, std::int64_t maxCost) {
     if (traitsOf(spec).represented)
         return runDryRepresentatives(spec, std::get<ModelParallel>(algorithm), steps, maxCost);
+    if (isLargeRingThatSharesNoLink(spec)) {
+        RunSpec unshared = spec;
+        unshared.cluster.link.sharing = LinkSharing::Fifo;
+        return runDryRanks(unshared, model, algorithm, steps, maxCost);
+    }
     const int workers = static_cast<int>(spec.workers);
     RunControl control(workers, true);
     const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, spec.cluster,

@@ -1,6 +1,7 @@
 #include "engine/estimate/predict_delay.h"
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
 #include <memory>
 #include <numeric>
@@ -10,7 +11,9 @@
 #include "engine/algorithms/shared_budget.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
+#include "engine/base/text.h"
 #include "engine/estimate/dry_run.h"
+#include "engine/estimate/joint_delay.h"
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/estimate/predict_rounds.h"
@@ -39,6 +42,14 @@ class WorkerProperty {
     double repaired(std::int64_t worker) const { return std::max(of(worker), typical_); }
     std::int32_t worst() const {
         return static_cast<std::int32_t>(std::ranges::min_element(values_) - values_.begin());
+    }
+    /// The workers that are worse than a typical one, the worst first.
+    std::vector<std::int32_t> outliers() const {
+        std::vector<std::int32_t> workers;
+        for (std::int32_t worker = 0; worker < std::ssize(values_); ++worker)
+            if (of(worker) < typical_) workers.push_back(worker);
+        std::ranges::stable_sort(workers, {}, [this](std::int32_t worker) { return of(worker); });
+        return workers;
     }
     bool hasOutliers() const { return of(worst()) < typical_; }
 
@@ -74,9 +85,19 @@ double slowerDirection(const auto& own, const ClusterSpec& cluster) {
     return std::min(up, own.downGbitPerS.value_or(up));
 }
 
+/// "a, b and c"
+std::string namesOfParts(const std::vector<SuspectPart>& parts,
+                         const std::function<std::string(const SuspectPart&)>& nameOfPart) {
+    std::string text = nameOfPart(parts.front());
+    for (std::size_t i = 1; i < parts.size(); ++i)
+        text += (i + 1 == parts.size() ? " and " : ", ") + nameOfPart(parts[i]);
+    return text;
+}
+
 /// Compares the cluster with a repaired one, in which no worker is worse than a typical one. An outlier costs
 /// what it adds to the repaired cluster, so that two outliers can't hide each other. Latency, bandwidth and
-/// the bubble cost what the repaired cluster would gain without them, unless a straggler hides them.
+/// the bubble cost what the repaired cluster would gain without them, unless a straggler hides them. If no
+/// single part explains the step, several are named together.
 class WhatIf {
   public:
     using MakeDryRun = std::function<DryRun(const RunSpec&)>;
@@ -128,7 +149,13 @@ class WhatIf {
         if (traits_.servers > 0)
             longest.consider({DelayKind::Server, firstServer(), perStep(repaired->computing.back()),
                               "The server's optimiser step is the largest overhead"});
-        return longest.delay();
+        const bool isExplained =
+            !longest.delay().rank && longest.delay().stepSeconds > 0.75 * perStep(actualSeconds_);
+        if (!outliers || isExplained) return longest.delay();
+        if (const auto joint = jointDelay();
+            joint && (longest.delay().rank || joint->stepSeconds > longest.delay().stepSeconds))
+            return joint;
+        return withOtherLinks(longest.delay());
     }
 
   private:
@@ -223,6 +250,123 @@ class WhatIf {
         return std::min(withoutStraggler, perStep(repairedSeconds_ - estimate->seconds) + stragglerSeconds_);
     }
 
+    /// Machines and clients keep their spelling.
+    std::string nameWithinSentence(std::int32_t rank) const {
+        std::string name = workerName(rank);
+        if (real_.names.empty()) name.front() = static_cast<char>(std::tolower(name.front()));
+        return name;
+    }
+    std::string asSentence(std::string text) const {
+        if (real_.names.empty() || text.starts_with("the "))
+            text.front() = static_cast<char>(std::toupper(text.front()));
+        return text;
+    }
+    std::string linkName(std::int32_t rank) const {
+        return nameWithinSentence(rank) + "'s " + formatBandwidth(nicRate(bandwidth_.of(rank))) + " link";
+    }
+    /// With an override for every worker.
+    ClusterSpec actualCluster() const {
+        ClusterSpec cluster = spec_.cluster;
+        cluster.overrides.clear();
+        for (std::int64_t worker = 0; worker < spec_.workers; ++worker) cluster.overrides.push_back({worker});
+        for (const WorkerOverride& own : spec_.cluster.overrides)
+            cluster.overrides[static_cast<std::size_t>(own.worker)] = own;
+        return cluster;
+    }
+
+    /// The worst outliers one by one and the rest together, which bounds the number of dry runs.
+    void suspectOutliers(std::vector<SuspectPart>& suspects, const WorkerProperty& property, DelayKind kind,
+                         const char* noun, const std::function<std::string(std::int32_t)>& nameOfOne,
+                         const std::function<void(WorkerOverride&)>& repairOne) const {
+        constexpr std::int64_t kLargeCluster = 64;
+        const std::vector<std::int32_t> outliers = property.outliers();
+        const std::size_t singly = spec_.workers > kLargeCluster ? 0 : 3;
+        for (std::size_t first = 0, end = 0; first < outliers.size(); first = end) {
+            end = first < singly ? first + 1 : outliers.size();
+            const std::vector group(outliers.begin() + static_cast<std::ptrdiff_t>(first),
+                                    outliers.begin() + static_cast<std::ptrdiff_t>(end));
+            const std::string several =
+                groupedDigits(std::ssize(group)) + (first > 0 ? " more " : " ") + noun;
+            suspects.push_back({kind, group.front(), group.size() == 1 ? nameOfOne(group.front()) : several,
+                                [group, repairOne](ClusterSpec& cluster) {
+                                    for (const std::int32_t rank : group)
+                                        repairOne(cluster.overrides[static_cast<std::size_t>(rank)]);
+                                }});
+        }
+    }
+
+    std::vector<SuspectPart> suspects() const {
+        std::vector<SuspectPart> all;
+        const auto repairedOf = [repaired = repairedExcept(nullptr).overrides](const WorkerOverride& own) {
+            return repaired[static_cast<std::size_t>(own.worker)];
+        };
+        if (!keepsSpeeds_)
+            suspectOutliers(
+                all, speed_, DelayKind::Worker, "stragglers",
+                [this](std::int32_t rank) { return "the straggler " + nameWithinSentence(rank); },
+                [=](WorkerOverride& own) { own.speed = repairedOf(own).speed; });
+        suspectOutliers(all, bandwidth_, DelayKind::Link, "slow links",
+                        std::bind_front(&WhatIf::linkName, this), [=](WorkerOverride& own) {
+                            own.gbitPerS = repairedOf(own).gbitPerS;
+                            own.downGbitPerS = repairedOf(own).downGbitPerS;
+                        });
+        suspectOutliers(
+            all, latency_, DelayKind::Latency, "links with high latency",
+            [this](std::int32_t rank) {
+                return nameWithinSentence(rank) + "'s latency of " + formatLatency(-latency_.of(rank) * 1e-6);
+            },
+            [=](WorkerOverride& own) { own.latencyUs = repairedOf(own).latencyUs; });
+        const ClusterSpec& cluster = spec_.cluster;
+        if (traits_.servers > 0 && !real_.serverLinkIsLowerBound)
+            all.push_back({DelayKind::Server, firstServer(), serverLinkName(), [](ClusterSpec& one) {
+                               one.serverLink = {one.serverLink.latencyUs, kUnlimitedRate};
+                           }});
+        if (cluster.mediumGbitPerS)
+            all.push_back({DelayKind::Link, std::nullopt,
+                           "the shared medium of " + formatBandwidth(*cluster.mediumGbitPerS),
+                           [](ClusterSpec& one) { one.mediumGbitPerS.reset(); }});
+        if (cluster.groups.size > 0)
+            all.push_back({DelayKind::Link, std::nullopt,
+                           "the " + formatBandwidth(cluster.groups.gbitPerS) + " links between the racks",
+                           [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
+        return all;
+    }
+
+    std::optional<Delay> jointDelay() {
+        const auto joint = findJointCause(
+            suspects(), actualCluster(), perStep(actualSeconds_), [this](const ClusterSpec& cluster) {
+                const auto estimate = estimateOn(cluster);
+                return estimate ? std::optional(perStep(estimate->seconds)) : std::nullopt;
+            });
+        if (!joint) return std::nullopt;
+        const SuspectPart& first = joint->parts.front();
+        Delay delay{first.kind, first.rank, joint->stepSeconds,
+                    asSentence(namesOfParts(joint->parts, &SuspectPart::name)) + " limit the step together"};
+        const auto isStraggler = [](const SuspectPart& part) { return part.kind == DelayKind::Worker; };
+        if (!std::ranges::all_of(joint->parts, isStraggler)) return delay;
+        const auto workerOf = [this](const SuspectPart& part) {
+            return part.name.starts_with("the ") ? nameWithinSentence(*part.rank)
+                                                 : part.name.substr(0, part.name.rfind(' ')) + " workers";
+        };
+        delay.cause =
+            asSentence(namesOfParts(joint->parts, workerOf)) + " are stragglers that compute up to " +
+            roundedNumber(speed_.typical() / speed_.of(speed_.worst()), 2) + "× slower than the others";
+        return delay;
+    }
+
+    /// A link that is only a little slower hides what all links cost.
+    Delay withOtherLinks(const Delay& longest) {
+        constexpr double kWeakCause = 0.25;
+        const double step = perStep(actualSeconds_);
+        const bool isWeakLink = longest.kind == DelayKind::Link && longest.stepSeconds < kWeakCause * step;
+        if (!bandwidth_.hasOutliers() || (longest.kind != DelayKind::None && !isWeakLink)) return longest;
+        const auto unlimited = estimateOn(withUnlimitedBandwidth(spec_.cluster));
+        if (!unlimited || unlimited->seconds > actualSeconds_ / 2) return longest;
+        return {DelayKind::Link, std::nullopt, perStep(actualSeconds_ - unlimited->seconds),
+                asSentence(linkName(bandwidth_.worst())) + " and the other links, of " +
+                    formatBandwidth(nicRate(bandwidth_.typical())) + ", limit the step together"};
+    }
+
     Delay straggler() {
         const auto estimate = estimateOn(repairedExcept(&speed_));
         if (!estimate) return {};
@@ -250,9 +394,7 @@ class WhatIf {
     Delay slowNic() {
         const std::int32_t rank = bandwidth_.worst();
         slowLinkSeconds_ = -gain(repairedExcept(&bandwidth_));
-        return {DelayKind::Link, rank, slowLinkSeconds_,
-                workerName(rank) + "'s " + formatBandwidth(nicRate(bandwidth_.of(rank))) +
-                    " link is the bottleneck"};
+        return {DelayKind::Link, rank, slowLinkSeconds_, asSentence(linkName(rank)) + " is the bottleneck"};
     }
     Delay distantNic() {
         const std::int32_t rank = latency_.worst();
@@ -310,15 +452,20 @@ class WhatIf {
                          " peers only through the host's relay"};
     }
 
+    std::string serverLinkName() const {
+        const double gbitPerS = nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster));
+        if (!real_.names.empty())
+            return "the host's " + formatBandwidth(gbitPerS * traits_.servers) + " link";
+        if (traits_.servers == 1) return "the server's " + formatBandwidth(gbitPerS) + " link";
+        return "the servers' " + formatBandwidth(gbitPerS) + " links";
+    }
     std::string describeServerLinks() const {
         constexpr double kSaturated = 0.85;
         const double gbitPerS = nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster));
         const double replying =
             static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (gbitPerS * 1e9 / 8);
         const std::string links =
-            !real_.names.empty()   ? "The host's " + formatBandwidth(gbitPerS * traits_.servers) + " link is"
-            : traits_.servers == 1 ? "The server's " + formatBandwidth(gbitPerS) + " link is"
-                                   : "The servers' " + formatBandwidth(gbitPerS) + " links are";
+            asSentence(serverLinkName()) + (serverLinkName().ends_with("links") ? " are" : " is");
         const std::string workers =
             groupedDigits(spec_.workers) + (spec_.workers == 1 ? " worker" : " workers");
         return links + (replying >= kSaturated * perStep(actualSeconds_)
@@ -419,7 +566,12 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
     }
     if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
     const auto makeDryRun = [&](const RunSpec& variant) {
-        return DryRun(variant, model, trainSamples, amounts, steps, kSimulatedSteps);
+        // On a large cluster, fair sharing makes every step costly, and one shows the same causes as eight.
+        constexpr std::int64_t kLargeCluster = 128;
+        const bool isCostly = spec.cluster.link.sharing == LinkSharing::Fair &&
+                              spec.workers > kLargeCluster && traitsOf(spec).lockStep() &&
+                              meshOf(spec).pipeline == 1;
+        return DryRun(variant, model, trainSamples, amounts, steps, isCostly ? 1 : kSimulatedSteps);
     };
     const bool uneven = !amounts.empty() && std::ranges::max(amounts) > std::ranges::min(amounts) + 1;
     const auto predictRound = [&](const RunSpec& variant) {

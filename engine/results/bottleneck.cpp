@@ -264,14 +264,14 @@ class TrainingDiagnosis {
                 "Lower the device speed or the bandwidth, or use fewer workers."};
     }
 
-    /// A link may have changed since the probe, and the simulation leaves out the CPU time of messages.
+    /// Very short transfers do not show a link that has changed, and the simulation leaves out the CPU time
+    /// of messages.
     void considerUnexplained(double explained) {
         constexpr double kTolerance = 1.0 / 3;
         const double rest = step_ - std::max(*predictedStep(), busiest_ + explained);
         if (rest > kTolerance * step_ && spec_.workers + traits_.servers > 1)
-            longest_.consider(
-                {BottleneckKind::Link, std::nullopt, rest,
-                 "Communication takes longer than the links that were measured before the run explain"});
+            longest_.consider({BottleneckKind::Link, std::nullopt, rest,
+                               "Communication takes longer than the measured links explain"});
     }
 
     double fractionOf(BottleneckKind kind, double seconds) const {

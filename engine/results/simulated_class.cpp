@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/base/json/json_fields.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/results/report.h"
@@ -15,7 +16,9 @@ namespace rondo {
 namespace {
 
 // Ratios below these arise by chance.
-constexpr double kLinkNoise = 1.15, kSpeedNoise = 1.3, kLatencyNoise = 2;
+constexpr double kLinkNoise = 1.25, kSpeedNoise = 1.3, kLatencyNoise = 2;
+
+constexpr const char* kErrorInName = " (the simulation is ";
 
 /// Rounded to significant digits, and within the limits of the settings.
 double settingValue(double value, int digits = 3) {
@@ -68,7 +71,10 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
         if (std::abs(latencyOf(machine) - latency) > kNoticeableUs &&
             differBy(kLatencyNoise, latencyOf(machine), latency))
             own.latencyUs = settingValue(latencyOf(machine));
-        if (!machine.mbitPerS() || (machine.atLeast && machine.mbitPerS() < usual)) continue;
+        // A lower bound far below the others has had faster partners, so it says something about the link.
+        const bool mayBeUsual =
+            machine.atLeast && machine.mbitPerS() < usual && machine.mbitPerS() > usual / 2;
+        if (!machine.mbitPerS() || mayBeUsual) continue;
         const auto denoised = [&](double rate) {
             return gigabits(differBy(kLinkNoise, rate, usual) ? rate : usual);
         };
@@ -131,13 +137,29 @@ std::string assumptionsOfSimulation(const RunSpec& real, const MeasuredClass& me
         std::ranges::count(measured.machines, std::optional<double>(), &MeasuredMachine::mbitPerS);
     add(unknown > 0, "The median link stands in for " + counted(unknown, "unmeasured link") + ".");
     const bool bounds = !measured.mediumMbitPerS && !real.cluster.shaped;
-    add(bounds && mostLinksAreLowerBounds(measured), "The links may be faster than the probe could show.");
+    add(bounds && mostLinksAreLowerBounds(measured), "The links may be faster than the measurements show.");
     add(bounds && !mostLinksAreLowerBounds(measured) && measured.host.atLeast,
         "The host's link carries " + measured.host.bandwidthText() + ", and may be faster.");
     add(real.cluster.shaped, "The links are those of the traffic shaping.");
     add(!medianMachine(measured, &MeasuredMachine::gflops), "The machines' speeds were not measured.");
     add(meshOf(real).pipeline > 1, "Each machine's speed holds only for its own stage.");
     return text;
+}
+
+std::string errorOfSimulation(const Report& report) {
+    constexpr double kTolerance = 0.25;
+    const boost::json::value* stored = report.predicted.if_contains(kClassStepRatioKey);
+    const double ratio = stored && stored->is_number() ? stored->to_number<double>() : 1;
+    if (!(ratio > 0) || std::abs(ratio - 1) <= kTolerance) return {};
+    return ratio < 1 ? roundedNumber(1 / ratio, 2) + "× too fast" : roundedNumber(ratio, 2) + "× too slow";
+}
+
+RunSpec simulationOf(const Report& report, const std::string& name) {
+    RunSpec spec = simulatedClass(report.spec, report.measuredClass);
+    spec.name = name.substr(0, name.find(kErrorInName));
+    if (const std::string error = errorOfSimulation(report); !error.empty())
+        spec.name = (spec.name.empty() ? "Class" : spec.name) + kErrorInName + error + ')';
+    return spec;
 }
 
 Prediction predictOnClass(Prediction real, const ResolvedRun& run, const MeasuredClass& measured,

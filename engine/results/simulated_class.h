@@ -11,6 +11,7 @@ namespace rondo {
 
 struct Bottleneck;
 struct ClassMeasured;
+struct Report;
 
 // Turns the measured links and speeds of a class into a simulated cluster. The measured step plays no part.
 // All of these need MeasuredClass::hasLinks().
@@ -21,6 +22,13 @@ struct ClassMeasured;
 RunSpec simulatedClass(const RunSpec& real, const MeasuredClass& measured);
 /// Sentences about the values that simulatedClass() had to assume; empty if there are none.
 std::string assumptionsOfSimulation(const RunSpec& real, const MeasuredClass& measured);
+
+/// In a report's `predicted`: the simulated step divided by the measured one.
+inline constexpr const char* kClassStepRatioKey = "class_step_ratio";
+/// "3.9× too fast" if the simulated class is more than 25% off the run's measured step, and else empty.
+std::string errorOfSimulation(const Report& report);
+/// simulatedClass() for a finished run. Its name states that error, so that a saved file keeps it.
+RunSpec simulationOf(const Report& report, const std::string& name);
 
 /// `real` with the times and the delay of the simulated class. `amounts` are those of predict().
 Prediction predictOnClass(Prediction real, const ResolvedRun& run, const MeasuredClass& measured,

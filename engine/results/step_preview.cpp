@@ -40,12 +40,6 @@ bool hasStaggeredStages(const RunSpec& spec) {
     return stages && (stages->schedule == ScheduleChoice::ZbH2 || stages->schedule == ScheduleChoice::ZbV);
 }
 
-std::optional<double> meanStepSeconds(const Prediction& prediction) {
-    if (prediction.seconds && prediction.steps > 0)
-        return *prediction.seconds / static_cast<double>(*prediction.steps);
-    return prediction.stepSeconds;
-}
-
 /// Diagnoses one step of `stepSeconds`, in which the ranks divide their time as they do in the trace.
 SpeedVerdict diagnoseTrace(const RunSpec& spec, const Prediction& prediction, const StepTrace& trace,
                            double stepSeconds) {
@@ -241,6 +235,12 @@ SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction
 
 Prediction previewPrediction(const ResolvedRun& run) {
     return cachedPreview(run)->prediction;
+}
+
+std::optional<double> meanStepSeconds(const Prediction& prediction) {
+    if (prediction.seconds && prediction.steps > 0)
+        return *prediction.seconds / static_cast<double>(*prediction.steps);
+    return prediction.stepSeconds;
 }
 
 }  // namespace rondo

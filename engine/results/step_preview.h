@@ -37,4 +37,7 @@ SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction
 /// Throws like predict().
 Prediction previewPrediction(const ResolvedRun& run);
 
+/// The predicted seconds of an average step, if the prediction has times.
+std::optional<double> meanStepSeconds(const Prediction& prediction);
+
 }  // namespace rondo

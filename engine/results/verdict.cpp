@@ -427,7 +427,7 @@ VerdictEvidence evidenceIn(const Report& report) {
             std::ranges::count_if(*report.leftOut, [&](std::int64_t one) { return byzantine.contains(one); });
         tally.accused = std::ssize(*report.leftOut) - *tally.caught;
     }
-    // Otherwise the machines are those of the last generation, and the bottleneck is that of all.
+    // Otherwise the bottleneck is not that of the last generation, whose machines these are.
     const bool namesRanks = report.predicted.contains("delay") && !report.measuredClass.machines.empty();
     return {
         .state = report.status,

@@ -39,6 +39,8 @@ inline constexpr std::string_view kImageTransformsCapability = "image_transforms
 
 /// Announced by programs that offer and dial several addresses of a rank (net/PROTOCOL.md, "Peers").
 inline constexpr std::string_view kAddressesCapability = "addresses";
+/// Announced by a host that reads its workers' TCP statistics (net/PROTOCOL.md, "Progress").
+inline constexpr std::string_view kTransfersCapability = "transfers";
 /// Announced by a worker that reaches the host through a tunnel, so that the host does not see its address.
 inline constexpr std::string_view kTunnelCapability = "tunnel";
 

@@ -6,6 +6,7 @@ LinkMonitor::LinkMonitor(Rank rank, int worldSize)
     : rank_(rank), links_(static_cast<std::size_t>(worldSize)) {}
 
 void LinkMonitor::close() {
+    transfers_.stop();
     for (auto& lanes : links_)
         for (Link& one : lanes) one.closed = true;
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "net/data/transfer_sampler.h"
 #include "net/wire/control_message.h"
 
 namespace rondo::net {
@@ -27,10 +28,12 @@ class LinkMonitor {
     /// This rank has given up its connections, so their end is not the network's fault.
     void close();
     std::vector<LinkProgress> sample();
+    TransferSampler& transfers() { return transfers_; }
 
   private:
     const Rank rank_;
     std::vector<std::array<Link, 2>> links_;
+    TransferSampler transfers_;
 };
 
 }  // namespace rondo::net

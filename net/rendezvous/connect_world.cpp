@@ -47,8 +47,10 @@ std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan&
     for (Rendezvous::Connected& one : connections) {
         PeerRoute& route = impl->routes[one.peer];
         route = {one.dialled, one.address, one.relayed || route.relayed, one.sameComputer};
+        if (!one.sameComputer) impl->monitor->transfers().watch(plan.rank, one.peer, one.socket, one.relayed);
         impl->at(one.lane).add({one.peer}, one.dialled, std::move(one.connection));
     }
+    if (plan.clockOffset) impl->monitor->transfers().start(*plan.clockOffset);
     return std::make_unique<WsNetwork>(std::move(impl));
 }
 

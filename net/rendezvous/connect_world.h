@@ -45,6 +45,8 @@ struct WorldPlan {
     std::optional<RelayAccess> relay;
     std::chrono::milliseconds relayAfter{4'000};
     std::stop_token stop;  ///< ends the call with Cancelled
+    /// This computer's clock minus the host's. With it, the transfers are sampled (LinkMonitor::transfers).
+    std::optional<Nanoseconds> clockOffset = {};
 };
 
 /// Connects each pair of ranks once per lane, all at the same time. One rank of a pair dials; if that fails

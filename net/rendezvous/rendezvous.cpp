@@ -260,11 +260,12 @@ void Rendezvous::keep(Pair& pair, Way way, std::unique_ptr<WebSocket> connection
     boost::system::error_code unknown;
     const auto end = connection->socket.socket().remote_endpoint(unknown);
     const bool sameComputer = way != Way::Relayed && connection->socket.withinComputer();
+    const int socket = connection->socket.socket().native_handle();
     connection->socket.detach();
     const std::lock_guard lock(mutex_);
     connected_.push_back({pair.place.rank, pair.lane, way != Way::Accepted, way == Way::Relayed, sameComputer,
                           unknown ? "" : end.address().to_string() + ':' + std::to_string(end.port()),
-                          std::move(connection)});
+                          std::move(connection), socket});
     --missing_;
     missingWords_ = missingRanks();
     changed_.notify_all();

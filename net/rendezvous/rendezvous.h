@@ -33,6 +33,7 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
         bool sameComputer = false;  ///< both ends have the same address
         std::string address;
         std::unique_ptr<WebSocket> connection;  ///< detached from its io_context
+        int socket = -1;                        ///< of that connection
     };
     /// Any thread. Blocks until all ranks are connected; throws CommError.
     std::vector<Connected> await();

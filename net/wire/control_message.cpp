@@ -197,12 +197,26 @@ struct WireFormat : PlainJson {
         io("bytes", m.bytes, 0);
         io("state", m.state);
     }
+    static void fields(auto& io, MaybeConst<TransferSlice> auto& m) {
+        constexpr std::int64_t kMax = 1'000'000'000'000;
+        io("slice", m.slice, -kMax, kMax);
+        io("peer", m.to, 0);
+        io.optional("relayed", m.relayed);
+        io("bytes", m.counts.bytes, 0, kMax);
+        io("active_us", m.counts.activeUs, 1, kMax);
+        io.optional("backlog_bytes", m.counts.backlogBytes, 0, kMax);
+        io.optional("backlog_us", m.counts.backlogUs, 0, kMax);
+        io("segments", m.counts.segments, 0, kMax);
+        io.optional("lost", m.counts.lost, -kMax, kMax);
+    }
     static void fields(auto& io, MaybeConst<Progress> auto& m) {
         io("bytes", m.bytes, 0);
         if (hasPart(io, m.dataPercent, io.has("data_percent", true)))
             io("data_percent", *m.dataPercent, 0, 100);
         io("generation", m.generation);
         io("links", m.links);
+        io.optional("transfers", m.transfers);
+        io.optional("core_wait", m.coreWait, 0);
     }
     static void fields(auto&, MaybeConst<KeepWaiting> auto&) {}
 };

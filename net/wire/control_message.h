@@ -11,6 +11,7 @@
 
 #include "engine/base/names.h"
 #include "engine/base/result.h"
+#include "engine/comm/probe/transfer_slice.h"
 #include "engine/events/event.h"
 #include "engine/lessons/poll.h"
 #include "net/wire/websocket_frame.h"
@@ -195,6 +196,10 @@ struct Progress {
     std::optional<int> dataPercent;  ///< while it downloads the samples
     std::uint32_t generation = 0;
     std::vector<LinkProgress> links;  ///< left out while its steps end in quick succession
+    // Only for a host that has announced `transfers`.
+    std::vector<TransferSlice> transfers = {};  ///< `from` is not sent
+    double coreWait = 0;                        ///< see platform::CoreWaitWatch
+    static constexpr std::size_t kMaxTransfers = 200;
     bool operator==(const Progress&) const = default;
 };
 /// To a worker: bytes are still moving to or from a rank of its world.

@@ -71,7 +71,7 @@ class Classroom(ClassJourney):
         self.find(r".*step [1-9]\d.*", "TopBar")
         self.click("Stop", "TopBar")
         self.find("Stopped.*", "TopBar")
-        self.click("Simulate this class")
+        self.click("Simulate this class.*")
         self.find("The settings now simulate this class.* may be faster.*")
         self.assertTrue(self.find("Simulated")["checked"])
         self.click("Class", "TopBar")

@@ -8,6 +8,7 @@ import sys
 import tempfile
 import threading
 import time
+from pathlib import Path
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 CLI = os.environ.get("RONDO_CLI", os.path.join(ROOT, "build/app/rondo-cli"))
@@ -33,7 +34,7 @@ class Net:
     """One switch and machines with a cable each."""
 
     def __init__(self):
-        self.names = []
+        self.names, self.groups = [], []
         self.netem = None
 
     def open(self):
@@ -76,13 +77,30 @@ class Net:
 
     def throttle(self, namespace, device, mbit):
         burst = max(4000, round(mbit * 250))  # 2 ms
+        # A queued packet that exceeds a new, smaller burst would block the queue for good.
+        subprocess.run(["tc", "-n", namespace, "qdisc", "del", "dev", device, "root"], capture_output=True)
         ip("netns", "exec", namespace, "tc", "qdisc", "replace", "dev", device, "root", "tbf", "rate", f"{mbit}mbit", "burst", str(burst),
            "latency", "100ms")
 
-    def limit(self, number, mbit):
+    def limit(self, number, mbit, download=0):
         """Gives a machine's cable this rate in each direction, without a delay."""
         self.throttle(f"{PREFIX}-{number}", "eth0", mbit)
-        self.throttle(LAN, f"port{number}", mbit)
+        self.throttle(LAN, f"port{number}", download or mbit)
+
+    def lose_packets(self, number, percent):
+        """The machine drops this percentage of the packets that reach it."""
+        rules = "flush ruleset\n"
+        if percent:
+            rules += f"table inet loss {{\nchain in {{\ntype filter hook input priority 0\niif eth0 numgen random mod 100 < {percent} drop\n}}\n}}\n"
+        ip("netns", "exec", f"{PREFIX}-{number}", "nft", "-f", "-", input=rules)
+
+    def limit_cpu(self, pid, cores):
+        version1 = os.path.isdir("/sys/fs/cgroup/cpu")
+        group = Path("/sys/fs/cgroup/cpu" if version1 else "/sys/fs/cgroup", f"{PREFIX}-{pid}")
+        group.mkdir()
+        self.groups.append(group)
+        (group / ("cpu.cfs_quota_us" if version1 else "cpu.max")).write_text(str(round(cores * 100_000)))
+        (group / "cgroup.procs").write_text(str(pid))
 
     def share_medium(self, numbers, mbit):
         """From now on, everything that these machines send passes through one queue."""
@@ -104,6 +122,8 @@ class Net:
             file.write("\n".join(["127.0.0.1 localhost", *lines]) + "\n")
 
     def close(self):
+        for group in self.groups:
+            subprocess.run(["rmdir", group], capture_output=True)
         for name in self.names:
             subprocess.run(["ip", "netns", "del", name], capture_output=True)
             shutil.rmtree(f"/etc/netns/{name}", ignore_errors=True)

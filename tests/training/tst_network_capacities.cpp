@@ -158,6 +158,57 @@ class TestNetworkCapacities : public QObject {
             }
     }
 
+    void lowerBoundFarBelowTheOthers_isKept() {
+        MeasuredClass measured = desks();
+        measured.machines[1] = {"bo", 2, 2, true, 0.2, 10};
+        QCOMPARE(causeOn(measured, ""), "bo's 2 Mbit/s link is the bottleneck");
+    }
+
+    void causesThatHideEachOther_areNamedTogether() {
+        MeasuredClass measured = desks();
+        measured.machines[1] = {"bo", 2, 2, false, 0.2, 10};
+        measured.host = {"", 6, 6};
+        for (const QString& strategy : {kServer, kFedAvg})
+            QCOMPARE(causeOn(measured, strategy),
+                     "bo's 2 Mbit/s link and the host's 6 Mbit/s link limit the step together");
+
+        const auto reportOn = [](const QString& overrides) {
+            return train(runWith(kFair + " workers=6 cluster.overrides=" + overrides).spec()).report;
+        };
+        const Report two =
+            reportOn(R"([{"worker":1,"gbit_per_s":0.0001},{"worker":4,"gbit_per_s":0.00011}])");
+        QCOMPARE(two.bottleneck.cause,
+                 "Worker 1's 100 kbit/s link and worker 4's 110 kbit/s link limit the step together.");
+        QVERIFY(std::abs(two.bottleneck.fraction - (1 - reportOn("[]").seconds / two.seconds)) < 0.02);
+        const Report one = reportOn(R"([{"worker":1,"gbit_per_s":0.0001},{"worker":4,"gbit_per_s":0.0009}])");
+        QCOMPARE(one.bottleneck.cause, "Worker 1's 100 kbit/s link is the bottleneck.");
+    }
+
+    void largeRing_isPredictedAsItRuns() {
+        for (const char* algorithm : {"all_reduce", "zero"}) {
+            const Report report =
+                train(
+                    runWith(
+                        kFair +
+                        R"( workers=72 batch=1 cluster.link.latency_us=200 cluster.groups={"size":8,"gbit_per_s":0.0007})"
+                        R"( cluster.overrides=[{"worker":3,"gbit_per_s":0.0005},{"worker":40,"speed":0.001}] stop={"steps":2} algorithm.kind=)" +
+                        algorithm)
+                        .spec())
+                    .report;
+            QVERIFY2(std::abs(report.predicted.at("seconds").to_number<double>() / report.seconds - 1) < 0.01,
+                     algorithm);
+        }
+    }
+
+    void simulationThatIsFarOff_saysSoInItsName() {
+        Report report{.spec = runWith("run_on=class cluster={}").spec(), .measuredClass = desks()};
+        report.predicted[kClassStepRatioKey] = 0.25;
+        const std::string name = simulationOf(report, "Ring").name;
+        QCOMPARE(name, "Ring (the simulation is 4× too fast)");
+        report.predicted[kClassStepRatioKey] = 1.2;
+        QCOMPARE(simulationOf(report, name).name, "Ring");
+    }
+
     void measuredLink_isBlamedOnlyIfTheStepsAgree() {
         MeasuredClass measured = desks();
         measured.machines[1] = {"bo", 1, 1, false, 0.2, 10};

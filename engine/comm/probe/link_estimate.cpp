@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 
 namespace rondo {
 
@@ -37,10 +38,15 @@ std::optional<double> sharedMediumIn(std::span<const ProbeRound> rounds,
     constexpr double kShortfall = 0.65;  // acknowledgements alone cost a full-duplex link up to a quarter
     const auto round = std::ranges::find(rounds, true, &ProbeRound::disjoint);
     if (round == rounds.end() || round->flows.size() < 2) return std::nullopt;
+    constexpr double kSteadyBacklog = 0.7;
+    const auto isHeldUpByNetwork = [](const ProbeFlow& flow) {
+        return flow.saturated && flow.backlog >= kSteadyBacklog;
+    };
     double expected = 0, highest = 0;
     for (const ProbeFlow& flow : round->flows)
-        expected += flow.saturated ? std::min(capacity[sendingPort(flow)], capacity[receivingPort(flow)])
-                                   : flow.bytesPerSecond;
+        expected += isHeldUpByNetwork(flow)
+                        ? std::min(capacity[sendingPort(flow)], capacity[receivingPort(flow)])
+                        : flow.bytesPerSecond;
     for (const ProbeRound& other : rounds) highest = std::max(highest, totalGoodput(other));
     // In Wi-Fi, a message between two stations crosses the air twice, and one from a wired host only once.
     const double together = totalGoodput(*round);
@@ -50,6 +56,29 @@ std::optional<double> sharedMediumIn(std::span<const ProbeRound> rounds,
         if (totalGoodput(other) >= together) totals.push_back(totalGoodput(other));
     std::ranges::sort(totals);
     return totals[totals.size() / 2];
+}
+
+/// The machines that have filled their link with a flow although the partner could have given it twice as
+/// much.
+std::set<int> machinesThatLag(std::span<const ProbeRound> rounds, const std::vector<double>& capacity) {
+    std::set<int> lagging;
+    for (const ProbeRound& round : rounds) {
+        const std::vector<double> load = loadByPort(round, capacity.size());
+        std::vector<double> offered(capacity.size());  // its spare capacity, or its fastest flow
+        std::ranges::transform(capacity, load, offered.begin(), std::minus());
+        for (const ProbeFlow& flow : round.flows)
+            for (const std::size_t port : {sendingPort(flow), receivingPort(flow)})
+                offered[port] = std::max(offered[port], flow.bytesPerSecond);
+        for (const ProbeFlow& flow : round.flows) {
+            const auto lags = [&](std::size_t own, std::size_t partner) {
+                return flow.saturated && load[own] >= kFullLink * capacity[own] &&
+                       offered[partner] > 2 * flow.bytesPerSecond;
+            };
+            if (lags(sendingPort(flow), receivingPort(flow))) lagging.insert(flow.from);
+            if (lags(receivingPort(flow), sendingPort(flow))) lagging.insert(flow.to);
+        }
+    }
+    return lagging;
 }
 
 /// What a port carried in the rounds in which it was the limit.
@@ -96,7 +125,27 @@ NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) 
     }
     for (std::size_t port = 0; port < ports; port += 2)
         estimate.machines.push_back(joinDirections(samples[port], samples[port + 1]));
+
+    for (const ProbeRound& round : rounds)
+        for (const ProbeFlow& flow : round.flows)
+            estimate.losses[{flow.from, flow.to}] += {.segments = flow.segments, .lost = flow.lost};
+
+    // A low rate that is due to a busy CPU or to slow partners says nothing about the link.
+    const double typical = typicalLinkRate(estimate.machines);
+    const std::set<int> lagging = machinesThatLag(rounds, capacity);
+    for (int machine = 0; machine + 1 < machines; ++machine) {
+        LinkEstimate& link = estimate.machines[static_cast<std::size_t>(machine)];
+        if (link.atLeast && 2 * link.up < typical && !lagging.contains(machine)) link = {};
+    }
     return estimate;
+}
+
+double typicalLinkRate(std::span<const LinkEstimate> machines) {
+    std::vector<double> rates;
+    for (const LinkEstimate& link : machines.first(machines.size() - 1))
+        if (link.up > 0 && link.down > 0) rates.push_back(std::min(link.up, link.down));
+    std::ranges::sort(rates);
+    return rates.empty() ? 0 : rates[rates.size() / 2];
 }
 
 }  // namespace rondo

@@ -1,8 +1,12 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
+
+#include "engine/comm/probe/transfer_slice.h"
 
 namespace rondo {
 
@@ -11,6 +15,8 @@ struct ProbeFlow {
     int from = 0, to = 0;
     double bytesPerSecond = 0;
     bool saturated = false;  ///< the network limited it, rather than a CPU or TCP's slow start
+    double backlog = 1;      ///< the fraction of the round for which the kernel confirms that
+    std::int64_t segments = 0, lost = 0;
 };
 /// Flows that ran at the same time.
 struct ProbeRound {
@@ -25,12 +31,18 @@ struct LinkEstimate {
 };
 struct NetworkEstimate {
     std::vector<LinkEstimate> machines;
-    std::optional<double> medium;  ///< bytes per second that all flows share
+    std::optional<double> medium;                               ///< bytes per second that all flows share
+    std::map<std::pair<int, int>, TransferCounts> losses = {};  ///< the segments of the flows, by their ends
 };
 
 /// A link's capacity is the most that it carried in a round. That is only a lower bound, unless one of its
 /// peers in such a round had capacity to spare. Directions that differ by less than 1.5× are taken to be
-/// equal. There is a shared medium if disjoint flows together fall well short of their links.
+/// equal. There is a shared medium if disjoint flows together fall well short of their links, although the
+/// kernel had data waiting for each of them.
 NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds);
+
+/// The median of the measured links' slower directions; 0 if there is none. It leaves out the last one, the
+/// host's.
+double typicalLinkRate(std::span<const LinkEstimate> machines);
 
 }  // namespace rondo

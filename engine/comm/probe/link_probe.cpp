@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstddef>
 #include <cstring>
 #include <map>
 #include <numeric>
@@ -33,7 +34,12 @@ struct ProbeNote {
     Kind kind = Kind::Done;
     std::int32_t peer = 0;
     double seconds = 0, bytes = 0, detail = 0;
+    /// Of a Result, from the kernel. `backlog` is the fraction of the time for which data waited for the
+    /// network.
+    double backlog = 0, segments = 0, lost = 0;
 };
+/// Older releases send and read only this part.
+constexpr std::size_t kMinNoteBytes = offsetof(ProbeNote, backlog);
 
 /// The sending end of a flow. Acknowledgements limit the bytes in flight, because a socket's buffers alone
 /// could keep a slow link busy for many seconds.
@@ -59,6 +65,7 @@ class ProbeSender {
         arrivals_.push_back(
             {now, ack.detail, acknowledged_ + kHeaderBytes * static_cast<double>(arrivals_.size())});
     }
+    double begin() const { return begin_; }
     bool isIdle() const { return acknowledged_ >= sent_; }
 
     /// Leaves out the start, with its slow start or a shaper's burst, and the end, when other flows have
@@ -124,6 +131,7 @@ class ProbeNode {
                 if (flows_.empty()) sentInRound_ = 0;
                 flows_.try_emplace(note.peer, own_.now(), std::min(note.seconds, kMaxRoundSeconds),
                                    std::min(note.detail, 1.0));
+                if (own_.transferredTo) transferredBefore_[note.peer] = own_.transferredTo(note.peer);
                 advance(note.peer);
             } else {
                 return {from, note};
@@ -137,9 +145,13 @@ class ProbeNode {
     std::pair<int, ProbeNote> receive() {
         ProbeNote note{.bytes = -1};
         const Rank from = own_.comm.receiveAny(0, [&](Rank, ReceivedBytes bytes) {
-            if (bytes.size() >= sizeof note) std::memcpy(&note, bytes.data(), sizeof note);
+            if (bytes.size() >= kMinNoteBytes)
+                std::memcpy(static_cast<void*>(&note), bytes.data(), kMinNoteBytes);
+            if (bytes.size() >= sizeof note && note.kind == ProbeNote::Kind::Result)
+                std::memcpy(&note, bytes.data(), sizeof note);
         });
-        for (const double number : {note.seconds, note.bytes, note.detail})
+        for (const double number :
+             {note.seconds, note.bytes, note.detail, note.backlog, note.segments, note.lost})
             if (std::isnan(number) || number < 0 || number > 1e14)
                 throw CommError(CommError::Kind::WrongSize, "a machine sent an invalid probe message");
         if (own_.now() > began_ + 4 * kProbeSeconds)
@@ -154,14 +166,31 @@ class ProbeNode {
             tell(peer, {ProbeNote::Kind::Data, 0, own_.now(), static_cast<double>(bytes)}, bytes);
         }
         if (!flow.isIdle()) return;
-        tell(host(), flow.result(peer));
+        tell(host(), withKernelStatistics(flow.result(peer), own_.now() - flow.begin()));
         flows_.erase(peer);
+    }
+
+    /// A busy CPU at either end delays the probe's acknowledgements, but leaves no backlog in the kernel.
+    ProbeNote withKernelStatistics(ProbeNote result, double seconds) {
+        constexpr double kMinBacklog = 0.4;
+        if (!own_.transferredTo) {
+            result.backlog = 1;
+            return result;
+        }
+        const auto before = transferredBefore_[result.peer], after = own_.transferredTo(result.peer);
+        if (!before || !after) return result;
+        result.backlog = static_cast<double>(after->backlogUs - before->backlogUs) * 1e-6 / seconds;
+        result.segments = static_cast<double>(after->segments - before->segments);
+        result.lost = std::max(0.0, static_cast<double>(after->lost - before->lost));
+        if (result.backlog < kMinBacklog) result.seconds = 0;
+        return result;
     }
 
     const ProbeRank& own_;
     const double began_ = own_.now();
     std::vector<std::byte> chunk_;
     std::map<int, ProbeSender> flows_;  ///< by receiver
+    std::map<int, std::optional<TransferCounts>> transferredBefore_;
     double sentInRound_ = 0;
 };
 
@@ -264,6 +293,9 @@ class ProbeLeader {
             if (note.kind != ProbeNote::Kind::Result || ended == running.end()) continue;
             ended->second->bytesPerSecond = note.detail;
             ended->second->saturated = note.seconds != 0 && isDirect(from, note.peer);
+            ended->second->backlog = note.backlog;
+            ended->second->segments = std::llround(note.segments);
+            ended->second->lost = std::llround(note.lost);
             bytes_ += note.bytes;
             running.erase(ended);
         }

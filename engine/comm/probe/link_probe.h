@@ -25,6 +25,8 @@ struct ProbeRank {
     /// The partners whose connection does not simply cross the two links: they are on this computer, or the
     /// host relays between them.
     std::set<int> indirect = {};
+    /// The kernel's totals for a partner, if it has any. Null in a simulation, where no CPU is ever busy.
+    std::function<std::optional<TransferCounts>(int)> transferredTo = {};
 };
 
 struct ProbeResult {

@@ -181,6 +181,7 @@ void CoordinatedRun::numberWorkers(WorldStart& start) {
 }
 
 std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, WorldStart& start) {
+    if (world_) class_->endWorld(world_->figures());
     numberWorkers(start);
     auto world = std::make_unique<World>(worlds, start);
     notifyOthers(start);
@@ -261,7 +262,10 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     Report& report = result_.report;
     report.steps = world_->totals().stepsCompleted();
     measure(std::move(shared.finishedWorlds), world_->numberedFigures(), world_->totals().samplesTrained());
-    prediction_ = class_->finish(report, world_->figures());
+    const ClassWatch::Conclusion ofClass = class_->finish(report, world_->figures());
+    prediction_ = ofClass.prediction;
+    classBottleneck_ = ofClass.bottleneck;
+    classStepRatio_ = ofClass.stepRatio;
     // The run's time includes the recovery, which must not be taken for a computer that cannot keep up.
     if (spec_.cluster.paced && world_->generation() > 0)
         prediction_.seconds = prediction_.stepSeconds = std::nullopt;

@@ -29,6 +29,7 @@
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/branch/branch.h"
@@ -511,6 +512,8 @@ TrainingResult RunFrame::end() {
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
     result_.report.bottleneck = forked ? diagnoseSince(*resumed_, result_.report, prediction_)
                                        : diagnose(result_.report, prediction_);
+    if (classBottleneck_) result_.report.bottleneck = *classBottleneck_;
+    if (classStepRatio_) result_.report.predicted[kClassStepRatioKey] = *classStepRatio_;
     if (options_.phones) {
         result_.report.timeSplit.clear();
         result_.report.bottleneck = {

@@ -85,6 +85,8 @@ class RunFrame {
     ClientSplit own_;    ///< samples of workers, where each has its own
     std::optional<EpochOrders> orders_;
     Prediction prediction_;
+    std::optional<Bottleneck> classBottleneck_;  ///< see ClassWatch::Conclusion
+    std::optional<double> classStepRatio_;
     TrainingResult result_;
     std::vector<float> initialWeights_;     ///< of the whole model; empty when modelled
     std::optional<CheckpointFiles> files_;  ///< between beginSaving and endSaving

@@ -109,6 +109,18 @@ struct ComputeTally {
     std::int32_t lastStep = kNone;
 };
 
+/// What the verdict on a class may have to say about a machine, besides its speeds.
+struct MachineFindings {
+    std::optional<Nanoseconds> slowSince;  ///< when its link became slower, by the host's clock
+    double packetLoss = 0;
+    std::string orOther;  ///< the machine whose link may be the cause instead
+    double coreWait = 0;  ///< the fraction of the present world's time for which it has waited for a core
+};
+struct ClassEvidence {
+    MeasuredClass measured;
+    std::vector<MachineFindings> findings;  ///< by rank, and then the host
+};
+
 /// The members of a run, as its coordinator sees them. The application implements it over a network.
 /// Thread: the coordinator's.
 class WorkerPool {
@@ -141,8 +153,11 @@ class WorkerPool {
     virtual std::string probeLinks(std::span<const MemberId> /*workers*/, const std::stop_token& /*stop*/) {
         return {};
     }
-    /// Everything that is known about these workers, except their speeds.
-    virtual MeasuredClass describe(std::span<const MemberId> /*workers*/) { return {}; }
+    /// Everything that is known about these workers, except their speeds. A link that has become slower only
+    /// after `latestChange` may have had a mere hiccup, and does not count yet.
+    virtual ClassEvidence describe(std::span<const MemberId> /*workers*/, Nanoseconds /*latestChange*/) {
+        return {};
+    }
     /// From their spans, so it is empty for a run that nobody watches.
     virtual std::vector<ComputeTally> computeTallies(std::span<const MemberId> /*workers*/) { return {}; }
     /// Changes while bytes move to or from a rank.

@@ -226,6 +226,9 @@ void World::choosePlaces(WorldStart& next) {
     const RunSpec before = settingsWithFaults();
     const double now = secondsOf(run_.clock.now());
     const std::size_t stayed = candidates.size();
+    const std::vector<MemberId> order = run_.pool.workers();
+    std::ranges::stable_sort(run_.joined, {},
+                             [&](MemberId member) { return std::ranges::find(order, member); });
     candidates.insert(candidates.end(), run_.joined.begin(), run_.joined.end());
     const auto stays = [&](MemberId member) {
         const auto end = candidates.begin() + static_cast<std::ptrdiff_t>(stayed);
@@ -234,7 +237,7 @@ void World::choosePlaces(WorldStart& next) {
     const std::size_t most = ownOrders_ || stages_
                                  ? static_cast<std::size_t>(spec_.workers) + spec_.missingParts.size()
                                  : candidates.size();
-    // As many members as the settings allow, in the order in which they joined.
+    // As many members as the settings allow. Those that have stayed keep their order.
     for (std::size_t n = std::min(candidates.size(), most); n > 0; --n) {
         next.workers.assign(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(n));
         std::vector<std::int64_t> missing;

@@ -120,6 +120,28 @@ class TestLinkProbe : public QObject {
         QVERIFY(std::ranges::all_of(network.machines, &LinkEstimate::atLeast));
     }
 
+    void shortfallWithoutABacklogInTheKernel_isNoSharedMedium() {
+        const auto estimateWith = [](double backlog) {
+            const std::vector<ProbeRound> rounds{
+                {{{0, 1, 100, true}}},
+                {{{2, 3, 100, true}}},
+                {{{0, 1, 40, true, backlog}, {2, 3, 40, true, backlog}}, true}};
+            return estimateLinks(4, rounds);
+        };
+        QVERIFY(estimateWith(0.95).medium);
+        QVERIFY(!estimateWith(0.5).medium);
+    }
+
+    void verySlowLink_isFoundAnywhereInTheList() {
+        for (std::size_t slow = 0; slow < 7; ++slow) {
+            Rates rates(7, 20);
+            rates[slow] = 0.5;
+            const auto machines = probe(room(rates, 20)).network.machines;
+            for (std::size_t rank = 0; rank < rates.size(); ++rank)
+                QCOMPARE(machines[rank].up > 0 && machines[rank].up < 1e6 / 8, rank == slow);
+        }
+    }
+
     void randomRooms_getNoWrongCapacity() {
         constexpr std::array kRates{2.0, 5.0, 10.0, 20.0, 20.0, 20.0, 50.0};
         Random random(5);

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/results/simulated_class.h"
 #include "engine/results/verdict.h"
 #include "tests/support/places.h"
 #include "tests/support/samples/full_report.h"
@@ -521,6 +522,8 @@ std::vector<Section> sections() {
              {"predicted.epsilon", "number", "", "Privacy loss ε of the whole run.",
               "absent without differential privacy"},
              {"predicted.memory", "object", "", "The keys of [`memory`](#memory), without `resident`."},
+             {"predicted.class_step_ratio", "number", "",
+              "The step of the simulated class, divided by the measured one.", "only for a class"},
              {"predicted.delay", "object", "",
               "The cause that costs the most time in a simulated cluster. Only a run adds it, not "
               "`predict`."},
@@ -652,7 +655,9 @@ class TestReportReference : public QObject {
   private Q_SLOTS:
     void documentedKeys_areThoseThatAreWritten() {
         std::map<std::string, std::string> written;
-        collectKeys(toJson(test::fullReport()), "", written);
+        Report report = test::fullReport();
+        report.predicted[kClassStepRatioKey] = 0.9;
+        collectKeys(toJson(report), "", written);
         // The page documents the predictions for serving under the keys of the measurements.
         Prediction serving;
         serving.serving = test::fullServingFigures();

@@ -25,8 +25,9 @@ class HostOrJoin final : public CardPage {
               nullptr) {
         layout()->setContentsMargins(0, 0, 0, 0);
         wideCard().addWidget(&hostPanel, 1);
-        addLeadingCard({ui::tr("Start workers"),
-                        ui::tr("List Linux machines that you can log in to with SSH. They need no Rondo.")})
+        addLeadingCard(
+            {ui::tr("Start workers"),
+             ui::tr("List Linux machines that you can log in to with SSH. Rondo copies itself there.")})
             .addWidget(hosted.machineList(), 1);
         const RoomStore& room = hosted.room();
         addPhones(*hosted.phonesAction(), room);

@@ -35,7 +35,11 @@ MachineList::MachineList(WorkerStarter& starter, Session& session, QWidget* pare
 
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
-    column->addWidget(list_, 1);
+    QFrame* well = surfaceFrame(Surface::Well);
+    auto* inside = new QVBoxLayout(well);
+    inside->setContentsMargins(2, 2, 2, 2);
+    inside->addWidget(list_);
+    column->addWidget(well, 1);
     for (QWidget* part :
          std::initializer_list<QWidget*>{problem_, sshName, ssh_, gatewayHint, start, listening_})
         column->addWidget(part);

@@ -110,9 +110,7 @@ void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
 
 void Comparison::simulateClass() {
     const Report report = store_.result().value();
-    RunSpec spec = simulatedClass(report.spec, report.measuredClass);
-    spec.name = document_.validSpec().name;
-    document_.changeTo(spec, "run_on");
+    document_.changeTo(simulationOf(report, document_.validSpec().name), "run_on");
     const QString assumed =
         QString::fromStdString(assumptionsOfSimulation(report.spec, report.measuredClass));
     messages_.show(Severity::Information,

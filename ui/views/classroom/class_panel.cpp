@@ -310,7 +310,8 @@ QString ClassPanel::notice() const {
     if (!room.problem().isEmpty()) return tr("%1 Close the class, and change Listen on.").arg(room.problem());
     if (room.codeIsNew())
         return tr("The class reopened with a new certificate, so machines must join with the new command.");
-    if (onlyHere(room.place())) return tr("Only this computer can reach this address.");
+    if (onlyHere(room.place()) && room.listed().empty())
+        return tr("Only this computer can reach this address.");
     if (room.hasMoved() && room.present() < std::ssize(room.members()))
         return tr(
             "This computer's address has changed. Machines that were not started over SSH must join again.");

@@ -80,11 +80,14 @@ void RemedyButton::present() {
     if (sideBySide_.isEnabled())
         offers.insert(offers.begin(),
                       {sideBySide_.text(), sideBySide_.toolTip(), [this] { sideBySide_.trigger(); }, true});
-    if (store_.result() && store_.result()->measuredClass.hasLinks())
-        offers.insert(offers.begin(),
-                      {tr("Simulate this class"),
-                       tr("Puts the measured links and speeds into the settings, as a simulated cluster."),
-                       [this] { Q_EMIT simulationWanted(); }, true});
+    if (store_.result() && store_.result()->measuredClass.hasLinks()) {
+        const QString error = QString::fromStdString(errorOfSimulation(*store_.result()));
+        offers.insert(
+            offers.begin(),
+            {error.isEmpty() ? tr("Simulate this class") : tr("Simulate this class (%1)").arg(error),
+             tr("Puts the measured links and speeds into the settings, as a simulated cluster."),
+             [this] { Q_EMIT simulationWanted(); }, true});
+    }
     setEnabled(!offers.empty());
     if (parentWidget()) setVisible(!offers.empty());
     if (offers.empty()) return;

@@ -1,0 +1,56 @@
+#include "app/room/link_record.h"
+
+#include <algorithm>
+#include <limits>
+
+namespace rondo::cli {
+
+void LinkRecord::setProbe(std::span<const net::MemberId> members, const NetworkEstimate& estimate) {
+    for (std::size_t rank = 0; rank < members.size(); ++rank)
+        probed_[members[rank]] = estimate.machines[rank];
+    for (const auto& [ends, counts] : estimate.losses)
+        probeLosses_[{members[static_cast<std::size_t>(ends.first)],
+                      members[static_cast<std::size_t>(ends.second)]}] = counts;
+    medium_ = estimate.medium;
+}
+
+void LinkRecord::add(net::MemberId from, net::MemberId to, const TransferSlice& transfer) {
+    constexpr std::size_t kMaxTransfers = 20'000;  // 100 s of a ring of 20
+    if (transfers_.size() == kMaxTransfers) transfers_.pop_front();
+    transfers_.push_back({from, to, transfer});
+}
+
+std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>& computers,
+                                              Nanoseconds latestChange) const {
+    NetworkEstimate probe{{}, medium_};
+    for (const auto& [member, computer] : computers) {
+        probe.machines.resize(std::max(probe.machines.size(), static_cast<std::size_t>(computer) + 1));
+        // Workers on one computer have shared its link in some rounds.
+        LinkEstimate& link = probe.machines[static_cast<std::size_t>(computer)];
+        const auto own = probed_.find(member);
+        if (own != probed_.end() && own->second.up + own->second.down > link.up + link.down)
+            link = own->second;
+    }
+    const auto crossesNetwork = [&](net::MemberId from, net::MemberId to) {
+        return computers.contains(from) && computers.contains(to) && computers.at(from) != computers.at(to);
+    };
+    for (const auto& [ends, counts] : probeLosses_)
+        if (crossesNetwork(ends.first, ends.second))
+            probe.losses[{computers.at(ends.first), computers.at(ends.second)}] += counts;
+
+    // A member that has left has shared the links with the others, so their transfers of that time prove
+    // nothing.
+    std::int64_t regrouped = std::numeric_limits<std::int64_t>::min();
+    for (const auto& [from, to, slice] : transfers_)
+        if (!computers.contains(from) || !computers.contains(to))
+            regrouped = std::max(regrouped, slice.slice);
+    std::vector<TransferSlice> slices;
+    for (const auto& [from, to, slice] : transfers_)
+        if (crossesNetwork(from, to) && slice.slice > regrouped)
+            slices.push_back(
+                {slice.slice, computers.at(from), computers.at(to), slice.relayed, slice.counts});
+    std::ranges::stable_sort(slices, {}, &TransferSlice::slice);
+    return estimateFromTraffic(probe, slices, latestChange / kTransferSlice);
+}
+
+}  // namespace rondo::cli

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "engine/comm/probe/link_estimate.h"
+
+namespace rondo {
+
+/// What the training traffic has shown about a machine's link.
+struct LinkFinding {
+    LinkEstimate link;
+    std::optional<std::int64_t> slowSince =
+        {};           ///< the slice from which it has been slower than in the probe
+    double loss = 0;  ///< the fraction of its packets, if that is notable
+    /// Only transfers with this other machine are affected, so the cause may as well be that one's link.
+    std::optional<int> orOther = {};
+};
+
+/// Corrects the probe's estimate with the run's transfers, which are sorted by slice. The host is the last
+/// machine.
+///
+/// A backlogged transfer is explained if the link at one of its ends is full. If it has been unexplained
+/// since some slice up to `latestChange`, one of these links has become slower. A link that has recently
+/// carried much more is ruled out, and of the rest, the fewest machines are blamed that explain all such
+/// transfers.
+std::vector<LinkFinding> estimateFromTraffic(const NetworkEstimate& probe,
+                                             std::span<const TransferSlice> transfers,
+                                             std::int64_t latestChange);
+
+}  // namespace rondo

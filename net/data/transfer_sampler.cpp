@@ -1,0 +1,85 @@
+#include "net/data/transfer_sampler.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace rondo::net {
+
+TransferCounts TransferCounter::advance(const platform::TcpState& now, Nanoseconds passed) {
+    constexpr double kQueueSeconds = 0.025, kSlowStartRoundTrips = 4;
+    const platform::TcpState before = std::exchange(before_, now);
+    TransferCounts counts;
+    counts.bytes = std::max<std::int64_t>(0, now.delivered - before.delivered);
+    counts.segments = std::max<std::int64_t>(0, now.segments - before.segments);
+    if (now.roundTrip - now.minRoundTrip < kQueueSeconds)
+        counts.lost = now.retransmitted - before.retransmitted;
+
+    // The peer may delay its acknowledgement of the last two segments.
+    const std::int64_t undelivered = before.outstanding - counts.bytes;
+    const bool isBacklogged = undelivered > (before.recoversLoss ? 0 : 2 * now.segmentBytes);
+    backlogAge_ = isBacklogged ? backlogAge_ + std::chrono::duration<double>(passed).count() : 0;
+    largestWindow_ = std::max(largestWindow_, now.peerWindow);
+    const bool peerKeepsUp =
+        now.windowLimitedSeconds == before.windowLimitedSeconds && 2 * now.peerWindow > largestWindow_;
+    const std::int64_t microseconds = std::chrono::duration_cast<std::chrono::microseconds>(passed).count();
+    if (isBacklogged || counts.bytes > 0) counts.activeUs = microseconds;
+    if (isBacklogged && peerKeepsUp && backlogAge_ > kSlowStartRoundTrips * now.minRoundTrip) {
+        counts.backlogBytes = counts.bytes;
+        counts.backlogUs = microseconds;
+    }
+    return counts;
+}
+
+void TransferSampler::watch(Rank from, Rank to, int socket, bool relayed) {
+    if (const auto state = platform::tcpStateOf(socket))
+        watched_.push_back({socket, platform::socketIdentity(socket), TransferCounter(*state),
+                            TransferSlice{.from = from.value, .to = to.value, .relayed = relayed}});
+}
+
+void TransferSampler::start(Nanoseconds clockOffset) {
+    if (watched_.empty()) return;
+    clockOffset_ = clockOffset;
+    const auto tick = std::max<Nanoseconds>(std::chrono::milliseconds(5),
+                                            std::chrono::microseconds(50) * std::ssize(watched_));
+    thread_ = std::jthread([this, tick](const std::stop_token& stop) {
+        for (Nanoseconds before = steadyNow(); !stop.stop_requested();) {
+            std::this_thread::sleep_for(tick);
+            const Nanoseconds now = steadyNow();
+            sample(now, now - std::exchange(before, now));
+        }
+    });
+}
+
+void TransferSampler::sample(Nanoseconds now, Nanoseconds passed) {
+    constexpr std::size_t kMaxCompleted = 4000;
+    const std::lock_guard lock(mutex_);
+    if (completed_.size() > kMaxCompleted) completed_.clear();
+    const std::int64_t slice = (now - clockOffset_) / kTransferSlice;
+    for (Watched& one : watched_) {
+        if (one.slice.slice != slice) {
+            if (one.slice.counts.activeUs > 0) completed_.push_back(one.slice);
+            one.slice.slice = slice;
+            one.slice.counts = {};
+        }
+        const auto state = platform::tcpStateOf(one.socket);
+        if (!state || platform::socketIdentity(one.socket) != one.identity) continue;
+        const TransferCounts counts = one.counter.advance(*state, passed);
+        one.slice.counts += counts;
+        one.total += counts;
+    }
+}
+
+std::vector<TransferSlice> TransferSampler::take(Nanoseconds clockOffset) {
+    const std::lock_guard lock(mutex_);
+    clockOffset_ = clockOffset;
+    return std::exchange(completed_, {});
+}
+
+std::optional<TransferCounts> TransferSampler::totalTo(Rank peer) {
+    const std::lock_guard lock(mutex_);
+    const auto one =
+        std::ranges::find(watched_, peer.value, [](const Watched& other) { return other.slice.to; });
+    return one == watched_.end() || one->slice.relayed ? std::nullopt : std::optional(one->total);
+}
+
+}  // namespace rondo::net

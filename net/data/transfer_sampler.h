@@ -1,0 +1,59 @@
+#pragma once
+
+#include <mutex>
+#include <optional>
+#include <thread>
+#include <vector>
+
+#include "engine/base/clock.h"
+#include "engine/base/ids.h"
+#include "engine/base/platform/tcp_state.h"
+#include "engine/comm/probe/transfer_slice.h"
+
+namespace rondo::net {
+
+/// Turns successive states of one TCP connection into what it has transferred between them.
+class TransferCounter {
+  public:
+    explicit TransferCounter(const platform::TcpState& first) : before_(first) {}
+    TransferCounts advance(const platform::TcpState& now, Nanoseconds passed);
+
+  private:
+    platform::TcpState before_;
+    std::int64_t largestWindow_ = 0;
+    double backlogAge_ = 0;
+};
+
+/// Reads the kernel's statistics of a rank's connections to other computers, every 5 ms on a thread of its
+/// own. It does not own the sockets, which may be closed at any time. Thread: any.
+class TransferSampler {
+  public:
+    /// Only before start().
+    void watch(Rank from, Rank to, int socket, bool relayed);
+    /// `clockOffset` is this computer's clock minus the host's.
+    void start(Nanoseconds clockOffset);
+    void stop() { thread_.request_stop(); }
+
+    /// The slices that have been completed since the last call. Those that nobody takes in time are dropped.
+    std::vector<TransferSlice> take(Nanoseconds clockOffset);
+    /// Since start(). None unless there is a direct connection to that peer.
+    std::optional<TransferCounts> totalTo(Rank peer);
+
+  private:
+    struct Watched {
+        int socket;
+        std::uint64_t identity;
+        TransferCounter counter;
+        TransferSlice slice;
+        TransferCounts total = {};
+    };
+    void sample(Nanoseconds now, Nanoseconds passed);
+
+    std::mutex mutex_;
+    std::vector<Watched> watched_;
+    std::vector<TransferSlice> completed_;
+    Nanoseconds clockOffset_{0};
+    std::jthread thread_;
+};
+
+}  // namespace rondo::net

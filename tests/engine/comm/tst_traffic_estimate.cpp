@@ -1,0 +1,123 @@
+// Links that change during a run. tests/rooms/links tries the same on the kernel's TCP.
+#include <QTest>
+#include <cmath>
+
+#include "engine/comm/probe/traffic_estimate.h"
+#include "tests/support/test_main.h"
+
+namespace tst_traffic_estimate {
+
+using namespace rondo;
+
+constexpr int kWorkers = 5, kHost = kWorkers;
+constexpr double kRate = 10e6;
+
+struct Flow {
+    int from, to;
+    double rate;
+    double seconds = 0.1, loss = 0;
+};
+
+/// Five workers and a host, whose links the probe has found equal.
+class Traffic {
+  public:
+    Traffic& then(int slices, const std::vector<Flow>& flows) {
+        for (const std::int64_t end = now_ + slices; now_ < end; ++now_)
+            for (const Flow& flow : flows) {
+                const std::int64_t bytes = std::llround(flow.rate * flow.seconds),
+                                   time = std::llround(flow.seconds * 1e6);
+                const std::int64_t lost = std::llround(flow.loss * static_cast<double>(bytes) / 1448);
+                slices_.push_back(
+                    {now_, flow.from, flow.to, false, {bytes, time, bytes, time, bytes / 1448, lost}});
+            }
+        return *this;
+    }
+    /// The machines that have become slower, such as "2: 1/10 from 20" with MB/s up and down.
+    QString changes(std::int64_t latestChange = 1000) const {
+        QStringList all;
+        const std::vector<LinkFinding> found = findings(latestChange);
+        for (std::size_t machine = 0; machine < found.size(); ++machine) {
+            const auto& [link, since, loss, orOther] = found[machine];
+            if (since)
+                all << QString("%1: %2/%3 from %4")
+                               .arg(machine)
+                               .arg(link.up / 1e6)
+                               .arg(link.down / 1e6)
+                               .arg(*since) +
+                           (orOther ? QString(" or %1").arg(*orOther) : "");
+        }
+        return all.join(", ");
+    }
+    std::vector<LinkFinding> findings(std::int64_t latestChange = 1000) const {
+        return estimateFromTraffic({std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}},
+                                   slices_, latestChange);
+    }
+
+  private:
+    std::int64_t now_ = 0;
+    std::vector<TransferSlice> slices_;
+};
+
+/// The transfers from the `slow` workers have a tenth of the rate, and the others wait for them.
+std::vector<Flow> ring(const QList<int>& slow = {}) {
+    std::vector<Flow> flows;
+    flows.reserve(kWorkers);
+    for (int from = 0; from < kWorkers; ++from)
+        flows.push_back({from, (from + 1) % kWorkers, slow.contains(from) ? kRate / 10 : kRate,
+                         slow.isEmpty() || slow.contains(from) ? 0.1 : 0.01});
+    return flows;
+}
+
+std::vector<Flow> pushes(double hostRate) {
+    std::vector<Flow> flows;
+    flows.reserve(kWorkers);
+    for (int from = 0; from < kWorkers; ++from) flows.push_back({from, kHost, hostRate / kWorkers});
+    return flows;
+}
+
+class TestTrafficEstimate final : public QObject {
+    Q_OBJECT
+  private Q_SLOTS:
+    void fullLinks_explainTheirTransfers() {
+        QCOMPARE(Traffic().changes(), "");
+        QCOMPARE(Traffic().then(50, ring()).changes(), "");
+        QCOMPARE(Traffic().then(50, pushes(kRate)).changes(), "");
+    }
+    void inARing_theMachineBetweenTwoSlowTransfersIsBlamed() {
+        QCOMPARE(Traffic().then(20, ring()).then(30, ring({1, 2})).changes(), "2: 1/1 from 20");
+        QCOMPARE(Traffic().then(20, ring()).then(30, ring({0, 1, 2, 3})).changes(),
+                 "1: 1/1 from 20, 3: 1/1 from 20");
+    }
+    void oneSlowTransfer_doesNotDecideBetweenItsEnds() {
+        QCOMPARE(Traffic().then(20, ring()).then(30, ring({1})).changes(), "2: 10/1 from 20 or 1");
+        QCOMPARE(Traffic().then(20, pushes(kRate)).then(30, {{3, kHost, 1e6}, {kHost, 3, 1e6}}).changes(),
+                 "3: 1/1 from 20 or 5");
+    }
+    void underAServer_theHostIsToldFromAWorker() {
+        QCOMPARE(Traffic().then(20, pushes(kRate)).then(30, pushes(2e6)).changes(), "5: 10/2 from 20");
+        Traffic traffic;
+        for (int step = 0; step < 6; ++step)
+            traffic.then(1, {{0, kHost, 9e6}, {3, kHost, 1e6}}).then(8, {{3, kHost, 1e6}});
+        QCOMPARE(traffic.changes(), "3: 1/10 from 1");
+    }
+    void hiccupsAndRecoveredLinks_areNotBlamed() {
+        QCOMPARE(Traffic().then(20, ring()).then(3, ring({1, 2})).changes(), "");
+        QCOMPARE(Traffic().then(20, ring()).then(10, ring({1, 2})).changes(15), "");
+        QCOMPARE(Traffic().then(20, ring()).then(40, ring({1, 2})).then(15, ring()).changes(), "");
+    }
+    void packetLoss_belongsToTheMachineThatAllLossyTransfersShare() {
+        Traffic traffic;
+        traffic.then(5, {{0, 2, kRate, 0.1, 0.05}, {1, 3, kRate}});
+        QCOMPARE(traffic.findings()[2].loss, 0.0);
+        traffic.then(5, {{1, 2, kRate, 0.1, 0.05}, {0, 3, kRate}});
+        const std::vector<LinkFinding> found = traffic.findings();
+        QVERIFY(std::abs(found[2].loss - 0.05) < 0.005);
+        QCOMPARE(std::ranges::count(found, 0.0, &LinkFinding::loss), kWorkers);
+    }
+};
+
+RONDO_TEST(TestTrafficEstimate)
+
+}  // namespace tst_traffic_estimate
+
+#include "tst_traffic_estimate.moc"
