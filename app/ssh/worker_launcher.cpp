@@ -310,7 +310,7 @@ LaunchStatus WorkerLauncher::runOnce(Job& job) {
                 ended.cause == Cause::Unreachable || (job.wasReady && ended.cause != Cause::Denied);
             std::string reason = ended.what();
             if (!job.wasReady && !job.unreachable.empty())
-                reason = "it cannot reach " + net::hostField(job.unreachable.front()) + ", and " + reason;
+                reason.insert(0, "it cannot reach " + net::hostField(job.unreachable.front()) + ", and ");
             return {Stage::Failed, job.host.label(), reason, ended.detail, mayReturn};
         } catch (const std::exception& error) {
             return {Stage::Failed, job.host.label(), error.what()};

@@ -50,7 +50,6 @@ void ListedWorkers::print(const LaunchStatus& status) {
     const std::string state(nameOf(status.kind));
     std::string text = status.text;
     if (!status.detail.empty()) text += " (" + status.detail + ")";
-    if (status.retries) text += ". Rondo keeps trying.";
     if (options_.output.json) {
         const boost::json::object line{
             {"news", "machine"}, {"name", status.machine}, {"state", state}, {"detail", text}};

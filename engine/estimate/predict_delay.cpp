@@ -152,7 +152,7 @@ class WhatIf {
         const bool isExplained =
             !longest.delay().rank && longest.delay().stepSeconds > 0.75 * perStep(actualSeconds_);
         if (!outliers || isExplained) return longest.delay();
-        if (const auto joint = jointDelay();
+        if (auto joint = jointDelay();
             joint && (longest.delay().rank || joint->stepSeconds > longest.delay().stepSeconds))
             return joint;
         return withOtherLinks(longest.delay());

@@ -61,7 +61,8 @@ class SshRoom:
                        "NSS_WRAPPER_PASSWD": f"{folder}/passwd", "NSS_WRAPPER_GROUP": "/etc/group"}
         as_user = [] if os.geteuid() else ["setpriv", f"--reuid={self.user}", f"--regid={self.group}", "--clear-groups"]
         server = subprocess.Popen([*prefix, *as_user, "env", "-i", *(f"{key}={value}" for key, value in environment.items()),
-                                   folder / "usr/sbin/sshd", "-D", "-f", folder / "sshd_config", "-E", folder / "log", *options], cwd=folder)
+                                   folder / "usr/sbin/sshd", "-D", "-f", folder / "sshd_config", "-E", folder / "log", *options],
+                                  cwd=folder)
         self.test.addCleanup(server.wait)
         self.test.addCleanup(server.kill)
         wait_until(lambda: self.log().count("listening") > started or server.poll() is not None)

@@ -71,7 +71,8 @@ class OverSsh(Terminal):
     @exhaustive_only
     def test_bad_machines_get_a_reason_and_the_others_train(self):
         text = self.output(self.launch("off, changed, other@board, new1, wall@pc1, pc2", 6))
-        for line in (r"off: failed: it accepts no SSH .*\(ssh: .*refused\)", "changed: failed: its host key has changed", "board: failed: .*riscv64",
+        for line in (r"off: failed: it accepts no SSH .*\(ssh: .*refused\)", "changed: failed: its host key has changed",
+                     "board: failed: .*riscv64",
                      "new1: failed: its host key is unknown", "pc1: ready, through an SSH tunnel", "pc2: ready\n", "with 2 workers"):
             self.assertRegex(text, line)
         self.assertEqual(text.count("off: failed"), 1)

@@ -28,14 +28,16 @@ class Room:
 
     def settings(self):
         algorithm = {"ring": {"kind": "all_reduce", "collective": "ring"}, "tree": {"kind": "all_reduce", "collective": "tree"},
-                     "pipeline": {"kind": "pipeline", "micro_batches": 4}, "zero": {"kind": "zero", "stage": 2}, "gossip": {"kind": "gossip"},
+                     "pipeline": {"kind": "pipeline", "micro_batches": 4}, "zero": {"kind": "zero", "stage": 2},
+                     "gossip": {"kind": "gossip"},
                      "server": {"kind": "parameter_server"}, "async": {"kind": "parameter_server", "mode": "async"},
                      "fedavg": {"kind": "federated", "clients": self.desks, "fraction": 1},
                      "large-batch": {"kind": "large_batch", "clients": self.desks, "fraction": 1}}[self.strategy]
         batch = 2048 if self.cause == "slow CPU" else 256 if self.strategy == "pipeline" else 32
         return {"algorithm": algorithm, "batch": batch, "data": {"kind": "digits", "train": max(1536, batch * self.desks), "test": 100},
                 "model": {"kind": "mlp", "hidden": [128] * (self.desks - 1 if self.strategy == "pipeline" else 1)},
-                "stop": {"rounds" if "clients" in algorithm else "steps": STEPS}, "evaluate_every": 3 if self.later_rate or self.leaves else 0}
+                "stop": {"rounds" if "clients" in algorithm else "steps": STEPS},
+                "evaluate_every": 3 if self.later_rate or self.leaves else 0}
 
     def expected(self):
         """The patterns that the cause must match."""
@@ -45,7 +47,8 @@ class Room:
         patterns += ["since (step|round) [3-6]"] * bool(self.later_rate) + ["packet loss"] * bool(self.loss_percent)
         if self.cause == "slow link and host":
             patterns.append("host's")
-        return patterns or ["host's .*link" if self.strategy in SERVED and self.rates[0] < self.desks * self.rates[1] else "links|transfers"]
+        host_limits = self.strategy in SERVED and self.rates[0] < self.desks * self.rates[1]
+        return patterns or ["host's .*link" if host_limits else "links|transfers"]
 
     def judge(self, cause):
         """A verdict is wrong if it blames something that is not there, and unexplained if it misses something."""

@@ -91,7 +91,8 @@ class Net:
         """The machine drops this percentage of the packets that reach it."""
         rules = "flush ruleset\n"
         if percent:
-            rules += f"table inet loss {{\nchain in {{\ntype filter hook input priority 0\niif eth0 numgen random mod 100 < {percent} drop\n}}\n}}\n"
+            rules += "table inet loss {\nchain in {\ntype filter hook input priority 0\n"
+            rules += f"iif eth0 numgen random mod 100 < {percent} drop\n}}\n}}\n"
         ip("netns", "exec", f"{PREFIX}-{number}", "nft", "-f", "-", input=rules)
 
     def limit_cpu(self, pid, cores):

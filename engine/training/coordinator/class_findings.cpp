@@ -51,7 +51,9 @@ void addLinkFindings(Delay& delay, const ClassEvidence& evidence, const std::vec
         if (!clause.empty()) {
             const bool isOnlyCause =
                 isFirst && !cause.ends_with("together") && delay.kind != BottleneckKind::Worker;
-            delay.cause += "; " + (isOnlyCause && clauses == 0 ? "it" : owner + "link") + clause;
+            delay.cause.append("; ")
+                .append(isOnlyCause && clauses == 0 ? "it" : owner + "link")
+                .append(clause);
             ++clauses;
         }
         if (isNamed && !found.orOther.empty())

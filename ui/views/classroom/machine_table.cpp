@@ -98,13 +98,13 @@ void MachineTable::fit() {
 }
 
 void MachineTable::fitColumns() {
-    using enum ClassModel::Column;
+    using Column = ClassModel::Column;
     const int em = theme().fontPixels;
     const QFontMetrics metrics(bodyFont(theme()));
     if (model_.rowCount() == 0) widths_.fill(0);
     int spare = viewport()->width();
-    for (int column = 0; column < kColumns; ++column) {
-        if (column == State) continue;
+    for (int column = 0; column < Column::kColumns; ++column) {
+        if (column == Column::State) continue;
         int needed =
             metrics.horizontalAdvance(model_.headerData(column, Qt::Horizontal, Qt::DisplayRole).toString());
         for (int row = 0; row < model_.rowCount(); ++row)
@@ -114,27 +114,28 @@ void MachineTable::fitColumns() {
         width = std::max(width, std::min(needed + em * 3 / 2 + 2, 14 * em));
         spare -= width;
     }
-    for (const ClassModel::Column column : {Clock, Cores, Address, RoundTrip, RankColumn, Speed, Bandwidth}) {
-        const bool isMinor = column > Speed;
+    for (const Column column : {Column::Clock, Column::Cores, Column::Address, Column::RoundTrip,
+                                Column::RankColumn, Column::Speed, Column::Bandwidth}) {
+        const bool isMinor = column > Column::Speed;
         const bool givesWay = spare < (isMinor ? 18 : 9) * em;
         setColumnHidden(column, givesWay);
         if (givesWay) spare += widths_[column];
     }
-    widths_[State] = std::max(spare, 6 * em);
-    for (int column = 0; column < kColumns; ++column)
+    widths_[Column::State] = std::max(spare, 6 * em);
+    for (int column = 0; column < Column::kColumns; ++column)
         if (!isColumnHidden(column)) setColumnWidth(column, widths_[static_cast<std::size_t>(column)]);
 }
 
 /// The state of a machine without metrics takes their place.
 void MachineTable::fitRows() {
-    using enum ClassModel::Column;
-    const int spannedWidth = columnViewportPosition(Path) - columnViewportPosition(State);
+    using Column = ClassModel::Column;
+    const int spannedWidth = columnViewportPosition(Column::Path) - columnViewportPosition(Column::State);
     clearSpans();
     for (int row = 0; row < model_.rowCount(); ++row) {
         const bool spans = !model_.isConnected(row);
-        if (spans) setSpan(row, State, 1, Path - State);
-        const StateLines lines(model_.index(row, State).data().toString(),
-                               spans ? spannedWidth : columnWidth(State), theme());
+        if (spans) setSpan(row, Column::State, 1, Column::Path - Column::State);
+        const StateLines lines(model_.index(row, Column::State).data().toString(),
+                               spans ? spannedWidth : columnWidth(Column::State), theme());
         setRowHeight(row, std::max(verticalHeader()->defaultSectionSize(), lines.height() + lines.margin));
     }
 }
