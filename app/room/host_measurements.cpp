@@ -181,7 +181,8 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, Nanose
         const net::MemberInfo& member = roster[worker];
         MeasuredMachine machine{.name = member.name,
                                 .relayed = member.peerPort == 0 || behindRelay.contains(worker)};
-        setLink(machine, linkOf(worker).link);
+        const bool isOnHost = computers.at(worker) == computers.at(kFirstServer);
+        setLink(machine, isOnHost ? present.links.probed(worker) : linkOf(worker).link);
         findings.push_back(findingsOf(worker));
         if (member.clockKnown) {
             double& shortest = present.roundTrips.try_emplace(worker, roundTripSeconds(member)).first->second;

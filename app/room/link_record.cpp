@@ -5,6 +5,10 @@
 
 namespace rondo::cli {
 
+namespace {
+constexpr std::size_t kMaxRecordedTransfers = 20'000;  // 100 s of a ring of 20
+}  // namespace
+
 void LinkRecord::setProbe(std::span<const net::MemberId> members, const NetworkEstimate& estimate) {
     for (std::size_t rank = 0; rank < members.size(); ++rank)
         probed_[members[rank]] = estimate.machines[rank];
@@ -15,13 +19,12 @@ void LinkRecord::setProbe(std::span<const net::MemberId> members, const NetworkE
 }
 
 void LinkRecord::add(net::MemberId from, net::MemberId to, const TransferSlice& transfer) {
-    constexpr std::size_t kMaxTransfers = 20'000;  // 100 s of a ring of 20
-    if (transfers_.size() == kMaxTransfers) transfers_.pop_front();
+    if (transfers_.size() == kMaxRecordedTransfers) transfers_.pop_front();
     transfers_.push_back({from, to, transfer});
 }
 
 std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>& computers,
-                                              Nanoseconds latestChange) const {
+                                              Nanoseconds latestChange) {
     NetworkEstimate probe{{}, medium_};
     for (const auto& [member, computer] : computers) {
         probe.machines.resize(std::max(probe.machines.size(), static_cast<std::size_t>(computer) + 1));
@@ -31,6 +34,7 @@ std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>
         if (own != probed_.end() && own->second.up + own->second.down > link.up + link.down)
             link = own->second;
     }
+    probe.machines.back() = probed(computers.rbegin()->first);
     const auto crossesNetwork = [&](net::MemberId from, net::MemberId to) {
         return computers.contains(from) && computers.contains(to) && computers.at(from) != computers.at(to);
     };
@@ -50,7 +54,16 @@ std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>
             slices.push_back(
                 {slice.slice, computers.at(from), computers.at(to), slice.relayed, slice.counts});
     std::ranges::stable_sort(slices, {}, &TransferSlice::slice);
-    return estimateFromTraffic(probe, slices, latestChange / kTransferSlice);
+    std::vector<LinkFinding> findings = estimateFromTraffic(probe, slices, latestChange / kTransferSlice);
+    const bool hasForgotten = transfers_.size() == kMaxRecordedTransfers;
+    for (const auto& [member, computer] : computers) {
+        std::optional<std::int64_t>& since = findings[static_cast<std::size_t>(computer)].slowSince;
+        if (since && hasForgotten && slowSince_.contains(member))
+            since = std::min(*since, slowSince_.at(member));
+        slowSince_.erase(member);
+        if (since) slowSince_[member] = *since;
+    }
+    return findings;
 }
 
 }  // namespace rondo::cli

@@ -17,11 +17,14 @@ class LinkRecord {
     void setProbe(std::span<const net::MemberId> members, const NetworkEstimate& estimate);
     void add(net::MemberId from, net::MemberId to, const TransferSlice& transfer);
 
+    LinkEstimate probed(net::MemberId member) const {
+        return probed_.contains(member) ? probed_.at(member) : LinkEstimate{};
+    }
     std::optional<double> medium() const { return medium_; }
-    /// `computers` numbers the members' computers from 0, with the host's last. Returns a finding for each
-    /// computer.
+    /// `computers` numbers the members' computers from 0, with the host's last. The host is also the last
+    /// member. Returns a finding for each computer.
     std::vector<LinkFinding> estimate(const std::map<net::MemberId, int>& computers,
-                                      Nanoseconds latestChange) const;
+                                      Nanoseconds latestChange);
 
   private:
     struct Transfer {
@@ -31,6 +34,7 @@ class LinkRecord {
     std::map<net::MemberId, LinkEstimate> probed_;
     std::map<std::pair<net::MemberId, net::MemberId>, TransferCounts> probeLosses_;
     std::optional<double> medium_;
+    std::map<net::MemberId, std::int64_t> slowSince_;  ///< outlasts the transfers that showed it
     std::deque<Transfer> transfers_;
 };
 

@@ -1,6 +1,7 @@
 #include "ui/html/run_slides.h"
 
 #include <QAction>
+#include <QLayout>
 #include <cmath>
 
 #include "ui/html/packed_page.h"

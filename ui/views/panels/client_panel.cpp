@@ -177,7 +177,8 @@ QString roundWords(const ClientHistory::Round& round) {
 }  // namespace
 
 ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
-    : RunPanel(store, tr("Clients"), {.words = 17, .whole = 36, .stacks = true}, parent),
+    : RunPanel(store, tr("Clients"), {.words = 17, .whole = 36, .stacks = true, .maxWordsPercent = 50},
+               parent),
       focus_(focus),
       map_(new ClientMap(store, focus)),
       bars_(new ClientBars),

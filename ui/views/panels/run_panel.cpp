@@ -42,7 +42,7 @@ void RunPanel::chooseDirection() {
     if (widths_.stacks && 3 * height() > 2 * width()) return stack(*row_, *column_);
     row_->setDirection(QBoxLayout::LeftToRight);
     // On the projector, an example's question leaves the panel less than its usual width.
-    const int maxWidth = widths_.stacks ? width() / 2 : width() * 3 / 5;
+    const int maxWidth = width() * widths_.maxWordsPercent / 100;
     column_->setFixedWidth(std::min(theme().fontPixels * widths_.words, maxWidth));
 }
 

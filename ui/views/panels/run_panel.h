@@ -27,6 +27,7 @@ class RunPanel : public Themed<QWidget> {
     struct Widths {
         int words, whole;
         bool stacks = false;  ///< the words above the picture, if the panel is about as high as it is wide
+        int maxWordsPercent = 60;  ///< of the panel's width
     };
     RunPanel(const RunStore& store, const QString& name, Widths widths, QWidget* parent);
 
