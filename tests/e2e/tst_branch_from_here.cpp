@@ -73,8 +73,9 @@ class TestBranchFromHere final : public QObject {
             QCoreApplication::processEvents();
             test::keepPicture(window(), name + '-' + theme->name);
             auto* sheet = window().findChild<BranchSheet*>();
-            QCOMPARE(test::textProblems(sheet->isVisible() ? static_cast<QWidget&>(*sheet) : window()),
-                     QStringList());
+            const QStringList problems =
+                test::textProblems(sheet->isVisible() ? static_cast<QWidget&>(*sheet) : window());
+            QVERIFY2(problems.isEmpty(), qPrintable(problems.join("; ")));
             QVERIFY(sheet->isHidden() || sheet->parentWidget()->rect().contains(sheet->geometry()));
         }
     }

@@ -154,9 +154,14 @@ class TestExamplePage final : public QObject {
         SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QString, lead);
         QFETCH(QString, remedy);
-        open(QTest::currentDataTag());
+        // As the user's own settings, because an example's question hides the remedies.
+        const QString file = QString(sourcePath("resources/runs/")) + QTest::currentDataTag() + ".json";
+        const QTemporaryDir own;
+        QVERIFY(QFile::copy(file, own.filePath("own.json")));
+        window_->openFirst(own.filePath("own.json"));
+        QCoreApplication::processEvents();
         QVERIFY(run());
-        QVERIFY2(verdict().startsWith(lead), qPrintable(verdict()));
+        QTRY_VERIFY(window_->panels().get<TopologyView>().bannerText().startsWith(lead));
         QTRY_VERIFY2(button().isVisible() && button().text().startsWith(remedy), qPrintable(button().text()));
         QCOMPARE(window_->messages().count(), 0);
         button().click();
