@@ -68,6 +68,7 @@ void NoticeOverlay::place() {
     const Theme& theme = themeOf(stage_);
     const bool sharesRow =
         !row.isEmpty() && row_->property("hasHint").toBool() && messages_.isCollapsedWarning();
+    const QRect wholeRow = row;
     if (sharesRow)
         row.setLeft(row.right() - std::max(theme.space(56), theme.sparse ? 0 : row.width() * 11 / 20));
     const int margin = theme.space(5), maxWidth = std::min(theme.space(170), stage_.width() - 2 * margin);
@@ -81,12 +82,14 @@ void NoticeOverlay::place() {
         }
         notice.raise();
     };
-    const bool barInRow = !row.isEmpty(), toastInRow = barInRow && !hasBar;
+    const bool barInRow = !row.isEmpty(), toastInRow = barInRow && (!hasBar || sharesRow);
     messages_.setRowHeight(row.height());
     if (hasBar) put(messages_, {barInRow ? row.width() : maxWidth, messages_.sizeHint().height()}, barInRow);
+    const int covered = sharesRow && !hasToast ? row.width() + theme.space(2) : stage_.width();
+    if (sharesRow) row = QRect(wholeRow.topLeft(), row.bottomLeft() - QPoint(theme.space(2), 0));
     restyle(*toast_, "inRow", toastInRow);
     if (hasToast) put(*toast_, toastSize(toastInRow ? row.width() : maxWidth), toastInRow);
-    Q_EMIT rowCovered(sharesRow ? row.width() + theme.space(2) : hasBar || hasToast ? stage_.width() : 0);
+    Q_EMIT rowCovered(hasBar || hasToast ? covered : 0);
 }
 
 }  // namespace rondo::ui

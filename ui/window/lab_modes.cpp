@@ -53,7 +53,10 @@ LabModes::LabModes(Parts parts)
     });
     connectTransitions();
     for (const LabMode* mode : modes_) connect(mode, &LabMode::changed, this, &LabModes::refresh);
-    connect(&parts_.controller, &RunController::stateChanged, this, &LabModes::refresh);
+    connect(&parts_.controller, &RunController::stateChanged, this, [this] {
+        if (!parts_.controller.busy() && parts_.store.ended()) parts_.lab.foldTabsAfterRun();
+        refresh();
+    });
     connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::sideBySideWanted, pair_,
             &RunPair::showKept);
     connect(outside_, &OutsideLab::pairWanted, pair_, &RunPair::showFiles);
@@ -179,7 +182,7 @@ void LabModes::showDemo(bool isReplaced) {
 /// control has started, and makes room for the other cards meanwhile.
 void LabModes::showLiveRun(bool byUser) {
     if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveAnswer();
-    if (byUser) Q_EMIT parts_.panels.tabWanted();  // unfolds the timeline
+    if (byUser) parts_.lab.unfoldTabsForRun();
     LowerTabs& tabs = *parts_.panels.tabs();
     const QWidget* pair = &parts_.panels.get<StepPairView>();
     if (parts_.panels.featured().widget == pair) parts_.panels.feature({});

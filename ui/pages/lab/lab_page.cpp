@@ -59,7 +59,11 @@ LabPage::LabPage(const Parts& parts, Session& session)
     connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
     connect(parts_.form, &SetupForm::pageChanged, this, &LabPage::onFormPage);
     connect(unfold_, &QToolButton::toggled, this, &LabPage::showCards);
-    connect(parts_.panels, &PanelTabs::tabWanted, unfold_, [this] { unfold_->setChecked(true); });
+    connect(parts_.panels, &PanelTabs::tabWanted, unfold_, [this] {
+        unfold_->setChecked(true);
+        unfoldedForRun_ = false;
+    });
+    connect(unfold_, &QToolButton::toggled, this, [this] { unfoldedForRun_ = false; });
 }
 
 void LabPage::makeCards() {
@@ -155,6 +159,17 @@ void LabPage::onFormPage() {
 
 void LabPage::foldTabs() {
     unfold_->setChecked(false);
+}
+
+void LabPage::unfoldTabsForRun() {
+    if (unfold_->isChecked()) return;
+    unfold_->setChecked(true);
+    unfoldedForRun_ = true;
+}
+
+void LabPage::foldTabsAfterRun() {
+    const bool isInUse = bottomCard_->underMouse() || bottomCard_->isAncestorOf(focusWidget());
+    if (std::exchange(unfoldedForRun_, false) && !isInUse) foldTabs();
 }
 
 void LabPage::showPredictions(bool on) {

@@ -85,6 +85,10 @@ class LabPage final : public Themed<QWidget> {
     void arrange(const Arrangement& next);
     /// Folds the bottom card away, if the arrangement has it so, until the user asks for a tab.
     void foldTabs();
+    /// Shows a folded bottom card while a run is live. After the run, the results get that room back, unless
+    /// the user is working with the card.
+    void unfoldTabsForRun();
+    void foldTabsAfterRun();
     /// Gives the card that holds this panel more room, or takes that room back.
     void makeRoomFor(const QWidget& panel, bool on);
     /// The widgets that Tab stops at, in reading order.
@@ -140,7 +144,7 @@ class LabPage final : public Themed<QWidget> {
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
     bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false, hadQuestion_ = false,
-         predicts_ = true, presents_ = false;
+         predicts_ = true, presents_ = false, unfoldedForRun_ = false;
     QAction formShown_, metricsShown_;
 };
 

@@ -59,8 +59,8 @@ void RunNotices::showNotices(bool afterEnd) {
     for (; noticesShown_ < notices.size(); ++noticesShown_) {
         const Notice& notice = notices[noticesShown_];
         const bool information = notice.kind == Notice::Kind::Information;
-        const bool inVerdict =
-            notice.kind == Notice::Kind::Divergence || (memory && notice.text == memoryWarning(*memory));
+        if (memory && notice.text == memoryWarning(*memory)) continue;  // the form and the verdict say so
+        const bool inVerdict = notice.kind == Notice::Kind::Divergence;
         // How a run has set itself up must not cover the verdict. For a simulation of generated data, it is
         // the same every time.
         const bool isSetUp = information && !afterEnd && precedesSteps(notice, store_);
