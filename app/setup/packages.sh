@@ -2,8 +2,14 @@
 # Installs Debian packages without ever removing one. The script that sources it sets $build and $ready_made, and defines fail.
 # shellcheck disable=SC2154
 
+# dpkg lists a library once for each architecture. Only the system's own counts, since an i386 library cannot be linked.
 is_installed() {
-    [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
+    local status architecture
+    [ "${native_architecture-}" ] || native_architecture=$(dpkg --print-architecture 2>/dev/null) || true
+    while read -r status architecture; do
+        [[ $status != installed || ($architecture != all && $architecture != "$native_architecture") ]] || return 0
+    done < <(dpkg-query -W -f '${db:Status-Status} ${Architecture}\n' "$1" 2>/dev/null)
+    return 1
 }
 
 # Fedora's debootstrap brings dpkg, and apt can be installed there too, but neither manages that system.
@@ -49,7 +55,7 @@ Resolve the conflict with apt yourself. $ready_made"
     echo "Installing $count packages, including dependencies …"
     "${sudo[@]}" env LC_ALL=C DEBIAN_FRONTEND=noninteractive "${install[@]}" -y -q </dev/null 2>&1 | tee -a "$log" |
         show_progress Installing packages "$count" '^(Get:[0-9]|Unpacking |Setting up )' 3 ||
-        { tail -n 30 "$log" >&2; fail "apt could not install the packages; see $log"; }
+        { tail -n 30 "$log" >&2; fail "apt could not install the packages; see $log. $ready_made"; }
 }
 
 # apt_lacks PACKAGE…: true if no repository has one of them. It needs no root, and is false if the repositories cannot be reached.
@@ -100,10 +106,13 @@ has_system_boost() {
 
 # download_boost [APT OPTION…]: into the current folder; the release's default version, but at least 1.81.
 download_boost() {
-    local version
+    local version system
     version=$(apt-cache "$@" depends libboost-dev | sed -n 's/.*libboost\([0-9.]\+\)-dev.*/\1/p' | head -n 1)
     dpkg --compare-versions "${version:-0}" ge 1.81 || version=1.81
-    apt-get "$@" download -q libboost{,-container,-context,-json,-system}"$version"-dev
+    # Boost.System has only headers, and recent releases no longer have a package for it.
+    system=libboost-system$version-dev
+    [ "$(apt-cache "$@" madison "$system" 2>/dev/null)" ] || system=
+    apt-get "$@" download -q libboost{,-container,-context,-json}"$version"-dev ${system:+"$system"}
 }
 
 # unpack NAME DOWNLOAD: unpacks the packages that the function DOWNLOAD fetches into build/deps, which needs no root.
@@ -116,7 +125,7 @@ unpack() {
     # If the system's package lists are missing or outdated, private ones are fetched.
     local private=(-o "Dir::State::lists=$work/lists" -o "Dir::Cache=$work")
     (cd "$work" && { "$2" || { apt-get "${private[@]}" update -q; "$2" "${private[@]}"; }; }) >"$log" 2>&1 ||
-        { tail -n 15 "$log" >&2; fail "$1 could not be downloaded; see $log"; }
+        { tail -n 15 "$log" >&2; fail "$1 could not be downloaded; see $log. $ready_made"; }
     for package in "$work"/*.deb; do
         dpkg-deb --extract "$package" "$work/files"
         # shellcheck disable=SC2016

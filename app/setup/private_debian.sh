@@ -27,7 +27,7 @@ portable_is_current() {
 
 # Refuses, before anything is downloaded, what would otherwise fail at the end of the build.
 check_private_requirements() {
-    local folder=$1 parent glibc free
+    local folder=$1 parent glibc free options
     parent=$(dirname "$folder")
     glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null) || glibc="no glibc"
     [[ $glibc =~ ^glibc\ 2\.([0-9]+) && ${BASH_REMATCH[1]} -ge 35 ]] ||
@@ -35,6 +35,10 @@ check_private_requirements() {
     debian_architecture >/dev/null || fail "the private Debian needs an x86-64 or ARM64 processor, but this one is $(uname -m)."
     [[ -d $parent && $parent != *[[:space:]]* && $parent/ != "$root"/* ]] ||
         fail "RONDO_DEBIAN_PARENT must be an existing folder outside the checkout, with no space in its path, but it is \"$parent\"."
+    # debootstrap creates device files and runs programs there.
+    options=$(findmnt --noheadings --output OPTIONS --target "$parent" 2>/dev/null | tail -n 1) || true
+    [[ ! ,$options, =~ ,(nodev|noexec), ]] ||
+        fail "the private Debian cannot run in $parent, which is mounted with ${BASH_REMATCH[1]}. Set RONDO_DEBIAN_PARENT to a folder on another disk."
     free=$(($(df --output=avail -B1 "$parent" | tail -n 1) / 1000000000))
     [[ -d $folder || $free -ge $private_gigabytes ]] ||
         fail "the private Debian needs $private_gigabytes GB, but $parent has $free GB free. Set RONDO_DEBIAN_PARENT to a folder on another disk."

@@ -11,16 +11,20 @@ ROOT = Path(__file__).resolve().parents[2]
 STAND_INS = {
     "id": 'echo "$FAKE_UID"',
     "sudo": '[ -n "$FAKE_SUDO" ] || exit 1; if [ "$1" = -n ]; then shift; else echo sudo >>"$CALLS"; fi; exec "$@"',
-    # Everything is installed, including Boost, except for the packages in FAKE_MISSING.
+    # Everything is installed, including Boost, except for the packages in FAKE_MISSING. FAKE_ROWS are those of zlib1g-dev.
     "dpkg-query": 'case " $FAKE_MISSING " in *" ${*: -1} "*) exit 1 ;; esac\n'
-                  'case $* in *boost-json*) echo installed 1.83.0-4 ;; *) printf installed ;; esac',
+                  'case $* in *boost-json*) echo installed 1.83.0-4 ;; *zlib1g-dev) printf "%b" "${FAKE_ROWS:-installed all\\n}" ;;\n'
+                  '*) echo installed all ;; esac',
+    # Boost 1.90 is the default version, and only the packages in FAKE_KNOWN have details.
+    "apt-cache": 'case $* in *depends*) echo " Depends: libboost1.90-dev" ;; *) [[ $FAKE_KNOWN != *"${*: -1}"* ]] || echo found ;; esac',
+    "findmnt": 'echo "${FAKE_MOUNT:-rw,relatime}"',
     # With FAKE_FRESH_PLAN the repositories can be reached, and fresh lists give that plan.
     "apt-get": """echo "apt-get $*" >>"$CALLS"
         case $* in
             -o*update*) [ "$FAKE_FRESH_PLAN" ] && touch "${2#*=}/main_Packages" ;;
             -o*--simulate*) echo "$FAKE_FRESH_PLAN" ;;
             *--simulate*) printf "%b" "$FAKE_PLAN"; [[ $FAKE_PLAN != E:* ]] ;;
-            install*) exit "${FAKE_EXIT:-0}" ;;
+            install* | *download*) exit "${FAKE_EXIT:-0}" ;;
         esac""",
     "apt-config": '[[ $* != *::http::* ]] || echo "$FAKE_APT_PROXY"',
     "cmake": '[ "$FAKE_LIBRARIES" ]',
@@ -105,6 +109,29 @@ class Prepare(Checkout):
         self.assertEqual(result.returncode, 1)
         self.assertIn("build/install.log", result.stderr)
 
+    def test_every_failure_names_the_private_debian(self):
+        self.stand_in("bin/ninja", '[[ $* == *build.ninja ]]')
+        failures = {"could not install": {"exit": "100"}, "would remove": {"plan": "Remv python3-scipy [1.10]\\n"},
+                    "Boost could not be downloaded": {"missing": "libboost-context1.83-dev", "exit": "100"},
+                    "configuring failed": {"missing": ""}, "building failed": {"missing": "", "libraries": "yes"}}
+        for cause, settings in failures.items():
+            result = self.prepare("rondo", **settings)
+            self.assertEqual(result.returncode, 1, cause)
+            self.assertIn(cause, result.stderr)
+            self.assertIn("app/prepare --private", result.stderr, cause)
+
+    def test_boost_system_is_downloaded_only_where_it_is_a_package(self):
+        for known in "libboost-system1.90-dev", "":
+            self.assertEqual(self.shell("packages", "download_boost", known=known).returncode, 0)
+            self.assertIn("libboost-json1.90-dev", self.calls[0])
+            self.assertEqual("system" in self.calls[0], bool(known))
+
+    def test_a_library_counts_if_it_is_installed_for_the_native_architecture(self):
+        native = subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
+        for rows, installs in [(f"installed s390\\ninstalled {native}\\n", 0), (f"installed {native}\\nconfig-files s390\\n", 0),
+                               (f"installed s390\\nnot-installed {native}\\n", 1), ("installed s390\\n", 1)]:
+            self.assertEqual((self.prepare(missing="", rows=rows).returncode, len(self.installs)), (0, installs), rows)
+
     def test_a_command_gets_its_arguments_and_decides_the_exit_code(self):
         result = self.prepare("--packages", "git", "--then", "sh", "-c", 'printf "<%s>" "$@"; exit 7', "sh", "a b", "", missing="")
         self.assertEqual((result.returncode, result.stdout), (7, "<a b><>"))
@@ -138,6 +165,7 @@ class PrivateDebian(Checkout):
 
     def test_what_cannot_work_is_refused_before_sudo(self):
         for settings, cause in [({"glibc": "2.31"}, "glibc 2.31"), ({"free": "3"}, "3 GB free"),
+                                ({"mount": "rw,nosuid,nodev"}, "with nodev"), ({"mount": "rw,noexec,relatime"}, "with noexec"),
                                 ({"environment": {"RONDO_MIRROR": "ftp.de.debian.org"}}, "RONDO_MIRROR"),
                                 ({"environment": {"RONDO_DEBIAN_PARENT": "/no/such/disk"}}, "/no/such/disk")]:
             result = self.on_ubuntu(**settings)
