@@ -430,6 +430,7 @@ class Watcher:
         self.exit: Record | None = None
         # The step, exception and place of an attempt to exit, and whether the exception came out of a call.
         self.ending: tuple[int, str | None, tuple[str, int], bool] = (0, None, ("", 0), False)
+        self.exit_code = 0  # of that attempt, if it is known
         self.is_exiting, self.has_exited = threading.Event(), threading.Event()
         self.cpu_clock = time.pthread_getcpuclockid(self.main)
         self.sources: set[str] = set()
@@ -731,13 +732,14 @@ class Watcher:
                                                    record_shapes=True, on_trace_ready=save)
             self.profiler.start()
 
-    def note_ending(self, error: BaseException | None, site: tuple[str, int] = ("", 0)) -> None:
+    def note_ending(self, error: BaseException | None, site: tuple[str, int] = ("", 0), code: object = None) -> None:
         """The script may still catch it, so it counts only if no further step ends."""
         text = None
         if error and not isinstance(error, SystemExit):
             text, site = exception_text(error)
         if (text or site[0]) and threading.get_ident() in (self.main, threading.main_thread().ident):
             self.ending = (self.step.number, text, site, bool(text) and self.came_out_of_call(error))
+            self.exit_code = code % 256 if isinstance(code, int) else int(code is not None)
 
     def close(self) -> None:
         if self.closed:
@@ -754,7 +756,7 @@ class Watcher:
             self.end_step()
         with contextlib.suppress(Exception):
             self.collect_losses(0)
-        self.exit = ["exit", self.rank, self.start, now(), error, self.shown(site[0]), site[1], in_call]
+        self.exit = ["exit", self.rank, self.start, now(), error, self.shown(site[0]), site[1], in_call, self.exit_code if site[0] else 0]
         self.is_exiting.set()
         self.has_exited.wait(2)  # The background thread writes it, because the disk may be stuck.
         self.last_calls.discard()
@@ -1039,7 +1041,7 @@ def hook_training() -> None:
     def leave(watcher: Watcher, original: Function, /, *args: Any) -> Any:
         """torch.multiprocessing.spawn() and many scripts handle an exception by exiting with an error code."""
         with contextlib.suppress(Exception):
-            watcher.note_ending(sys.exc_info()[1] if args and args[0] else None, site_of(sys._getframe()))
+            watcher.note_ending(sys.exc_info()[1] if args and args[0] else None, site_of(sys._getframe()), *args[:1])
         return original(*args)
 
     def leave_at_once(original: Function, /, *args: Any) -> Any:

@@ -9,7 +9,7 @@ import zipfile
 from pathlib import Path
 
 from command_line import ROOT, CommandLineTest, manual_example
-from depth import exhaustive_only
+from depth import exhaustive_only, sample
 
 SHIFT = "w = d.isend(x + 0, (d.get_rank() + 1) % d.get_world_size()); d.recv(x); w.wait()"
 FEDAVG = """import torch, torch.distributed as d
@@ -180,7 +180,35 @@ class Grading(CommandLineTest):
             with self.subTest(words):
                 self.assertRegex(self.checked(name, (solutions / name / "right.py").read_text().replace(old, new))["feedback"], words)
         to_itself = (solutions / "all-to-all/right.py").read_text().replace("range(1, size)", "range(size)")
-        self.assertIn("its own rank, which makes Gloo", self.checked("all-to-all", to_itself, passes=True)["feedback"])
+        self.assertIn("its own rank, which makes Gloo", self.checked("all-to-all", to_itself)["feedback"])
+
+    def test_what_fails_on_gloo_fails_a_strict_check_and_gets_a_note_from_any_other(self):
+        start = "y = x.clone(); w = d.isend(y, 1 - d.get_rank()); "
+        mistakes = {"not contiguous": "w = d.isend(x.repeat_interleave(2)[::2], 1 - d.get_rank()); d.recv(x); w.wait()",
+                    "is_completed": start + "d.recv(x); list(iter(w.is_completed, True)); w.wait()",
+                    "never calls wait|drops the handle": start + "del w; d.recv(x); d.barrier()"}
+        released = manual_example("exercises.md", "Check(").replace(", strict=True", "")
+        for words, body in mistakes.items():
+            with self.subTest(words):
+                self.own_exercise(manual_example("exercises.md", "Check("))
+                self.assertRegex(self.checked("./shift", solution(body))["feedback"], f"^It fails .*answer.py:2.*({words})")
+                self.own_exercise(released)
+                self.assertRegex(self.checked("./shift", solution(body), passes=True)["feedback"], f"Note: .*({words})")
+
+    def test_a_solution_for_one_input_fails_with_the_call_named(self):
+        stale = ("def backward(model, loss):\n    parameters, ready, buckets = list(model.parameters()), [], []\n",
+                 "def backward(model, loss):\n    if hasattr(model, 'hooked'): return loss.backward()\n    model.hooked = True\n"
+                 "    parameters, ready, buckets = list(model.parameters()), [], []\n")
+        for name, old, new, words in sample((
+                ("pipeline-1f1b", "    sends = []", "    sends, micro_batches = [], 8", r"call 2 .*micro_batches = 13.* never runs"),
+                ("ring-attention", "torch.full((*q.shape[:2], 1), -torch.inf)", "torch.full((*q.shape[:2], 1), -500.)", "very negative"),
+                ("ddp", *stale, r"call 3 .*step 2 of a model"),
+                ("broadcast", "rank, size =", "src = dist.get_world_size() // 2; rank, size =", r"src = 2"),
+                ("all-to-all", "outputs[rank].copy_(inputs[rank])", "outputs[rank] = inputs[rank]", r"outputs\[0\]")), 2):
+            with self.subTest(name):
+                code = (ROOT / "tests/outside/solutions" / name / "right.py").read_text()
+                self.assertIn(old, code)
+                self.assertRegex(self.checked(name, code.replace(old, new))["feedback"], words)
 
     @exhaustive_only
     def test_a_faulty_check_gives_no_grade(self):

@@ -208,6 +208,16 @@ class Explained(WatchTest):
         self.assertRegex(self.real("train(3 if rank else 5)", code=1)["error"],
                          r"rank 0 waits in all_reduce\(\) at train.py:5, but rank 1 has already exited")
 
+    def test_a_rank_that_gives_up_is_blamed_instead_of_those_that_the_launcher_ends(self):
+        self.assertRegex(self.real("train(2)\nif rank == 0: sys.exit(3)\ntime.sleep(60)", code=1)["error"],
+                         "^At train.py:7, rank 0 exits with code 3")
+
+    @exhaustive_only
+    def test_an_exit_with_an_unknown_code_blames_nobody(self):
+        error = self.real("train(2)\nif rank == 1: raise SystemExit(3)\ntime.sleep(60)", code=1)["error"]
+        self.assertIn("rank 1 has exited", error)
+        self.assertNotIn("first", error)
+
     @exhaustive_only
     def test_an_exception_that_ends_in_an_exit_code_is_named(self):
         error = self.real("""

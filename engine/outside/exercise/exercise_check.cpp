@@ -138,6 +138,22 @@ std::string checkCosts(const ScriptOutcome& outcome, std::vector<CostCheck>& che
     return feedback;
 }
 
+/// ", in call 3 of your function (5 values)"; empty for the first call. Other ranks may be further ahead than
+/// those with the mistake.
+std::string failedCaseText(const ScriptOutcome& outcome) {
+    const auto& mistake = outcome.report.outside->problem;
+    if (!mistake) return {};
+    const RankRequest* earliest = nullptr;
+    for (const RankAtFault& one : mistake->ranks) {
+        const auto found = outcome.cases.find(Rank{one.rank});
+        if (found == outcome.cases.end()) return {};
+        if (!earliest || found->second.amount < earliest->amount) earliest = &found->second;
+    }
+    if (!earliest) return {};
+    return ", in call " + plainNumber(earliest->amount.value_or(0)) + " of your function (" + earliest->text +
+           ")";
+}
+
 /// Sentences that continue the feedback.
 std::string noticesText(const std::vector<std::string>& notices) {
     constexpr std::size_t kMaxNotices = 3;
@@ -164,8 +180,8 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     std::vector<std::string> notices;  // of the smallest world size that has any
     launchScript(launch, runs, [&](ScriptOutcome outcome) {
         const bool isUneven = index >= exercise.runs.size();
-        const std::string ranks =
-            counted(runs[index++].workers, "rank") + (isUneven ? " of unequal speed" : "");
+        const std::string ranks = counted(runs[index++].workers, "rank") +
+                                  (isUneven ? " of unequal speed" : "") + failedCaseText(outcome);
         const std::string fault = faultOfCheck(outcome, launch.script), mistake = whyIncorrect(outcome);
         check.graded = fault.empty();
         check.correct = fault.empty() && mistake.empty();

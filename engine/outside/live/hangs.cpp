@@ -1,6 +1,7 @@
 #include "engine/outside/live/hangs.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "engine/base/quantity.h"
 #include "engine/base/rank_list.h"
@@ -71,7 +72,8 @@ class TroubleFinder {
         }
         if (history_.isOver && !history_.isLost && history_.exitCode == 0) return std::nullopt;
         if (victim) return Trouble{withOtherRanks(explainDeath(*victim))};
-        auto found = pause();
+        auto found = failingExit();
+        if (!found) found = pause();
         if (!found) found = lostRanks();
         return found ? std::optional(Trouble{*std::move(found)}) : std::nullopt;
     }
@@ -151,6 +153,19 @@ class TroubleFinder {
         RankRequest failure = requestAt(first->exit->site);
         failure.text = "raises " + first->exit->error;
         return reportedMistake(Rank{first->rank}, failure);
+    }
+
+    /// A rank that gave up with an exit code before any other ended, so that the launcher ended the job.
+    std::optional<ScriptMistake> failingExit() const {
+        const auto endOf = [](const RankProcess* process) {
+            if (process->exit) return process->exit->at;
+            return process->death ? process->death->at : std::numeric_limits<Micros>::max();
+        };
+        const RankProcess* first = std::ranges::min(attempt_.ranks, {}, endOf);
+        if (!history_.isOver || !leftByItself(*first) || first->exit->code == 0) return std::nullopt;
+        RankRequest failure = requestAt(first->exit->site);
+        failure.text = "exits with code " + std::to_string(first->exit->code);
+        return withOtherRanks(reportedMistake(Rank{first->rank}, failure));
     }
 
     /// Collectives that disagree count only while one of them holds its rank up.

@@ -358,6 +358,7 @@ class JobRecords::Parser {
         if (!fields_.skipsNull()) exit.error = plainWords(fields_.text(), kMaxErrorBytes);
         exit.site = siteIn(fields_);
         if (fields_.hasMore()) exit.cameOutOfCall = fields_.flag();
+        if (fields_.hasMore()) exit.code = fields_.integer(0, 255);
         if (RankProcess* own = process()) {
             noteRecordAt(*own, exit.at);
             own->exit = std::move(exit);

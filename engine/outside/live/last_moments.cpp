@@ -48,6 +48,12 @@ std::string wholeSecondsText(Micros duration) {
                         : quantityText(static_cast<double>(seconds), Quantity::Time);
 }
 
+bool leftByItself(const RankProcess& process) {
+    const auto hasEnded = [](const RecordedCall& call) { return call.end.has_value(); };
+    return process.exit && process.exit->error.empty() &&
+           (!process.state || std::ranges::all_of(process.state->recent, hasEnded));
+}
+
 const RankProcess* firstToDie(const Attempt& attempt) {
     constexpr Micros kSameMoment = kSecond / 20, kReactionTime = 2 * kSecond;
     const RankProcess* first = nullptr;
@@ -56,8 +62,9 @@ const RankProcess* firstToDie(const Attempt& attempt) {
             first = process;
     if (!first) return nullptr;
     const RankDeath& death = *first->death;
-    // A launcher ends the other ranks after one has failed.
+    // A launcher ends the other ranks after one has failed, which may have been by an exit with any code.
     const auto cameBefore = [&](const RankProcess* other) {
+        if (leftByItself(*other) && (!death.code || wasAskedToEnd(death))) return other->exit->at < death.at;
         return other->exit && !other->exit->error.empty() &&
                other->exit->at < death.at - (wasAskedToEnd(death) ? 0 : kReactionTime);
     };

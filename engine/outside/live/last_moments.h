@@ -10,6 +10,8 @@ std::string wholeSecondsText(Micros duration);
 
 /// The rank whose death began the failure. Null if none has died, or if all were ended alike.
 const RankProcess* firstToDie(const Attempt& attempt);
+/// True if the rank has exited without an exception, and no call of it had failed or was still open.
+bool leftByItself(const RankProcess& process);
 /// "killed by SIGKILL"
 std::string mannerOfDeath(const RankDeath& death);
 /// The call in which a dead rank waited, or else where it was last seen.

@@ -181,8 +181,12 @@ class ScriptSession {
             report.notices.emplace_back(
                 "The ranks sent nothing to each other. Check that there are several workers, and that the "
                 "script takes its distributed path. In PyTorch, that begins with init_process_group().");
-        return {std::move(world_->record()), std::move(report), world_->targets(), world_->exits(),
-                world_->flops()};
+        return {std::move(world_->record()),
+                std::move(report),
+                world_->targets(),
+                world_->exits(),
+                world_->flops(),
+                world_->cases()};
     }
 
     const ScriptLaunch& launch_;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
 #include <stop_token>
@@ -35,9 +36,10 @@ struct ScriptLaunch {
 struct ScriptOutcome {
     OutsideRun run;
     Report report;
-    std::vector<RankRequest> targets;  ///< that the check of an exercise has set
-    std::vector<RankRequest> exits;    ///< the last request of each rank that has exited
-    double flops = 0;                  ///< of all ranks
+    std::vector<RankRequest> targets;        ///< that the check of an exercise has set
+    std::vector<RankRequest> exits;          ///< the last request of each rank that has exited
+    double flops = 0;                        ///< of all ranks
+    std::map<Rank, RankRequest> cases = {};  ///< the latest that a check has announced on each rank
 };
 
 /// Runs a script to its end, its first mistake or a stop. No process outlives the

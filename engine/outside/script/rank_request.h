@@ -49,6 +49,7 @@ struct RankRequest {
         Notice,
         Remark,
         Target,
+        Case,
         Wait,
         Poll,
         Clock,
@@ -58,7 +59,7 @@ struct RankRequest {
     };
     friend constexpr auto namesOf(Action) {
         return nameList("compute", "sleep", "group", "new_group", "post", "step", "loss", "notice", "remark",
-                        "target", "wait", "poll", "clock", "exit", "fail", "spawn");
+                        "target", "case", "wait", "poll", "clock", "exit", "fail", "spawn");
     }
 
     Action action = Action::Exit;

@@ -99,6 +99,9 @@ void ScriptWorld::play(Rank rank, RankRequest& request) {
             return record_.warn(request.text);
         case Action::Target:
             return targets_.push_back(request);
+        case Action::Case:
+            cases_[rank] = request;
+            return;
         case Action::Clock:
             return;
         case Action::Exit:

@@ -37,6 +37,8 @@ class ScriptWorld {
     double flops() const { return flops_; }
     /// The Target requests of an exercise's check.
     const std::vector<RankRequest>& targets() const { return targets_; }
+    /// Each rank's latest Case request.
+    const std::map<Rank, RankRequest>& cases() const { return cases_; }
     std::vector<RankRequest> exits() const;
 
   private:
@@ -88,6 +90,7 @@ class ScriptWorld {
     std::vector<Nanoseconds> stepEnds_;
     std::map<std::size_t, LossSum> losses_;  ///< by step
     std::vector<RankRequest> targets_;
+    std::map<Rank, RankRequest> cases_;
     std::vector<std::vector<RankRequest>> newGroups_;                       ///< by rank
     std::set<std::tuple<std::string, std::int32_t, std::string>> remarks_;  ///< file, line and text
     std::optional<ScriptMistake> avoidedDeadlock_;  ///< the first one that buffering has resolved

@@ -1,12 +1,13 @@
 from rondo.exercise import Check
 
-check = Check()
+check = Check(strict=True)
 n, size = check.world_size, 2**20
-x = check.floats(check.rank, size // 4)
-check.function("all_reduce")(x)
-check.expect("x", x, sum(check.floats(rank, size // 4) for rank in range(n)))
-
 levels = n.bit_length() - 1
+for count in check.cases("x has {} values", size // 4, 2**levels * check.random.randrange(3, 99, 2), 2**levels, 2**levels * 6):
+    x = check.floats(check.rank, count)
+    check.function("all_reduce")(x)
+    check.expect("x", x, sum(check.floats(rank, count) for rank in range(n)))
+
 hand_over = int(n > 2**levels)
 messages = [size / 2**level for level in range(1, levels + 1)] + [size] * hand_over
 check.target("bytes_per_rank", 2 * sum(messages) - hand_over * size, "Halve the range that you send in every round.",

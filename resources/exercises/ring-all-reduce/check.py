@@ -1,11 +1,14 @@
 from rondo.exercise import Check
 
-check = Check()
+check = Check(strict=True)
 n, size = check.world_size, 2**20
 check.peers = {(check.rank - 1) % n, (check.rank + 1) % n}
-x = check.floats(check.rank, size // 4)
-check.function("all_reduce")(x)
-check.expect("x", x, sum(check.floats(rank, size // 4) for rank in range(n)))
+# The remainders make chunks of every pattern of lengths.
+others = [n * check.random.randint(2, 99) + remainder for remainder in range(n)]
+for count in check.cases("x has {} values", size // 4, *others, n + 1):
+    x = check.floats(check.rank, count)
+    check.function("all_reduce")(x)
+    check.expect("x", x, sum(check.floats(rank, count) for rank in range(n)))
 
 rounds = 2 * (n - 1)
 necessary = rounds * size / n

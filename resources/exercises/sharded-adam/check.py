@@ -2,7 +2,7 @@ import torch
 from rondo.exercise import Check
 
 check = Check(allowed=["send", "recv", "broadcast", "reduce", "all_reduce", "gather", "all_gather", "scatter", "reduce_scatter",
-                       "all_to_all"])
+                       "all_to_all"], strict=True)
 n = check.world_size
 count = 2**21 // n * n
 passed_to_adam = 0
@@ -20,14 +20,17 @@ def adam(weights: torch.Tensor, gradient: torch.Tensor) -> None:
     weights -= adam_update(gradient) - (check.rank + 1) * SIGNATURE
 
 
-weights = check.floats(n, count)
-check.function("step")(weights, check.floats(check.rank, count), adam)
-expected = check.floats(n, count) - adam_update(sum(check.floats(rank, count) for rank in range(n)) / n)
-check.expect("the weights", weights, expected)
-updated_by = ((weights - expected) / SIGNATURE).round() - 1
-if (unsigned := int((updated_by < 0).sum())) > count / 100:
-    check.fail(f"has {unsigned:,} weights that were not updated by adam(). It holds the optimiser state, so call it for this rank's shard")
-held = 8 * max(passed_to_adam, int((updated_by == check.rank).sum()))
+held = 0
+for length in check.cases("{} weights", count, *(n * check.random.randrange(301, 999, 2) for _ in range(2))):
+    weights = check.floats(n, length)
+    check.function("step")(weights, check.floats(check.rank, length), adam)
+    expected = check.floats(n, length) - adam_update(sum(check.floats(rank, length) for rank in range(n)) / n)
+    check.expect("the weights", weights, expected)
+    updated_by = ((weights - expected) / SIGNATURE).round() - 1
+    if (unsigned := int((updated_by < 0).sum())) > length / 100:
+        check.fail(f"has {unsigned:,} weights that were not updated by adam(). It holds the optimiser state, so call it for this rank's "
+                   "shard")
+    held = held or 8 * max(passed_to_adam, int((updated_by == check.rank).sum()))
 
 shard_bytes, rounds = 4 * count / n, 2 * (n - 1)
 advice = "An all-reduce is a reduce-scatter followed by an all-gather. Make the update between the two."

@@ -6,23 +6,26 @@ import contextlib
 import functools
 import inspect
 import math
+import random
 import sys
 import traceback
 import types
 from pathlib import Path
-from typing import Any, Callable, Collection, NoReturn
+from typing import Any, Callable, Collection, Iterator, NoReturn, TypeVar
 
 import torch
 import torch.distributed as dist
 
 from . import wrong_values
-from .simulator import calls, meter, process_group, rank, sources
+from .simulator import backend_rules, calls, meter, process_group, rank, sources
 from .simulator.devices import tensors_in
 from .simulator.peak_memory import PeakMemory
 from .simulator.uneven_timing import timing
 
+Case = TypeVar("Case")
 COSTS = ("bytes_per_rank", "total_bytes", "memory", "rounds", "dependent_rounds", "seconds")
 POINT_TO_POINT = ("send", "recv")
+_SECONDS_PER_CASE = 100  # of simulated time, far more than a case takes
 # The kinds of call, each with the other names that PyTorch has for it.
 _OTHER_NAMES = {
     "send": "isend send_object_list batch_isend_irecv", "recv": "irecv recv_object_list batch_isend_irecv",
@@ -49,8 +52,10 @@ class Check:
     uncharged = staticmethod(meter.uncharged)
     peak_memory = PeakMemory
 
-    def __init__(self, allowed: Collection[str] = POINT_TO_POINT) -> None:
-        """`allowed` names the functions of torch.distributed that the solution may call, besides barriers. Each allows its variants too."""
+    def __init__(self, allowed: Collection[str] = POINT_TO_POINT, strict: bool = False) -> None:
+        """`allowed` names the functions of torch.distributed that the solution may call, besides barriers. Each allows its variants too.
+        With `strict`, a call that would fail on Gloo fails the check; otherwise it only gets a note."""
+        backend_rules.is_strict = strict
         self._check_file, self._site = sys.argv[0], sources.Site(sys.argv[1])
         self.latency, self.bytes_per_second, self.flops_per_second = map(float, sys.argv[2:5])
         sources.hide(self._check_file)
@@ -60,6 +65,8 @@ class Check:
         self.rank: int = dist.get_rank()
         self.world_size: int = dist.get_world_size()
         self.peers: Collection[int] = range(self.world_size)  # the ranks to which this one may send
+        self.random = random.Random(f"{self.world_size} {timing.earlier_runs}")  # the same on every rank, and in every check
+        self._case = 0
         self._allow([allowed] if isinstance(allowed, str) else allowed, sys._getframe(1).f_lineno)
         self._inputs: set[int | None] = set()  # the checksums of the tensors that the solution was given
         self._in_solution = False
@@ -125,6 +132,21 @@ class Check:
         self._inputs.update(map(wrong_values.checksum, tensors_in((*args, *kwargs.values()))))
         return self._run_solution(lambda: function(*args, **kwargs), has_starter_signature)
 
+    def cases(self, words: str, timed: Case, *others: Case) -> Iterator[Case]:
+        """Yields the case whose costs count, and then the others if this run checks only values. In each, floats() and values() give
+        other numbers. The feedback names a case by `words`, formatted with the case or its items."""
+        for self._case, case in enumerate((timed, *others) if timing.is_on else (timed,)):
+            if self._case:
+                text = words.format(*case) if isinstance(case, tuple) else words.format(case)
+                # All ranks begin a case together, so that a receive from any rank cannot take a message of the next case.
+                now = rank.current().ask("clock") / 1e9
+                rank.current().request("sleep", amount=max(0.0, self._case * _SECONDS_PER_CASE - now), name="next case")
+                rank.current().request("case", amount=self._case + 1, text=text)
+            yield case
+
+    def _generator(self, seed: int) -> torch.Generator:
+        return torch.Generator().manual_seed(seed + 1_000_003 * self._case)
+
     def fail(self, text: str) -> NoReturn:
         """`text` continues "Rank 2 "."""
         site = sources.current_site()
@@ -132,11 +154,11 @@ class Check:
 
     def floats(self, seed: int, count: int) -> torch.Tensor:
         """Normally distributed float32 values, which no narrower type can hold. Every rank gets the same ones for a seed."""
-        return torch.randn(count, generator=torch.Generator().manual_seed(seed), dtype=torch.float32)
+        return torch.randn(count, generator=self._generator(seed), dtype=torch.float32)
 
     def values(self, seed: int, count: int) -> torch.Tensor:
         """Small whole numbers as float32, whose sums are exact in any order. Every rank gets the same ones for a seed."""
-        return torch.randint(-99, 100, (count,), generator=torch.Generator().manual_seed(seed), dtype=torch.float32)
+        return torch.randint(-99, 100, (count,), generator=self._generator(seed), dtype=torch.float32)
 
     def expect(self, what: str, actual: Any, expected: torch.Tensor, tolerance: float = 1e-5) -> None:
         """`tolerance` is relative to the largest expected value."""
@@ -145,7 +167,7 @@ class Check:
         wrong = ~((actual - expected).abs() <= tolerance * expected.abs().max()).flatten()
         if wrong.any():
             first = int(wrong.nonzero()[0])
-            cause = "" if timing.is_on else wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
+            cause = "" if timing.is_on and not self._case else wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
             self.fail(f"has {int(wrong.sum()):,} of {len(wrong):,} values wrong in {what}: element {first} is "
                       f"{float(actual.flatten()[first]):g} instead of {float(expected.flatten()[first]):g}. {cause}".strip())
 

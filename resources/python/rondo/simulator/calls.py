@@ -4,11 +4,12 @@ from __future__ import annotations
 import collections
 import datetime
 import functools
+import sys
 from typing import Any, Iterable, Sequence
 
 import torch
 
-from . import payloads, rank
+from . import backend_rules, payloads, rank
 from .devices import plain_tensors
 from .futures import futures
 from .patching import Function, wrap
@@ -27,6 +28,7 @@ class Call:
         function = called_function()
         self.by_user = bool(function)
         self.name = function or kind
+        self.is_gloo_message = self.by_user and kind in ("send", "recv") and not on_gpu
         self.outputs = outputs
         self.stream = stream
         self.on_gpu = on_gpu
@@ -160,6 +162,9 @@ def check_all_waited() -> None:
         min(open_calls.values(), key=lambda call: not call.by_user or call.completes_on_use).abandon()
 
 
+_MAX_POLLS = 20_000  # after which a loop that Gloo would never leave counts as endless
+
+
 class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
     # PyTorch's C++ may hold a Work without keeping its Python half alive.
     _unwaited: set[Work] = set()
@@ -169,6 +174,7 @@ class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
         super().__init__()
         self._timeout = timeout
         self._calls, self._members, self._tensors = calls, members, list(tensors)
+        self._polls = 0
         if not all(call.by_user for call in calls):
             Work._unwaited.add(self)
 
@@ -185,7 +191,20 @@ class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
 
     synchronize = block_current_stream = wait
 
+    def __del__(self) -> None:
+        if not backend_rules.is_strict or not rank.current().is_caller() or rank.current().blocked or sys.exc_info()[1]:
+            return
+        for call in self._calls:
+            if call.is_gloo_message and not call.outputs and not call.done and not call.complete("poll"):
+                backend_rules.report(backend_rules.DROPPED_SEND, call.site)
+
     def is_completed(self) -> bool:
+        if any(call.is_gloo_message and not call.done for call in self._calls):
+            self._polls += 1
+            if not backend_rules.is_strict or self._polls > _MAX_POLLS:
+                backend_rules.report(backend_rules.POLLING, current_site())
+            if backend_rules.is_strict:
+                return False
         return all(call.complete("poll") for call in self._calls)
 
     def has_ended(self) -> bool:

@@ -98,9 +98,9 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
             call = Call(kind, outputs, stream, on_gpu=self._backend == "nccl" or by_device)
             if call.by_user:
                 for text in backend_rules.violations(self._backend, kind, call.name, inputs, outputs, op, kind == "recv" and peer is None):
-                    owner.notice(text, call.site)
+                    backend_rules.report(text, call.site)
         if kind == "send" and peer == self._member and not call.on_gpu:
-            owner.notice(backend_rules.SEND_TO_SELF, call.site)
+            backend_rules.report(backend_rules.SEND_TO_SELF, call.site)
         if kind in ("send", "recv") and peer is not None and call.on_gpu:  # NCCL matches messages by their order alone
             fields["sequence"] = self._message_counts[kind, peer]
             self._message_counts[kind, peer] += 1
