@@ -156,12 +156,22 @@ class OnnxGraph {
         return made.output(0);
     }
 
+    Sides imageSize() const { return {shape_[1], shape_[2]}; }
+    void resize(Sides size) { shape_ = {shape_[0], size.height, size.width}; }
+    static void setWindow(onnx::NodeProto& node, Sides size, Sides stride) {
+        set(node, "kernel_shape", {size.height, size.width});
+        set(node, "strides", {stride.height, stride.width});
+    }
+    static void setPadding(onnx::NodeProto& node, Sides padding) {
+        set(node, "pads", {padding.height, padding.width, padding.height, padding.width});
+    }
+
     std::string apply(const FixedPlan& fixed, const OpPlan& op, const std::string& x) {
         switch (fixed.kind) {
             case Fixed::Pool:
             case Fixed::AdaptivePool: {
                 std::string y = fixed.kind == Fixed::Pool ? pool(x, fixed) : adaptivePool(x, fixed);
-                for (const std::size_t side : {1U, 2U}) shape_[side] = fixed.pooled(shape_[side]);
+                resize(fixed.pooled(imageSize()));
                 return y;
             }
             case Fixed::Normalise:  // part of the preprocessing
@@ -176,6 +186,21 @@ class OnnxGraph {
             case Fixed::Gelu: {
                 const std::string erf = node("Erf", {node("Mul", {x, number(std::sqrt(0.5F))})});
                 return node("Mul", {node("Mul", {x, number(0.5F)}), node("Add", {erf, number(1)})});
+            }
+            case Fixed::LeakyRelu: {
+                onnx::NodeProto& leaky = begin("LeakyRelu", {x});
+                set(leaky, "alpha", static_cast<float>(fixed.slope));
+                return leaky.output(0);
+            }
+            case Fixed::Relu6:  // without Clip, as in preprocess()
+                return node("Sub", {node("Relu", {x}), node("Relu", {node("Sub", {x, number(6)})})});
+            case Fixed::Silu:
+                return node("Mul", {x, node("Sigmoid", {x})});
+            case Fixed::TwoLogits: {
+                shape_ = {2};
+                onnx::NodeProto& both = begin("Concat", {node("Mul", {x, number(0)}), x});
+                set(both, "axis", std::int64_t{1});
+                return both.output(0);
             }
             case Fixed::Attention:
                 return attention(x, op.heads);
@@ -230,32 +255,30 @@ class OnnxGraph {
 
     std::string convolution(const std::string& x, const ConvPlan& plan) {
         shape_[0] = plan.outChannels;
-        for (const std::size_t side : {1u, 2u})
-            shape_[side] = (shape_[side] + 2 * plan.padding - plan.kernel) / plan.stride + 1;
+        resize(plan.convolved(imageSize()));
         onnx::NodeProto& conv = begin("Conv", {x, parameters_[0]});
         if (plan.bias) conv.add_input(parameters_[1]);
-        set(conv, "kernel_shape", {plan.kernel, plan.kernel});
-        set(conv, "strides", {plan.stride, plan.stride});
-        set(conv, "pads", std::vector(4, plan.padding));
+        setWindow(conv, plan.kernel, plan.stride);
+        setPadding(conv, plan.padding);
+        if (plan.groups > 1) set(conv, "group", plan.groups);
         return conv.output(0);
     }
 
     std::string pool(const std::string& x, const FixedPlan& plan) {
         onnx::NodeProto& made = begin(plan.average ? "AveragePool" : "MaxPool", {x});
-        set(made, "kernel_shape", {plan.size, plan.size});
-        set(made, "strides", {plan.stride, plan.stride});
-        if (plan.padding > 0) set(made, "pads", std::vector(4, plan.padding));
+        setWindow(made, plan.size, plan.stride);
+        if (plan.padding != 0) setPadding(made, plan.padding);
         if (plan.average) set(made, "count_include_pad", std::int64_t{1});
         return made.output(0);
     }
 
     std::string adaptivePool(const std::string& x, FixedPlan plan) {
         if (plan.size == 1) return node(plan.average ? "GlobalAveragePool" : "GlobalMaxPool", {x});
-        if (shape_[1] != shape_[2] || shape_[1] % plan.size != 0)
+        if (shape_[1] % plan.size.height != 0 || shape_[2] % plan.size.width != 0)
             throw BadInput(Problem{"--to onnx",
                                    "adaptive pooling can be exported only if its output size divides the "
-                                   "side of a square input; use --to torch"});
-        plan.size = plan.stride = shape_[1] / plan.size;
+                                   "size of its input; use --to torch"});
+        plan.size = plan.stride = {shape_[1] / plan.size.height, shape_[2] / plan.size.width};
         return pool(x, plan);
     }
 

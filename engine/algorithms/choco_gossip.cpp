@@ -1,5 +1,7 @@
 #include "engine/algorithms/choco_gossip.h"
 
+#include <numeric>
+
 #include "engine/comm/collectives/collectives.h"
 
 namespace rondo {
@@ -9,10 +11,11 @@ constexpr Tag kDifferenceTag = 0, kPublicWeightsTag = 1;
 }
 
 ChocoGossip::ChocoGossip(const CompressionSpec& spec, Compressor& compressor, Neighbourhood neighbourhood,
-                         Values weights)
+                         Values weights, RunningStatistics statistics)
     : method_(methodOf(spec)),
       compressor_(compressor),
       neighbourhood_(neighbourhood),
+      statistics_(std::move(statistics)),
       copies_(neighbourhood.ranks.size(), std::vector<float>(weights.floats().size())),
       hasCopies_(weights.onlyCounted()) {
     std::vector<float>& own = compressor.publicWeights();
@@ -24,15 +27,23 @@ void ChocoGossip::average(Communicator& comm, Values weights) {
     std::vector<float>& own = compressor_.publicWeights();
     scratch_.resize(x.size());
     for (std::size_t i = 0; i < x.size(); ++i) scratch_[i] = x[i] - own[i];
+    statistics_.extract(scratch_);
     const Parcel difference =
         compressor_.encode(weights.onlyCounted() ? weights : Values(scratch_), 0, kDifferenceTag);
     exchange(comm, difference);
+    std::vector<float> statistics = statistics_.gather(x);
+    if (const auto count = static_cast<std::size_t>(statistics_.size()); count > 0) {
+        const auto& [ranks, sendOrder, mixing] = neighbourhood_;
+        neighbourAverage(comm, weights.onlyCounted() ? Values::counted(count) : Values(statistics), ranks,
+                         sendOrder, 1 - std::accumulate(mixing.begin(), mixing.end(), 0.0), mixing);
+    }
     if (weights.onlyCounted()) return;
     method_.codec->add(difference.bytes, own);
     for (std::size_t k = 0; k < copies_.size(); ++k) {
         const auto factor = static_cast<float>(method_.consensusStepSize * neighbourhood_.mixing[k]);
         for (std::size_t i = 0; i < x.size(); ++i) x[i] += factor * (copies_[k][i] - own[i]);
     }
+    statistics_.scatter(statistics, x);
 }
 
 void ChocoGossip::exchange(Communicator& comm, const Parcel& difference) {

@@ -7,6 +7,7 @@
 #include "engine/algorithms/compression/compressor.h"
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/graph.h"
+#include "engine/model/running_statistics.h"
 
 namespace rondo {
 
@@ -31,9 +32,9 @@ class ChocoGossip {
     /// `weights` become the public ones, unless the compressor has restored others. The compressor and the
     /// neighbourhood must outlive this object.
     ChocoGossip(const CompressionSpec& spec, Compressor& compressor, Neighbourhood neighbourhood,
-                Values weights);
+                Values weights, RunningStatistics statistics = {});
 
-    /// One round of gossip, which all workers call together.
+    /// One round of gossip, which all workers call together. Running statistics are averaged uncompressed.
     void average(Communicator& comm, Values weights);
 
   private:
@@ -42,6 +43,7 @@ class ChocoGossip {
     const CompressionMethod method_;
     Compressor& compressor_;
     const Neighbourhood neighbourhood_;
+    const RunningStatistics statistics_;
     std::vector<std::vector<float>> copies_;  ///< the neighbours' public weights
     bool hasCopies_;
     std::vector<float> scratch_;

@@ -12,12 +12,12 @@
 
 namespace rondo {
 
-Gossip::Gossip(const GossipAlgorithm& spec, const RunSpec& run)
+Gossip::Gossip(const GossipAlgorithm& spec, const RunSpec& run, const ModelPlan& model)
     : graph_(makeGraph(spec, static_cast<int>(run.workers))),
       mixing_(metropolisWeights(graph_)),
       sendOrder_(sendOrder(graph_)),
       compression_(run.compression),
-      pipeline_(run),
+      pipeline_(run, model),
       defence_(run.defence),
       suspicion_(run.assumedAttackers),
       adversarial_(run.attack != AttackSpec{} || run.defence != DefenceSpec{}) {}
@@ -29,7 +29,8 @@ void Gossip::train(DataParallelWorker& worker) const {
     std::optional<ChocoGossip> choco;
     if (Compressor* compressor = worker.compressor())
         choco.emplace(compression_, *compressor,
-                      ChocoGossip::Neighbourhood{neighbours, order, mixing.neighbours}, worker.weights());
+                      ChocoGossip::Neighbourhood{neighbours, order, mixing.neighbours}, worker.weights(),
+                      pipeline_.statistics());
     const CodecFlops flops = messageFlops(compression_, std::ssize(worker.weights()));
     while (worker.beginStep()) {
         worker.forward();

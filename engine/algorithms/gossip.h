@@ -23,7 +23,7 @@ namespace rondo {
 /// straggler delays its neighbours, and one step later theirs.
 class Gossip final : public DataParallelAlgorithm {
   public:
-    Gossip(const GossipAlgorithm& spec, const RunSpec& run);
+    Gossip(const GossipAlgorithm& spec, const RunSpec& run, const ModelPlan& model);
     void train(DataParallelWorker& worker) const override;
 
   private:

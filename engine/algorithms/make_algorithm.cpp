@@ -16,9 +16,9 @@ Algorithm makeAlgorithm(const RunSpec& spec, const ModelPlan& model) {
             [](const SingleAlgorithm&) -> Algorithm { return std::make_unique<Single>(); },
             [&](const AllReduceAlgorithm& a) -> Algorithm { return std::make_unique<AllReduce>(a, spec); },
             [&](const ParameterServerAlgorithm& a) -> Algorithm {
-                return std::make_unique<ParameterServer>(a, spec);
+                return std::make_unique<ParameterServer>(a, spec, model);
             },
-            [&](const GossipAlgorithm& a) -> Algorithm { return std::make_unique<Gossip>(a, spec); },
+            [&](const GossipAlgorithm& a) -> Algorithm { return std::make_unique<Gossip>(a, spec, model); },
             [](const LocalSgdAlgorithm& a) -> Algorithm { return std::make_unique<LocalSgd>(a.period); },
             [](const MapReduceAlgorithm& a) -> Algorithm { return std::make_unique<MapReduce>(a); },
             [&](const ZeroAlgorithm& a) -> Algorithm { return Zero(a, spec, model); },

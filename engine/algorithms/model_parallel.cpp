@@ -140,6 +140,10 @@ class StagePasses {
 
 ModelParallel::ModelParallel(const RunSpec& spec, const ModelPlan& model)
     : plan_(planStages(spec, model)), compressedBuckets_(static_cast<std::size_t>(plan_.mesh.pipeline)) {
+    for (int stage = 0; stage < plan_.mesh.pipeline; ++stage)
+        statistics_.push_back(model.trainsBatchNorm()
+                                  ? RunningStatistics(partsOf(model, plan_, {0, stage, 0}))
+                                  : RunningStatistics());
     if (spec.clipNorm) clipping_.emplace(model, plan_, *spec.clipNorm);
     if (std::holds_alternative<NoCompression>(spec.compression)) return;
     for (std::size_t stage = 0; stage < compressedBuckets_.size(); ++stage)
@@ -168,7 +172,9 @@ void ModelParallel::trainBatchByBatch(PipelineWorker& worker) const {
             ops = ops.subspan(together);
         }
         sumOverReplicas(worker, step);
-        if (clipping_) clipping_->clip(worker, kReplicas);
+        if (clipping_)
+            statistics_[stage].setAside(worker.gradients().floats(),
+                                        [&] { clipping_->clip(worker, kReplicas); });
         worker.stage().update(step);
         passes.endStep(step);
         worker.endStep();
@@ -223,12 +229,18 @@ void ModelParallel::sumOverReplicas(PipelineWorker& worker, Step step) const {
                 ringAllReduce(group, values, {.tag = kReplicas});
             return;
         }
+        const RunningStatistics& statistics = statistics_[static_cast<std::size_t>(place.stage)];
+        std::vector<float> sums = statistics.extract(worker.gradients().floats());
         for (const Bucket bucket : compressed) {
             const BucketRange& range = buckets[bucket.index()];
             const Values values = worker.gradients().sub(static_cast<std::size_t>(range.begin),
                                                          static_cast<std::size_t>(range.elements()));
             compressor->allReduce(group, values, bucket, {.tag = kReplicas});
         }
+        if (statistics.size() == 0) return;
+        const auto count = static_cast<std::size_t>(statistics.size());
+        ringAllReduce(group, sums.empty() ? Values::counted(count) : Values(sums), {.tag = kReplicas});
+        statistics.scatter(sums, worker.gradients().floats());
     });
     worker.compress(decoding);
 }

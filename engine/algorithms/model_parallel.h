@@ -6,6 +6,7 @@
 #include "engine/algorithms/ports/stage.h"
 #include "engine/algorithms/stage_clipping.h"
 #include "engine/model/bucket_plan.h"
+#include "engine/model/running_statistics.h"
 
 namespace rondo {
 
@@ -32,6 +33,7 @@ class ModelParallel {
     void sumOverReplicas(PipelineWorker& worker, Step step) const;
     StagePlan plan_;
     std::vector<std::vector<BucketRange>> compressedBuckets_;  ///< by stage
+    std::vector<RunningStatistics> statistics_;                ///< by stage
     std::optional<StageClipping> clipping_;
 };
 

@@ -1,6 +1,7 @@
 #include "engine/algorithms/parameter_server.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/compression/compressor.h"
@@ -24,13 +25,15 @@ Parcel pullFrom(Server& server) {
 }
 
 /// The server's weights after an SGD step with each of the worker's pending gradients.
-std::vector<float> withOwnWrites(Server& server, const ServerClock& clock, Rank worker) {
+std::vector<float> withOwnWrites(Server& server, const ServerClock& clock, Rank worker,
+                                 const RunningStatistics& statistics) {
     const std::span<const float> applied = server.weights().floats();
     std::vector<float> weights(applied.begin(), applied.end());
     clock.forEachPending(worker, [&](std::int64_t step, std::span<const float> gradient) {
         const auto rate = static_cast<float>(server.learningRate(step));
         for (std::size_t i = 0; i < gradient.size(); ++i) weights[i] -= rate * gradient[i];
     });
+    statistics.scatter(statistics.gather(applied), weights);
     return weights;
 }
 
@@ -49,12 +52,26 @@ std::optional<Rank> ParameterServer::receivePush(Server& server,
             } else if (!codec_ || elements == 0) {
                 push(from, floatsOf(bytes, elements));
             } else {
-                push(from, pipeline_.decode(bytes, elements).values);
+                push(from, pipeline_.decode(bytes, elements, server.index()).values);
             }
         });
     });
     if (!leaver) server.decompress(messageFlops(compression_, std::ssize(server.weights())).decode);
     return leaver;
+}
+
+double ParameterServer::retention() const {
+    return std::pow(1 - kBatchNormMomentum, static_cast<double>(accumulation_));
+}
+
+void ParameterServer::apply(Server& server, std::span<float> gradient, std::vector<float> contribution,
+                            std::int64_t step, double factor) const {
+    if (clipNorm_) clipGradient(gradient, *clipNorm_);
+    const std::vector<float> before =
+        pipeline_.statisticsAt(server.index()).gather(server.weights().floats());
+    for (std::size_t i = 0; i < contribution.size(); ++i)
+        contribution[i] += static_cast<float>(retention() * static_cast<double>(before[i]));
+    server.update(gradient, contribution, step, factor);
 }
 
 void ParameterServer::train(DataParallelWorker& worker) const {
@@ -67,6 +84,10 @@ void ParameterServer::train(DataParallelWorker& worker) const {
         worker.backward();
         if (spec_.mode == ServerMode::Async) worker.scaleForMean();
         if (robust_.enabled()) worker.scaleToLocalMean();
+        const RunningStatistics& statistics = pipeline_.statistics();
+        statistics.scatter(worker.runningStatistics().floats(), worker.gradients().floats());
+        statistics.add(statistics.gather(worker.weights().floats()), -retention(),
+                       worker.gradients().floats());
         worker.compress(encoding);
         Step next{worker.step().value + 1};
         worker.synchronise([&](Communicator& comm) {
@@ -113,7 +134,7 @@ void ParameterServer::serve(Server& server) const {
 void ParameterServer::serveByClock(Server& server) const {
     const int quorum = workers_ - static_cast<int>(spec_.backup);
     ServerClock clock(workers_, quorum, spec_.mode == ServerMode::Stale ? spec_.staleness : 0,
-                      server.weights().floats().size());
+                      server.weights().floats().size(), pipeline_.statisticsAt(server.index()));
     std::vector<std::int64_t> answered;
     for (int worker = 0; worker < workers_; ++worker) answered.push_back(server.startsWith(Rank{worker}));
     clock.goOn(server.firstStep().value, answered);
@@ -137,8 +158,7 @@ void ParameterServer::serveByClock(Server& server) const {
                 update->gradient = robust_.aggregate(*update, step, pipeline_, server);
             else if (update->gradients < workers_)
                 for (float& value : update->gradient) value *= missing;
-            if (clipNorm_) clipGradient(update->gradient, *clipNorm_);
-            server.update(update->gradient, step, 1);
+            apply(server, update->gradient, std::move(update->statistics), step, 1);
             for (const auto& [rank, updates] : update->staleness) server.noteStaleness(rank, updates);
         }
         const std::vector<Rank> answers = clock.takeAnswers();
@@ -172,7 +192,7 @@ void ParameterServer::reply(Communicator& comm, Server& server, const ServerCloc
     const bool hasPending = clock.clockOf(worker) > clock.version();
     if (!spec_.readMyWrites || !hasPending || server.replays() || server.weights().onlyCounted())
         return comm.sendBuffered(worker, pullFrom(server));
-    std::vector<float> weights = withOwnWrites(server, clock, worker);
+    std::vector<float> weights = withOwnWrites(server, clock, worker, pipeline_.statisticsAt(server.index()));
     comm.sendBuffered(worker, parcelFrom(Values(weights), kPull));
 }
 
@@ -198,8 +218,8 @@ void ParameterServer::serveAsynchronously(Server& server) const {
         const std::int64_t staleness = version - answered[from.index()];
         server.noteStaleness(from, staleness);
         furthest = std::max(furthest, pushes[from.index()]);
-        if (clipNorm_) clipGradient(gradient, *clipNorm_);
-        server.update(gradient, furthest, rateFor(staleness));
+        apply(server, gradient, pipeline_.statisticsAt(server.index()).extract(gradient), furthest,
+              rateFor(staleness));
         answered[from.index()] = ++version;
         spread.advance(from, ++pushes[from.index()]);
         spread.measure();

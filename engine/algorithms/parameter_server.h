@@ -26,17 +26,22 @@ namespace rondo {
 /// The server clips each gradient that it applies. An asynchronous one takes the learning rate of the step
 /// that the fastest worker has reached.
 ///
+/// A push also carries what its batch adds to the running statistics of batch normalisation. The server keeps
+/// the moving average, so a stale push cannot undo newer ones. Of the pushes of one step it uses the lowest
+/// rank's, as DDP does.
+///
 /// A straggler delays the others at once with `sync`, after s steps with `stale`, and never with `async`. A
 /// lost worker stops `sync` and `stale`; a lost server stops every mode.
 class ParameterServer final : public DataParallelAlgorithm {
   public:
-    ParameterServer(const ParameterServerAlgorithm& spec, const RunSpec& run)
+    ParameterServer(const ParameterServerAlgorithm& spec, const RunSpec& run, const ModelPlan& model)
         : spec_(spec),
           compression_(run.compression),
           codec_(makeCodec(run.compression)),
           workers_(static_cast<int>(run.workers)),
           clipNorm_(run.clipNorm),
-          pipeline_(run),
+          accumulation_(run.accumulation),
+          pipeline_(run, model),
           robust_(run) {}
     void train(DataParallelWorker& worker) const override;
     void serve(Server& server) const override;
@@ -45,6 +50,11 @@ class ParameterServer final : public DataParallelAlgorithm {
     /// Receives the next push. A gradient is passed to `push`; a worker that leaves is returned.
     std::optional<Rank> receivePush(Server& server,
                                     FunctionRef<void(Rank, std::span<const float>)> push) const;
+    /// The fraction of a running statistic that remains after the forward passes of one step.
+    double retention() const;
+    /// Clips and applies a gradient, and adds a push's contribution to the running statistics.
+    void apply(Server& server, std::span<float> gradient, std::vector<float> contribution, std::int64_t step,
+               double factor) const;
     void serveByClock(Server& server) const;
     void reply(Communicator& comm, Server& server, const ServerClock& clock, Rank worker) const;
     void serveAsynchronously(Server& server) const;
@@ -55,6 +65,7 @@ class ParameterServer final : public DataParallelAlgorithm {
     std::shared_ptr<const GradientCodec> codec_;  ///< of pushes; null: uncompressed
     int workers_;
     std::optional<double> clipNorm_;
+    std::int64_t accumulation_;
     UpdatePipeline pipeline_;
     RobustGradients robust_;
 };

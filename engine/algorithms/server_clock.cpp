@@ -4,11 +4,13 @@
 
 namespace rondo {
 
-ServerClock::ServerClock(int workers, int needed, std::int64_t staleness, std::size_t elements)
+ServerClock::ServerClock(int workers, int needed, std::int64_t staleness, std::size_t elements,
+                         RunningStatistics statistics)
     : members_(static_cast<std::size_t>(workers)),
       needed_(needed),
       staleness_(staleness),
-      elements_(elements) {}
+      elements_(elements),
+      statistics_(std::move(statistics)) {}
 
 void ServerClock::goOn(std::int64_t first, const std::vector<std::int64_t>& answered) {
     version_ = first;
@@ -45,6 +47,8 @@ std::optional<ServerClock::Update> ServerClock::takeUpdate(bool apart) {
     for (std::size_t rank = 0; rank < members_.size(); ++rank) {
         if (!collected.gradients[rank]) continue;
         auto& [values, version] = *collected.gradients[rank];
+        std::vector<float> statistics = statistics_.extract(values);
+        if (update.statistics.empty()) update.statistics = std::move(statistics);
         if (apart)
             update.apart.push_back(std::move(values));
         else

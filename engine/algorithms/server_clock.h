@@ -9,6 +9,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/base/ids.h"
+#include "engine/model/running_statistics.h"
 
 namespace rondo {
 
@@ -20,8 +21,9 @@ namespace rondo {
 class ServerClock {
   public:
     /// An update needs `needed` of the `workers` gradients of a step. A worker may be `staleness` steps ahead
-    /// of the applied ones. `elements`: of a gradient.
-    ServerClock(int workers, int needed, std::int64_t staleness, std::size_t elements);
+    /// of the applied ones. `elements`: of a gradient, whose slots for `statistics` are not summed.
+    ServerClock(int workers, int needed, std::int64_t staleness, std::size_t elements,
+                RunningStatistics statistics = {});
     /// Continues a run: all steps before `first` are applied. `answered`: the version of the parameters that
     /// each worker has.
     void goOn(std::int64_t first, const std::vector<std::int64_t>& answered);
@@ -36,6 +38,7 @@ class ServerClock {
         std::vector<std::vector<float>> apart;
         std::vector<std::pair<Rank, std::int64_t>> staleness;  ///< per gradient, in updates
         int gradients = 0;
+        std::vector<float> statistics;  ///< what the lowest of these ranks has sent
     };
     std::optional<Update> takeUpdate(bool apart = false);
     /// Workers that may continue now, in rank order; each is returned once for each push. They get parameters
@@ -73,6 +76,7 @@ class ServerClock {
     const int needed_;
     const std::int64_t staleness_;
     const std::size_t elements_;
+    const RunningStatistics statistics_;
     std::int64_t version_ = 0;
 };
 

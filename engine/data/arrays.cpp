@@ -1,8 +1,5 @@
 #include <algorithm>
-#include <array>
 #include <cmath>
-#include <filesystem>
-#include <numeric>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -12,6 +9,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/array_files.h"
 #include "engine/data/array_values.h"
 #include "engine/data/class_coverage.h"
 #include "engine/data/column_guess.h"
@@ -29,65 +27,8 @@ namespace rondo {
 
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr std::size_t kMostArrayClasses = 255;
 constexpr std::size_t kWholeArrays = std::numeric_limits<std::size_t>::max();
-
-/// The arrays of samples and of their labels.
-struct ArrayPair {
-    NpyPlace samples, labels;
-};
-
-const NpyPlace* arrayCalled(const std::vector<NpyPlace>& arrays, std::string_view name) {
-    const auto found = std::find_if(arrays.begin(), arrays.end(),
-                                    [&](const NpyPlace& one) { return sameName(one.name(), name); });
-    return found == arrays.end() ? nullptr : &*found;
-}
-
-/// Finds the arrays to learn from and, if they are there, those for the test, by their usual names.
-std::vector<ArrayPair> findPairs(const std::string& path) {
-    const std::vector<NpyPlace> arrays = findArrays(path);
-    // A .npy file that the path names itself is the samples, and its labels lie beside it.
-    const auto named = std::find_if(arrays.begin(), arrays.end(), [&](const NpyPlace& one) {
-        return one.entry.empty() && one.file == path;
-    });
-    const std::string own = named == arrays.end() ? "" : named->name();
-    using Names = std::array<std::string, 4>;  // samples, labels, and both for the test
-    std::vector<Names> known{{"x_train", "y_train", "x_test", "y_test"},
-                             {"train_images", "train_labels", "test_images", "test_labels"},
-                             {"train_x", "train_y", "test_x", "test_y"},
-                             {"train_data", "train_labels", "test_data", "test_labels"},
-                             {"x", "y"},
-                             {"data", "labels"},
-                             {"data", "target"},
-                             {"images", "labels"},
-                             {"features", "labels"},
-                             // As savez() calls them if they are given without names.
-                             {"arr_0", "arr_1", "arr_2", "arr_3"}};
-    if (!own.empty()) {
-        std::erase_if(known, [&](const Names& names) { return !sameName(names[0], own); });
-        for (const std::string& labels : {own + "_labels", std::string("labels"), std::string("y")})
-            known.push_back({own, labels});
-    }
-    for (const Names& names : known) {
-        std::array<const NpyPlace*, 4> places{};
-        for (std::size_t i = 0; i < names.size(); ++i)
-            if (!names[i].empty()) places[i] = arrayCalled(arrays, names[i]);
-        if (!places[0] || !places[1]) continue;
-        std::vector<ArrayPair> pairs{{*places[0], *places[1]}};
-        if (places[2] && places[3]) pairs.push_back({*places[2], *places[3]});
-        return pairs;
-    }
-    if (!own.empty())
-        refuseFile(path,
-                   "has no labels file; put " + own + "_labels.npy, labels.npy or y.npy in the same folder");
-    std::vector<std::string> names;
-    names.reserve(arrays.size());
-    for (const NpyPlace& array : arrays) names.push_back(array.name());
-    refuseFile(path, (arrays.empty() ? "has no arrays" : "has the arrays " + listOfNames(names, 10)) +
-                         "; Rondo needs x and y, or x_train, y_train, x_test and y_test");
-}
 
 /// How the values of one sample lie in its array.
 struct SampleLayout {
@@ -174,16 +115,33 @@ ArrayLabels readNpyLabels(const NpyPlace& place, std::int64_t samples, const Loa
     return found;
 }
 
+struct ArrayRow {
+    std::uint32_t pair = 0, row = 0;
+};
+
 /// All arrays of a data set. Those of samples are read whole only if that is asked for or needed.
-struct ArraySet {
+struct ArraySet : ArrayFiles {
     /// What users should know of how the pictures were read; empty: nothing.
-    std::string note() const {
+    std::string layoutNote() const {
         if (layout.flat && samples.front().dims.size() > 2)
             return "Each sample is flattened into features. Set data.read_as to image if it is an image";
         return !layout.flat && levels ? levels->note() : "";
     }
+    /// The pair and the row of each training or test sample.
+    std::vector<ArrayRow> rows(bool test) const {
+        std::vector<ArrayRow> all;
+        for (std::uint32_t pair = 0; pair < pairs.size(); ++pair)
+            for (std::uint32_t row = 0; pairs[pair].isTest == test && row < labels[pair].size(); ++row)
+                all.push_back({pair, row});
+        return all;
+    }
+    std::vector<std::int32_t> clientsOf(std::span<const ArrayRow> chosen) const {
+        std::vector<std::int32_t> owners;
+        for (const ArrayRow& row : chosen) owners.push_back(pairs[row.pair].client);
+        return owners;
+    }
+    bool hasTest() const { return pairs.back().isTest; }
 
-    std::vector<ArrayPair> pairs;
     std::vector<NpyArray> samples;
     std::vector<std::vector<std::uint8_t>> labels;
     std::vector<std::string> classes;
@@ -218,7 +176,7 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
                  std::size_t minClasses = 2) {
     constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
     ArraySet set;
-    set.pairs = findPairs(resolvedPath(data.path));
+    static_cast<ArrayFiles&>(set) = findArrayFiles(resolvedPath(data.path));
     std::vector<ArrayLabels> labels;
     bool bytes = true;
     for (const ArrayPair& pair : set.pairs) {
@@ -245,7 +203,9 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
             labels, [](const ArrayLabels& one, std::size_t i) { return one.numbers[i]; }, plainNumber, file,
             set);
     else
-        refuseFile(file, "the training and test labels must both be strings or both be numbers");
+        refuseFile(file, set.clients.empty()
+                             ? "the training and test labels must both be strings or both be numbers"
+                             : "the labels of all files must be strings, or all must be numbers");
     if (set.classes.size() < minClasses)
         refuseFile(file, "has only one class; classification needs at least two");
 
@@ -284,27 +244,24 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
     return set;
 }
 
-/// The chosen samples of an array, or all of them.
-Samples samplesFrom(const ArraySet& set, std::size_t part, const SampleNumbers* chosen,
-                    const LoadWatch& watch) {
-    const NpyArray& array = set.samples[part];
+Samples samplesFrom(const ArraySet& set, std::span<const ArrayRow> chosen, const LoadWatch& watch) {
     Samples samples;
     samples.shape = {set.layout.dims, static_cast<std::int64_t>(set.classes.size())};
     const auto features = static_cast<std::size_t>(samples.shape.features()),
                channels = static_cast<std::size_t>(set.layout.channelsLast ? set.layout.dims[0] : 1);
-    const std::size_t count = chosen ? chosen->size() : set.labels[part].size();
+    const std::size_t count = chosen.size();
     const ImageSchema image = set.layout.flat ? ImageSchema{} : set.levels->schema;
     requireMemoryForData(
         count * (static_cast<std::uint64_t>(samples.shape.bytes()) + (image.keepsValues ? 4 * features : 0)),
-        "the samples of " + set.pairs[part].samples.text());
+        "the samples of " + set.pairs[chosen.empty() ? 0 : chosen.front().pair].samples.text());
     if (set.layout.flat || image.keepsValues) samples.values.reserve(count * features);
     if (!set.layout.flat) samples.pixels.reserve(count * features);
     std::vector<double> values(features);
     for (std::size_t i = 0; i < count; ++i) {
         if (i % 1024 == 0) watch.at(1);
-        const std::size_t sample = chosen ? (*chosen)[i] : i;
+        const std::size_t part = chosen[i].pair, sample = chosen[i].row;
         samples.labels.push_back(set.labels[part][sample]);
-        array.read(sample * features, values);
+        set.samples[part].read(sample * features, values);
         for (std::size_t channel = 0; channel < channels; ++channel)
             for (std::size_t k = channel; k < features; k += channels) {
                 if (!set.layout.flat) {
@@ -371,6 +328,32 @@ void describeArrayRows(Dataset& data, bool standardise) {
     for (Samples* samples : {&data.train, &data.test}) standardiseRows(*samples, schema.columns);
 }
 
+/// The training rows and the test rows.
+std::pair<std::vector<ArrayRow>, std::vector<ArrayRow>> chooseRows(const ArraySet& set, const NpyData& data,
+                                                                   std::uint64_t seed) {
+    const std::vector<ArrayRow> all = set.rows(false);
+    const std::int64_t count = std::ssize(all);
+    const bool hasClients = !set.clients.empty(), limited = data.train > 0 && data.train < count;
+    if (hasClients && data.use.privateRows && (limited || !set.hasTest()))
+        throw BadInput(
+            Problem{"data.path",
+                    "under differential privacy, one client's size must not decide which samples of the "
+                    "others are used; give the .npz files test arrays, and set data.train to 0"});
+    if (set.hasTest() && !limited) return {all, set.rows(true)};
+    SampleChoice chosen = drawSamples(
+        count, set.hasTest() ? 0 : heldBackOf(count, data.test, data.path, "sample"), data.train, seed);
+    if (hasClients && !set.hasTest())
+        keepOneRowPerClient(chosen, set.clients.size(), [&](std::uint32_t i) {
+            return static_cast<std::size_t>(set.pairs[all[i].pair].client);
+        });
+    const auto rowsAt = [&](const SampleNumbers& numbers) {
+        std::vector<ArrayRow> rows;
+        for (const std::uint32_t i : numbers) rows.push_back(all[i]);
+        return rows;
+    };
+    return {rowsAt(chosen.train), set.hasTest() ? set.rows(true) : rowsAt(chosen.test)};
+}
+
 }  // namespace
 
 /// Pictures become bytes, other numbers stay floats. Without arrays for the test the seed chooses samples
@@ -379,16 +362,18 @@ Dataset NpyData::load(const LoadOptions& options) const {
     const std::string expected(expectedPath);
     const ArraySet set =
         forDataPath(path, expected, [&] { return readSet(*this, true, kWholeArrays, options.watch); });
-    const bool hasTest = set.pairs.size() > 1;
-    const auto count = static_cast<std::int64_t>(set.labels[0].size());
-    const SampleChoice chosen =
-        drawSamples(count, hasTest ? 0 : heldBackOf(count, test, path, "sample"), train, options.seed);
-    const bool all = hasTest && (train == 0 || train >= count);
+    const auto rows = chooseRows(set, *this, options.seed);
     return forDataPath(path, expected, [&] {
-        Dataset data{samplesFrom(set, 0, all ? nullptr : &chosen.train, options.watch),
-                     hasTest ? samplesFrom(set, 1, nullptr, options.watch)
-                             : samplesFrom(set, 0, &chosen.test, options.watch)};
-        if (const std::string note = set.note(); !note.empty()) data.schema.notes.push_back(note);
+        Dataset data{samplesFrom(set, rows.first, options.watch),
+                     samplesFrom(set, rows.second, options.watch)};
+        if (!set.clients.empty()) {
+            data.train.writers = set.clientsOf(rows.first);
+            data.testClients = set.clientsOf(rows.second);
+            data.schema.clientFolders = set.clients;
+            data.schema.notes.push_back("The files are read as the clients " + listOfNames(set.clients));
+        }
+        if (!set.note.empty()) data.schema.notes.push_back(set.note);
+        if (const std::string note = set.layoutNote(); !note.empty()) data.schema.notes.push_back(note);
         if (!set.layout.flat && set.levels->dim)
             data.schema.warnings.push_back(
                 "The largest pixel value is " + plainNumber(set.levels->schema.white) +
@@ -401,7 +386,8 @@ Dataset NpyData::load(const LoadOptions& options) const {
         data.schema.classes = set.classes;
         data.schema.fromTestRows = use.privateRows;
         data.schema.summary =
-            summaryOfSamples(data.train.shape, set.classes, {count, data.test.size(), !hasTest, train});
+            summaryOfSamples(data.train.shape, set.classes,
+                             {std::ssize(set.rows(false)), data.test.size(), !set.hasTest(), train});
         if (set.layout.flat)
             describeArrayRows(data, standardise);
         else
@@ -415,15 +401,14 @@ ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::
                                  const LoadWatch& watch) {
     return forDataPath(data.path, std::string(data.expectedPath), [&] {
         const ArraySet set = readSet(data, true, most, watch);
-        SampleNumbers first(std::min(samples, static_cast<std::size_t>(set.samples[0].dims[0])));
-        std::iota(first.begin(), first.end(), 0u);
-        return ArrayBeginning{samplesFrom(set, 0, &first, watch),
-                              set.classes,
-                              static_cast<std::int64_t>(set.labels[0].size()),
-                              set.pairs.size() > 1 ? static_cast<std::int64_t>(set.labels[1].size()) : 0,
-                              set.samples.front().dims[0] == std::ssize(set.labels.front()) &&
-                                  set.samples.back().dims[0] == std::ssize(set.labels.back()),
-                              set.note()};
+        std::vector<ArrayRow> first = set.rows(false);
+        const std::int64_t train = std::ssize(first);
+        first.resize(std::min(samples, static_cast<std::size_t>(set.samples[0].dims[0])));
+        const bool whole = std::ranges::equal(
+            set.samples, set.labels,
+            [](const NpyArray& array, const auto& labels) { return array.dims[0] == std::ssize(labels); });
+        return ArrayBeginning{samplesFrom(set, first, watch), set.classes, train,
+                              std::ssize(set.rows(true)),     whole,       set.layoutNote()};
     });
 }
 
@@ -432,8 +417,11 @@ OwnSamples lookAt(const NpyData& data, std::size_t most) {
         const std::string path = resolvedPath(data.path);
         const ArraySet set = readSet(data, false, most, {});
         OwnSamples own{{{set.layout.dims, static_cast<std::int64_t>(set.classes.size())},
-                        static_cast<std::int64_t>(set.labels[0].size())},
-                       set.pairs.size() > 1,
+                        std::ssize(set.rows(false)),
+                        std::ssize(set.clients),
+                        set.clients,
+                        set.clients.empty() ? std::vector<std::string>() : set.classes},
+                       set.hasTest(),
                        {path}};
         for (const ArrayPair& pair : set.pairs)
             for (const NpyPlace& place : {pair.samples, pair.labels})
@@ -446,7 +434,7 @@ bool holdsTimeSeries(const NpyData& data) {
     constexpr std::size_t kBytesLookedAt = 4'000'000;
     try {
         return looksLikeTimeSeries(
-            readArray(findPairs(resolvedPath(data.path)).front().samples, {}, kBytesLookedAt));
+            readArray(findArrayFiles(resolvedPath(data.path)).pairs.front().samples, {}, kBytesLookedAt));
     } catch (const BadInput&) {
         return false;  // loading the data reports it
     }
@@ -471,8 +459,8 @@ Dataset readPrivateArrays(const std::string& path, const DataSchema& host, const
         if (!bothUsual) own = *host.image;
     }
     data.schema.classes = set.classes;
-    data.train = samplesFrom(set, 0, nullptr, {});
-    if (set.pairs.size() > 1) data.test = samplesFrom(set, 1, nullptr, {});
+    data.train = samplesFrom(set, set.rows(false), {});
+    if (set.hasTest()) data.test = samplesFrom(set, set.rows(true), {});
     if (host.standardised && !host.columns.empty())
         for (Samples* samples : {&data.train, &data.test}) standardiseRows(*samples, host.columns);
     return data;

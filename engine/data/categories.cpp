@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "engine/base/typed_input.h"
 #include "engine/data/cell_number.h"
@@ -15,14 +16,24 @@ namespace rondo {
 
 namespace {
 
-/// NFC without a final full stop, and without case if `foldCase`.
+/// The ordinary form of a full-width or half-width character. NFKC would also turn "m²" into "m2".
+utf8proc_int32_t withUsualWidth(utf8proc_int32_t character, void* /*context*/) {
+    const auto type = utf8proc_get_property(character)->decomp_type;
+    if (type != UTF8PROC_DECOMP_TYPE_WIDE && type != UTF8PROC_DECOMP_TYPE_NARROW) return character;
+    utf8proc_int32_t usual = character;
+    const auto options = static_cast<utf8proc_option_t>(UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT);
+    return utf8proc_decompose_char(character, &usual, 1, options, nullptr) == 1 ? usual : character;
+}
+
+/// NFC in the usual width without a final full stop, and without case if `foldCase`.
 std::string normalisedSpelling(std::string_view text, bool foldCase) {
     if (text.size() > 1 && text.ends_with('.')) text.remove_suffix(1);
     utf8proc_uint8_t* mapped = nullptr;
     const auto options = static_cast<utf8proc_option_t>(UTF8PROC_STABLE | UTF8PROC_COMPOSE | UTF8PROC_IGNORE |
                                                         (foldCase ? UTF8PROC_CASEFOLD : 0));
-    const utf8proc_ssize_t size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-                                               std::ssize(text), &mapped, options);
+    const utf8proc_ssize_t size =
+        utf8proc_map_custom(reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &mapped,
+                            options, withUsualWidth, nullptr);
     const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(mapped, &std::free);
     if (size <= 0) return std::string(text);
     return {reinterpret_cast<const char*>(mapped), static_cast<std::size_t>(size)};
@@ -73,6 +84,12 @@ Categories categoriesOf(std::span<const TableColumn* const> columns, const Categ
             found.similar.emplace_back(other->second, word);
     }
     return found;
+}
+
+bool hasMergeableSpellings(std::span<const std::string> names) {
+    std::unordered_set<std::string> keys;
+    return std::ranges::any_of(names,
+                               [&](const std::string& name) { return !keys.insert(mergeKey(name)).second; });
 }
 
 std::vector<std::int32_t> categoryIndices(std::span<const std::string> words,

@@ -10,7 +10,7 @@
 
 namespace rondo {
 
-/// Equal for texts that differ only in case, Unicode composition or a final full stop.
+/// Equal for texts that differ only in case, character width, Unicode composition or a final full stop.
 std::string foldedSpelling(std::string_view text);
 
 /// True for the empty text, and for "NA", "?" and the like. "None" and "-" are ordinary categories.
@@ -30,6 +30,9 @@ struct CategoryRules {
     bool dropMissing = true;     ///< words for which meansMissing() holds are not categories
 };
 Categories categoriesOf(std::span<const TableColumn* const> columns, const CategoryRules& rules);
+
+/// True if categoriesOf() would merge two of these names.
+bool hasMergeableSpellings(std::span<const std::string> names);
 
 inline constexpr std::int32_t kMissingCategory = -1, kUnknownCategory = -2;
 /// The index in `categories` of each word, matched exactly or else by foldedSpelling(). Empty words, and

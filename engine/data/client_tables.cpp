@@ -2,45 +2,35 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/algorithm/string/split.hpp>
 #include <filesystem>
 
 #include "engine/base/typed_input.h"
-#include "engine/base/user_path.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/data_memory.h"
-#include "engine/data/file_tree.h"
 #include "engine/data/row_reader.h"
 
 namespace rondo {
 
 namespace {
 
-void addTablesIn(const std::string& folder, bool withSubfolders, std::vector<std::string>& tables) {
-    const auto entries = filesOnDisk()->list(folder);
-    if (!entries) return;
-    for (const FileTree::Entry& entry : *entries) {
-        if (entry.name.starts_with('.') || entry.name.starts_with("~$") || entry.name == "__MACOSX") continue;
-        if (entry.isFolder && withSubfolders) addTablesIn(entry.path, false, tables);
-        const std::string ending = std::filesystem::path(entry.name).extension().string();
-        if (hasNameAmong(std::filesystem::path(entry.name).stem().string(),
-                         {"readme", "license", "licence", "notes"}))
-            continue;
-        // A workbook is listed so that it is refused by name, instead of its client being left out.
-        if (entry.isRegularFile &&
-            std::ranges::any_of(std::array{".csv", ".tsv", ".tab", ".arff", ".data", ".dat", ".txt", ".xlsx"},
-                                [&](const char* known) { return sameName(ending, known); }))
-            tables.push_back(entry.path);
-    }
+std::vector<ClientFile> tableFilesIn(const std::string& folder) {
+    // A workbook is listed so that it is refused by name, instead of its client being left out.
+    constexpr std::array<std::string_view, 8> kEndings{".csv",  ".tsv", ".tab", ".arff",
+                                                       ".data", ".dat", ".txt", ".xlsx"};
+    return clientFilesIn(folder, kEndings);
 }
 
-bool namesTrainOrTest(const std::string& path) {
-    std::vector<std::string> words;
-    boost::split(words, path,
-                 [](char c) { return std::string_view("/._- ").find(c) != std::string_view::npos; });
-    return std::ranges::any_of(words, [](const std::string& word) {
-        return hasNameAmong(word, {"train", "training", "test", "testing", "validation"});
-    });
+bool hasTestFiles(const std::vector<ClientFile>& files) {
+    return std::ranges::count(files, ClientFile::Role::Test, &ClientFile::role) > 0;
+}
+
+std::vector<ClientFile> filesToJoin(const TableFile& folder) {
+    std::vector<ClientFile> files = tableFilesIn(folder.path);
+    const bool forTest = folder.setting == "data.test_path";
+    if (const std::string why = whyNoClients(files); !why.empty() && !forTest) folder.refuse(why);
+    const auto role = forTest && hasTestFiles(files) ? ClientFile::Role::Test : ClientFile::Role::Train;
+    std::erase_if(files, [role](const ClientFile& file) { return file.role != role; });
+    return files;
 }
 
 /// Where `file` has each of the first table's columns. It must have no others.
@@ -71,10 +61,10 @@ std::string joinedHeader(const std::vector<ColumnSchema>& columns) {
     return names + client + '\n';
 }
 
-void refuseOversizedTables(const TableFile& folder, const std::vector<std::string>& paths) {
+void refuseOversizedTables(const TableFile& folder, const std::vector<ClientFile>& files) {
     std::uint64_t bytes = 0;
-    for (const std::string& path : paths)
-        if (std::error_code unknown; const auto size = std::filesystem::file_size(path, unknown))
+    for (const ClientFile& file : files)
+        if (std::error_code unknown; const auto size = std::filesystem::file_size(file.path, unknown))
             bytes += unknown ? 0 : size;
     if (bytes > kMaxTableBytes)
         folder.refuse("has more than " + std::to_string(kMaxTableBytes / 1'000'000'000) +
@@ -86,9 +76,17 @@ void refuseOversizedTables(const TableFile& folder, const std::vector<std::strin
 
 std::vector<std::string> clientTablesIn(const std::string& folder) {
     std::vector<std::string> tables;
-    if (!folder.empty()) addTablesIn(resolvedPath(folder), true, tables);
-    std::ranges::sort(tables);
+    for (ClientFile& file : tableFilesIn(folder)) tables.push_back(std::move(file.path));
     return tables;
+}
+
+CsvData withClientTests(CsvData data) {
+    if (data.testPath.empty() && hasTestFiles(tableFilesIn(data.path))) data.testPath = data.path;
+    return data;
+}
+
+std::string noteOnUnusedTables(const std::string& folder) {
+    return noteOnUnusedFiles(tableFilesIn(folder));
 }
 
 void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& cells,
@@ -112,19 +110,14 @@ void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& ce
 TableFile openClientTables(const std::string& setting, const std::string& folder, HeaderRow header,
                            const LoadWatch& watch) {
     TableFile joined{setting, folder, Table(std::string())};
-    const std::vector<std::string> paths = clientTablesIn(folder);
-    refuseOversizedTables(joined, paths);
+    const std::vector<ClientFile> files = filesToJoin(joined);
+    refuseOversizedTables(joined, files);
     std::vector<ColumnSchema> columns;
     std::string text = "sep=,\n";
     std::size_t nextLine = 2;
     bool hasHeader = false;
-    for (const std::string& path : paths) {
-        const auto relative = std::filesystem::path(path).lexically_relative(resolvedPath(folder));
-        if (namesTrainOrTest(relative.string()))
-            joined.refuse(relative.string() +
-                          " looks like part of a train/test split, but a folder is read as the tables of "
-                          "several clients. Give the parts separately, in data.path and data.test_path");
-        const TableFile file = openTable(setting, path, header, SIZE_MAX, watch.part(0, 0), columns);
+    for (const ClientFile& source : files) {
+        const TableFile file = openTable(setting, source.path, header, SIZE_MAX, watch.part(0, 0), columns);
         if (joined.parts.empty()) {
             for (const Table::Column& column : file.table.columns())
                 columns.push_back({column.name, static_cast<std::int64_t>(column.place)});
@@ -132,14 +125,13 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
             text += hasHeader ? joinedHeader(columns) : "\n";
             ++nextLine;
         }
-        TableFile::Part& part = joined.parts.emplace_back(TableFile::Part{relative.string(), nextLine});
+        TableFile::Part& part = joined.parts.emplace_back(TableFile::Part{source.name, nextLine});
         const std::string& first = joined.parts.front().name;
         if (file.table.hasHeader() != hasHeader)
             file.refuse((hasHeader ? "has no header, unlike " : "has a header, unlike ") + first +
                         ", so their columns cannot be matched; give both a header");
         const std::vector<std::size_t> places = matchingColumns(file, columns, first);
-        const std::string client =
-            (relative.has_parent_path() ? relative.parent_path() : relative.stem()).string();
+        const std::string& client = source.client.empty() ? source.name : source.client;
         try {
             const std::string rows =
                 file.table.asCsv(quotedCell(plainCell(client, SIZE_MAX)), places, watch.part(0, 0));

@@ -3,11 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "engine/data/client_files.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/table_file.h"
-
-// A folder of tables holds the data of several clients: east.csv belongs to the client "east", and so do the
-// tables in a subfolder east/.
 
 namespace rondo {
 
@@ -17,8 +15,14 @@ inline constexpr std::string_view kFromFileNames = "from the file names";
 /// Sorted by path; empty if `folder` is not a folder, or has no table.
 std::vector<std::string> clientTablesIn(const std::string& folder);
 
-/// Joins the tables into one, whose last column names each row's client. Columns match by name, and each
-/// file may have its own separator, encoding and decimal mark. Throws BadInput.
+/// `data` with its folder as the test path too, if the clients' test tables are in that folder.
+CsvData withClientTests(CsvData data);
+/// See noteOnUnusedFiles().
+std::string noteOnUnusedTables(const std::string& folder);
+
+/// Joins the training tables, or the test tables for the setting data.test_path, into one, whose last column
+/// names each row's client. Columns match by name, and each file may have its own separator, encoding and
+/// decimal mark. Throws BadInput.
 TableFile openClientTables(const std::string& setting, const std::string& folder, HeaderRow header,
                            const LoadWatch& watch);
 

@@ -103,10 +103,14 @@ DataSchema summarised(const TableReading& reading, const CsvData& data, double t
         schema.summary += " The column " + plainCell(schema.columns[*client].title()) + " defines " +
                           counted(schema.columns[*client].categories.size(), "client") + ".";
     const std::int64_t test = estimate(reading.rows().test.size());
-    schema.summary +=
-        data.testPath.empty()
-            ? " " + counted(test, "row") + (test == 1 ? " is" : " are") + " held out for testing."
-            : " The test rows come from " + std::filesystem::path(data.testPath).filename().string() + ".";
+    if (!data.testPath.empty())
+        schema.summary +=
+            " The test rows come from " + std::filesystem::path(data.testPath).filename().string() + ".";
+    else if (withClientTests(data).testPath.empty())
+        schema.summary +=
+            " " + counted(test, "row") + (test == 1 ? " is" : " are") + " held out for testing.";
+    else
+        schema.summary += " Its test files have " + counted(test, "row") + ".";
     return schema;
 }
 

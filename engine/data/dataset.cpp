@@ -7,6 +7,8 @@
 #include <cstring>
 #include <numeric>
 
+#include "engine/data/repeated_samples.h"
+
 namespace rondo {
 
 namespace {
@@ -61,44 +63,6 @@ Background backgroundOf(const Samples& images) {
     return 20 * light <= count ? Background::Dark : Background::Mixed;
 }
 
-/// Warns if the test samples repeat training samples much more often than those repeat each other, which is
-/// normal for a few categorical features.
-void warnOfTestOverlap(Dataset& data) {
-    const auto hashOf = [](const Samples& samples, std::int64_t index) {
-        const auto bytes = samples.pixels.empty() ? std::as_bytes(std::span(samples.values))
-                                                  : std::as_bytes(std::span(samples.pixels));
-        const std::size_t size = bytes.size() / static_cast<std::size_t>(samples.size());
-        return std::hash<std::string_view>()(
-            {reinterpret_cast<const char*>(bytes.data()) + static_cast<std::size_t>(index) * size, size});
-    };
-    constexpr std::int64_t kMinSamples = 10;
-    if (data.train.size() < kMinSamples || data.test.size() < kMinSamples || data.train.shape.isSequence())
-        return;
-    std::vector<std::size_t> hashes;
-    hashes.reserve(static_cast<std::size_t>(data.train.size()));
-    for (std::int64_t i = 0; i < data.train.size(); ++i) hashes.push_back(hashOf(data.train, i));
-    std::ranges::sort(hashes);
-    std::int64_t inTrain = 0, inTest = 0;
-    for (std::size_t i = 0; i < hashes.size(); ++i)
-        inTrain +=
-            (i > 0 && hashes[i - 1] == hashes[i]) || (i + 1 < hashes.size() && hashes[i + 1] == hashes[i])
-                ? 1
-                : 0;
-    for (std::int64_t i = 0; i < data.test.size(); ++i)
-        inTest += std::ranges::binary_search(hashes, hashOf(data.test, i)) ? 1 : 0;
-    const auto fraction = [](std::int64_t part, const Samples& all) {
-        return static_cast<double>(part) / static_cast<double>(all.size());
-    };
-    // The second term allows for chance in a small test set.
-    if (fraction(inTest, data.test) >
-        fraction(inTrain, data.train) + 0.2 + 1 / std::sqrt(static_cast<double>(data.test.size())))
-        data.schema.warnings.push_back(
-            std::to_string(inTest) + " of the " + std::to_string(data.test.size()) +
-            " test samples are also training samples, so the test accuracy is too optimistic" +
-            (data.schema.fromTestRows ? ". ε does not cover them, because test samples are treated as public"
-                                      : ""));
-}
-
 /// From the test set, which is public even under differential privacy.
 std::optional<MajorityBaseline> majorityOf(const Samples& test) {
     std::vector<std::int64_t> counts(static_cast<std::size_t>(test.shape.classes));
@@ -125,6 +89,7 @@ void completeSchema(Dataset& data, bool fromFiles) {
     }
     if (!fromFiles) return;
     warnOfTestOverlap(data);
+    warnOfCopiedClients(data);
     schema.majority = majorityOf(data.test);
     std::array<char, 33> digits{};
     std::snprintf(digits.data(), digits.size(), "%016llx%016llx",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <utility>
 
 #include "engine/base/random.h"
 #include "engine/base/result.h"
@@ -34,6 +35,35 @@ SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64
     const auto others = drawn.begin() + heldBack;
     const std::int64_t left = samples - heldBack;
     return {{others, others + (train > 0 ? std::min(train, left) : left)}, {drawn.begin(), others}};
+}
+
+void keepOneRowPerClient(SampleChoice& choice, std::size_t clients,
+                         FunctionRef<std::size_t(std::uint32_t)> clientOf) {
+    std::vector<std::size_t> counts(clients);
+    for (const std::uint32_t row : choice.train) ++counts[clientOf(row)];
+    auto spare = choice.train.begin();
+    SampleNumbers test, added;
+    for (std::uint32_t row : choice.test) {
+        if (counts[clientOf(row)] > 0) {
+            test.push_back(row);
+            continue;
+        }
+        ++counts[clientOf(row)];
+        spare = std::find_if(spare, choice.train.end(),
+                             [&](std::uint32_t own) { return counts[clientOf(own)] > 1; });
+        if (spare == choice.train.end()) {
+            added.push_back(row);
+            continue;
+        }
+        --counts[clientOf(*spare)];
+        test.push_back(std::exchange(*spare, row));
+    }
+    if (test.empty())
+        throw BadInput(Problem{"split.column",
+                               "every client has a single row, so none can be held out for testing; "
+                               "set data.test_path or choose another column"});
+    choice.train.insert(choice.train.end(), added.begin(), added.end());
+    choice.test = std::move(test);
 }
 
 SampleNumbers drawFromBlocks(std::size_t samples, double fraction, std::uint64_t seed) {

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/functions.h"
+
 namespace rondo {
 
 // Data sets of people's own often have no test samples. Then the run's seed chooses some that are held back.
@@ -21,6 +23,11 @@ struct SampleChoice {
 /// Draws `heldBack` samples for the test, and of the others at most `train`; 0 = all. All are in random
 /// order, since people's sets are often sorted by label.
 SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64_t train, std::uint64_t seed);
+
+/// Exchanges rows so that every client keeps a training row, even a user with a single row. `clientOf` maps a
+/// row to a number below `clients`.
+void keepOneRowPerClient(SampleChoice& choice, std::size_t clients,
+                         FunctionRef<std::size_t(std::uint32_t)> clientOf);
 
 /// Holds out a `fraction` of `samples`, one from each block of about 1 / fraction, and never all of them.
 /// Appending samples does not change which of the earlier ones are held out.

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "engine/base/typed_input.h"
+#include "engine/data/categories.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/pixel_guess.h"
 #include "engine/data/table_rows.h"
@@ -102,6 +103,10 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
     if (!table) return data;
     const TableFile file = openAsReleased(*table);
     const std::vector<Table::Column>& surveyed = file.table.columns();
+    for (const ColumnSchema& saved : schema.columns)
+        if (hasMergeableSpellings(saved.role == ColumnRole::Label ? schema.classes : saved.categories) &&
+            saved.role != ColumnRole::Client)
+            table->categorical.push_back("column " + std::to_string(saved.position));
     const auto label = std::ranges::find(schema.columns, ColumnRole::Label, &ColumnSchema::role);
     if (!table->label.empty() || label == schema.columns.end() || surveyed.size() != schema.columns.size())
         return data;

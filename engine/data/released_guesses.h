@@ -9,9 +9,10 @@ namespace rondo {
 /// receives the inputs it was trained on. Throws BadInput if the table cannot be read.
 CsvData withReleasedGuesses(CsvData data);
 
-/// Rondo 0.2 chose another label in some tables, and read lines of types as rows. This returns `data` with
-/// the overrides that reproduce the header, label and column types in a saved model's schema. Other kinds of
-/// data are returned unchanged. Throws BadInput if the table cannot be read.
+/// Rondo 0.2 chose another label in some tables, and read lines of types as rows, and releases up to 0.5 kept
+/// full-width spellings apart. This returns `data` with the overrides that reproduce the header, label and
+/// column types in a saved model's schema. Other kinds of data are returned unchanged. Throws BadInput if the
+/// table cannot be read.
 DataSpec withGuessesOf(const DataSchema& schema, DataSpec data);
 
 /// Earlier releases shuffled the private rows of all clients together. This returns `data` so that it is read

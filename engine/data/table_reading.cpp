@@ -19,36 +19,6 @@ namespace rondo {
 
 namespace {
 
-/// Exchanges rows so that every client keeps a training row, even a user with a single row. `clientOf` maps a
-/// row to a number below `clients`.
-void keepOneRowPerClient(SampleChoice& choice, std::size_t clients, const auto& clientOf) {
-    std::vector<std::size_t> counts(clients);
-    for (const std::uint32_t row : choice.train) ++counts[clientOf(row)];
-    auto spare = choice.train.begin();
-    SampleNumbers test, added;
-    for (std::uint32_t row : choice.test) {
-        if (counts[clientOf(row)] > 0) {
-            test.push_back(row);
-            continue;
-        }
-        ++counts[clientOf(row)];
-        spare = std::find_if(spare, choice.train.end(),
-                             [&](std::uint32_t own) { return counts[clientOf(own)] > 1; });
-        if (spare == choice.train.end()) {
-            added.push_back(row);
-            continue;
-        }
-        --counts[clientOf(*spare)];
-        test.push_back(std::exchange(*spare, row));
-    }
-    if (test.empty())
-        throw BadInput(Problem{"split.column",
-                               "every client has a single row, so none can be held out for testing; "
-                               "set data.test_path or choose another column"});
-    choice.train.insert(choice.train.end(), added.begin(), added.end());
-    choice.test = std::move(test);
-}
-
 /// Holds out a fraction of each client's rows. The draw depends only on the client's name and row count.
 SampleNumbers holdOutByClient(const TableColumn& clients, double fraction, std::uint64_t seed) {
     std::vector<SampleNumbers> rowsOf(clients.words.size());
@@ -140,7 +110,7 @@ void noteSkippedLines(DataSchema& schema, const TableFile& file) {
 }  // namespace
 
 TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t seed, const LoadWatch& watch)
-    : data_(data), seed_(seed) {
+    : data_(withClientTests(data)), seed_(seed) {
     schema_.fromTestRows = data.use.privateRows;
     const ColumnChoices choices = open(most, watch.part(0, 0.5));
     guessColumns(choices, watch.part(0.5, 0.95));
@@ -181,6 +151,8 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
     schema_.rowsByClient = client_ && data_.use.privateRows && !data_.use.pooledRows && data_.train == 0 &&
                            (data_.test < 1 || !data_.testPath.empty());
     noteSkippedLines(schema_, file);
+    if (std::string note = noteOnUnusedTables(data_.path); !note.empty())
+        schema_.notes.push_back(std::move(note));
     if (!data_.testPath.empty()) {
         test_ = std::make_unique<TableRows>(openTable("data.test_path", data_.testPath, data_.header, most,
                                                       watch.part(0.8, 1), schema_.columns, data_.keepTotals),
@@ -212,7 +184,8 @@ SampleNumbers TableReading::holdOutPrivateRows(const Table& table, const LoadWat
     if (schema_.rowsByClient)
         if (SampleNumbers test = holdOutByClient(clients, data_.test, seed_); !test.empty()) return test;
     schema_.rowsByClient = false;
-    keepOneRowPerClient(pooled, clients.words.size(), [&](std::uint32_t row) { return clients.codes[row]; });
+    keepOneRowPerClient(pooled, clients.words.size(),
+                        [&](std::uint32_t row) { return std::size_t{clients.codes[row]}; });
     return pooled.test;
 }
 

@@ -347,7 +347,7 @@ class DryServer final : public Server {
     void answer(FunctionRef<void(Communicator&)> send) override { await(send); }
     void decompress(double flops) override { world_.compress(rank_, flops); }
     double learningRate(std::int64_t) const override { return 0; }
-    void update(std::span<const float>, std::int64_t, double) override {
+    void update(std::span<const float>, std::span<const float>, std::int64_t, double) override {
         world_.compute(rank_, world_.costs.update(rank_) / servers(), Phase::Update);
     }
 

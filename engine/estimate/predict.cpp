@@ -55,7 +55,7 @@ class StepModel {
           costs_(spec, model),
           buckets_(planBuckets(model, spec.algorithm)),
           cost_(traits_.sharding ? zeroStepCost(spec, model)
-                                 : stepCostOf(spec, buckets_, RunningStatistics(model).size())) {}
+                                 : stepCostOf(spec, buckets_, RunningStatistics(model))) {}
 
     std::span<const BucketRange> buckets() const { return buckets_; }
     const StepCost& cost() const { return cost_; }

@@ -51,9 +51,8 @@ StageTimes timesWithSums(const RunSpec& spec, const ModelPlan& model, const Stag
             times.updates[stage] += compressedSeconds(spec.compression, bucket, replicas) +
                                     secondsOf(costs.compression(rank, flops));
         }
-        if (traffic.compresses()) continue;
-        for (const FloatRange& range : traffic.trainable(static_cast<int>(stage)))
-            times.updates[stage] += ring(range.size(), plan.mesh.data);
+        for (const std::int64_t size : traffic.uncompressed(static_cast<int>(stage)))
+            times.updates[stage] += ring(size, plan.mesh.data);
     }
     return times;
 }

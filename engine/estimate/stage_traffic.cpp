@@ -4,6 +4,7 @@
 #include "engine/algorithms/pipeline/stage_buckets.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/model/running_statistics.h"
 
 namespace rondo {
 
@@ -22,12 +23,25 @@ StageTraffic::Exchanges StageTraffic::exchangesOf(const ModelPlan& model, int fr
         traffic.cutElements = model.layers[static_cast<std::size_t>(range.end - 1)].outputElements();
     }
     for (int stage = 0; stage < plan_.mesh.pipeline; ++stage) {
-        exchanges.trainable.push_back(learningRanges(partsOf(model, plan_, {0, stage, 0}), frozenLayers));
+        const std::vector<ModelPart> parts = partsOf(model, plan_, {0, stage, 0});
+        exchanges.trainable.push_back(learningRanges(parts, frozenLayers));
+        exchanges.statistics.push_back(RunningStatistics(parts).size());
         std::vector<BucketRange>& buckets = exchanges.compressed.emplace_back();
         if (compresses()) buckets = stageBuckets(model, plan_, stage);
         std::erase_if(buckets, [&](const BucketRange& bucket) { return bucket.completedBy < frozenLayers; });
     }
     return exchanges;
+}
+
+std::vector<std::int64_t> StageTraffic::uncompressed(int stage, Step step) const {
+    std::vector<std::int64_t> sizes;
+    if (!compresses()) {
+        for (const FloatRange& range : trainable(stage, step)) sizes.push_back(range.size());
+    } else if (const std::int64_t size = exchangesAt(step).statistics[static_cast<std::size_t>(stage)];
+               size > 0) {
+        sizes.push_back(size);
+    }
+    return sizes;
 }
 
 /// Calls `each` with the size of every tensor-parallel all-reduce of a stage in a step.
@@ -62,9 +76,8 @@ std::int64_t StageTraffic::bytesSent(Step step, Rank rank, std::int64_t samples)
     const int updates = plan_.updatesEachMicroBatch() ? plan_.microBatches() : 1;
     for (const BucketRange& bucket : compressed(place.stage, step))
         bytes += updates * compressedBytesSent(compression_, bucket, Rank{place.data}, mesh.data);
-    if (compresses()) return bytes;
-    for (const FloatRange& range : trainable(place.stage, step))
-        bytes += updates * rondo::bytesSent(Collective::Ring, range.size(), Rank{place.data}, mesh.data, 0);
+    for (const std::int64_t size : uncompressed(place.stage, step))
+        bytes += updates * rondo::bytesSent(Collective::Ring, size, Rank{place.data}, mesh.data, 0);
     return bytes;
 }
 
@@ -76,13 +89,13 @@ std::int64_t StageTraffic::messages(Step step) const {
         if (plan_.schedule.sendsAfter(part)) crossings += part < plan_.scheduleAt(step).frozenParts ? 1 : 2;
     for (int stage = 0; stage < mesh.pipeline; ++stage) {
         eachSum(step, stage, 0, [&](std::int64_t) { ++sums; });
-        exchanged += compresses() ? std::ssize(compressed(stage, step)) : std::ssize(trainable(stage, step));
+        if (compresses())
+            exchanged += std::ssize(compressed(stage, step)) * compressedMessages(compression_, mesh.data);
+        exchanged += std::ssize(uncompressed(stage, step)) * messagesOf(Collective::Ring, mesh.data, 0);
     }
     const std::int64_t updates = plan_.updatesEachMicroBatch() ? m : 1;
-    const std::int64_t perExchange = compresses() ? compressedMessages(compression_, mesh.data)
-                                                  : messagesOf(Collective::Ring, mesh.data, 0);
     return mesh.data * (crossings * m * mesh.tensor + sums * messagesOf(Collective::Ring, mesh.tensor, 0)) +
-           updates * exchanged * mesh.tensor * perExchange;
+           updates * exchanged * mesh.tensor;
 }
 
 }  // namespace rondo

@@ -22,6 +22,9 @@ class StageTraffic {
     const Part& ofPart(int part, Step step = Step{0}) const {
         return exchangesAt(step).parts[static_cast<std::size_t>(part)];
     }
+    /// The sizes of the uncompressed all-reduces between a stage's replicas: its gradients or, if those are
+    /// compressed, its running statistics.
+    std::vector<std::int64_t> uncompressed(int stage, Step step = Step{0}) const;
     /// The gradients that each tensor rank of a stage all-reduces with its replicas.
     const std::vector<FloatRange>& trainable(int stage, Step step = Step{0}) const {
         return exchangesAt(step).trainable[static_cast<std::size_t>(stage)];
@@ -41,6 +44,7 @@ class StageTraffic {
         std::vector<Part> parts;
         std::vector<std::vector<FloatRange>> trainable;    ///< by stage
         std::vector<std::vector<BucketRange>> compressed;  ///< by stage
+        std::vector<std::int64_t> statistics;              ///< by stage
     };
     Exchanges exchangesOf(const ModelPlan& model, int frozenLayers) const;
     const Exchanges& exchangesAt(Step step) const { return plan_.frozenAt(step) ? frozen_ : unfrozen_; }

@@ -23,7 +23,8 @@ namespace {
 struct StepCostBuilder {
     const RunSpec& spec;
     const std::span<const BucketRange> buckets;
-    const std::int64_t statistics;
+    const RunningStatistics& slots;
+    const std::int64_t statistics = slots.size();
     const int n = static_cast<int>(spec.workers);
     const NetworkTerms network = networkTermsOf(spec.cluster, n);
     const std::int64_t elements = elementsOf(buckets);
@@ -74,7 +75,8 @@ struct StepCostBuilder {
         std::vector<std::int64_t> pushes, replies;
         for (int server = 0; server < servers; ++server) {
             const auto [begin, end] = chunkOf(elements, servers, server);
-            pushes.push_back(codec ? codec->bytesFor(end - begin) : (end - begin) * 4);
+            pushes.push_back(codec ? codec->bytesFor(end - begin) + slots.within({begin, end}).size() * 4
+                                   : (end - begin) * 4);
             replies.push_back((end - begin) * 4 * n);
         }
         const std::int64_t pushed = std::accumulate(pushes.begin(), pushes.end(), std::int64_t{0});
@@ -95,23 +97,24 @@ struct StepCostBuilder {
     StepCost operator()(const GossipAlgorithm& algorithm) const {
         const Graph graph = makeGraph(algorithm, n);
         const auto codec = makeCodec(spec.compression);
-        const std::int64_t message = codec ? codec->bytesFor(elements) : elements * 4;
+        const std::int64_t message = codec ? codec->bytesFor(elements) + statistics * 4 : elements * 4;
+        const int exchanges = codec && statistics > 0 ? 2 : 1;
         const auto size = static_cast<double>(message);
         const CodecFlops flops = messageFlops(spec.compression, elements);
         StepCost cost{.seconds = {0.0}, .codecFlops = flops.total() + graph.largestDegree() * flops.decode};
         for (int node = 0; node < n; ++node) {
             cost.bytesSent.push_back(message * graph.degree(node));
-            cost.messages += graph.degree(node);
+            cost.messages += std::int64_t{exchanges} * graph.degree(node);
             double busy = 0, latency = 0;
             for (const int other : graph.neighbours[static_cast<std::size_t>(node)]) {
                 const LinkTerms link = network.linkOf(node, other);
                 busy += size / link.bytesPerSecond;
                 latency = std::max(latency, link.latency);
             }
-            cost.seconds[0] = std::max(cost.seconds[0], busy + latency);
+            cost.seconds[0] = std::max(cost.seconds[0], busy + exchanges * latency);
         }
         if (const int degree = graph.largestDegree(); degree > 0 && !network.grouped())
-            cost.seconds[0] = network.link.latency + degree * size / network.link.bytesPerSecond;
+            cost.seconds[0] = exchanges * network.link.latency + degree * size / network.link.bytesPerSecond;
         return cost;
     }
 
@@ -134,7 +137,7 @@ struct StepCostBuilder {
     StepCost round() const {
         const std::int64_t updates = updatesPerRound(spec), cohort = chosenPerRound(*clientsOf(spec));
         const MaskTalk before = talkBefore(spec, cohort), after = talkAfter(spec, cohort);
-        const std::int64_t up = uploadBytes(spec, elements) + before.bytesUp + after.bytesUp;
+        const std::int64_t up = uploadBytes(spec, elements, statistics) + before.bytesUp + after.bytesUp;
         StepCost cost{.messages = updates * 2 * (messagesEachWay(spec) + before.twoWays + after.twoWays)};
         for (int rank = 0; rank < n; ++rank)
             cost.bytesSent.push_back(up * (updates / n + (rank < updates % n ? 1 : 0)));
@@ -257,7 +260,8 @@ struct FormulaBuilder {
 
 }  // namespace
 
-StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets, std::int64_t statistics) {
+StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets,
+                    const RunningStatistics& statistics) {
     return std::visit(StepCostBuilder{spec, buckets, statistics}, spec.algorithm);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/model/bucket_plan.h"
+#include "engine/model/running_statistics.h"
 #include "engine/spec/run_spec.h"
 
 namespace rondo {
@@ -25,8 +26,9 @@ struct StepCost {
 };
 
 /// For data-parallel and federated training. StageTraffic does the same for model parallelism. `statistics`
-/// is the number of running statistics of batch normalisation.
-StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets, std::int64_t statistics);
+/// are never compressed.
+StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets,
+                    const RunningStatistics& statistics);
 
 /// The communication time of a step as a formula, followed by its legend on a new line. Empty for a single
 /// worker, a graph without edges, serving, fair sharing and a server link. Reads no files.

@@ -24,6 +24,9 @@ struct LayerOutline {
     Problems problems;  ///< in the order of the texts; `where` names the text
 };
 
+/// The width of the linear layer that follows the listed ones.
+std::int64_t outputsOf(const LayersModel& model, const SampleShape& input);
+
 /// By the rules of planModel (model_plan.h), which throws these problems. Never throws.
 LayerOutline outlineOf(const LayersModel& model, const SampleShape& input);
 

@@ -15,6 +15,11 @@ LearningRates::LearningRates(const RunSpec& spec, std::int64_t plannedSteps)
 double LearningRates::factor(std::int64_t step) const {
     const std::int64_t warmup = schedule_.warmupSteps;
     if (step < warmup) return static_cast<double>(step + 1) / static_cast<double>(warmup);
+    if (schedule_.kind == RateSchedule::Step && !schedule_.milestones.empty()) {
+        const auto passed = std::ranges::count_if(
+            schedule_.milestones, [step](std::int64_t milestone) { return milestone <= step; });
+        return std::pow(schedule_.decayFactor, static_cast<double>(passed));
+    }
     if (schedule_.kind == RateSchedule::Constant || decaySteps_ <= 0) return 1;
     if (schedule_.kind == RateSchedule::Step) {
         const std::int64_t decays = (step - warmup) / decaySteps_;

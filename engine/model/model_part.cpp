@@ -73,7 +73,9 @@ class Sharer {
                std::ranges::all_of(op.before, [](const FixedPlan& fixed) {
                    return fixed.kind == Fixed::Relu || fixed.kind == Fixed::Gelu ||
                           fixed.kind == Fixed::Attention || fixed.kind == Fixed::Tanh ||
-                          fixed.kind == Fixed::Sigmoid || fixed.kind == Fixed::Dropout;
+                          fixed.kind == Fixed::Sigmoid || fixed.kind == Fixed::Dropout ||
+                          fixed.kind == Fixed::LeakyRelu || fixed.kind == Fixed::Relu6 ||
+                          fixed.kind == Fixed::Silu;
                });
     }
     static bool isBetween(const OpPlan& op) {

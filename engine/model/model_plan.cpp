@@ -169,8 +169,9 @@ class Planner {
         pending_.before.push_back(fixed);
         if (fixed.kind == Fixed::Flatten) return;  // another view of the same floats
         if (fixed.kind == Fixed::Pool || fixed.kind == Fixed::AdaptivePool)
-            picture(channels_, fixed.pooled(height_), fixed.pooled(width_));
-        if (fixed.kind == Fixed::Mean) picture(channels_, 1, 1);
+            picture(channels_, fixed.pooled({height_, width_}));
+        if (fixed.kind == Fixed::Mean) picture(channels_, 1);
+        if (fixed.kind == Fixed::TwoLogits) features_ = 2;
         pending_.keptElements += elements();
     }
 
@@ -212,14 +213,12 @@ class Planner {
 
     void convolution(const std::string& name, const ConvPlan& c) {
         pending_.kind = c;
-        pending_.tensors = {{name + ".weight", {c.outChannels, c.inChannels, c.kernel, c.kernel}}};
+        const std::int64_t inputs = c.inChannels / c.groups;
+        pending_.tensors = {{name + ".weight", {c.outChannels, inputs, c.kernel.height, c.kernel.width}}};
         if (c.bias) pending_.tensors.push_back({name + ".bias", {c.outChannels}});
-        const auto side = [&c](std::int64_t length) {
-            return (length + 2 * c.padding - c.kernel) / c.stride + 1;
-        };
-        picture(c.outChannels, side(height_), side(width_));
+        picture(c.outChannels, c.convolved({height_, width_}));
         finish(2.0 * static_cast<double>(height_ * width_) *
-               static_cast<double>(c.outChannels * c.inChannels * c.kernel * c.kernel));
+               static_cast<double>(c.outChannels * inputs * c.kernel.area()));
     }
 
     void embedding(std::int64_t width) {
@@ -327,6 +326,11 @@ class Planner {
                        },
                        [&](const ReluWords&) { before(Fixed::Relu); },
                        [&](const GeluWords&) { before(Fixed::Gelu); },
+                       [&](const LeakyReluWords& words) {
+                           FixedPlan leaky(Fixed::LeakyRelu);
+                           leaky.slope = words.slope;
+                           before(leaky);
+                       },
                        [&](const NormWords& words) { listedNorm(layer, words.groups); },
                        [&](const FlattenWords&) { listedFlatten(); },
                        [&](const DropoutWords& words) { listedDropout(words); },
@@ -339,6 +343,13 @@ class Planner {
         nextListed("fc" + std::to_string(++linears_));
         if (height_ > 0) before(Fixed::Flatten);
         linear(owner_, words.width, words.bias);
+    }
+
+    void outputLayer(const LayersModel& model) {
+        listedLinear({outputsOf(model, plan_.input), model.outputBias});
+        if (features_ == plan_.input.classes) return;
+        before(Fixed::TwoLogits);
+        finish(0);
     }
 
     /// The "branch" of a residual block that has not ended yet.
@@ -400,6 +411,10 @@ class Planner {
                 return before(Fixed::Tanh);
             case LayerName::Sigmoid:
                 return before(Fixed::Sigmoid);
+            case LayerName::Relu6:
+                return before(Fixed::Relu6);
+            case LayerName::Silu:
+                return before(Fixed::Silu);
             case LayerName::BatchNorm:
                 return batchNorm(nextNormName());
             case LayerName::Branch:
@@ -425,7 +440,7 @@ class Planner {
             throw BadInput(listed.expected("at most one shortcut, between branch and add"));
         const std::vector<std::int64_t> input = std::exchange(block_->otherShape, shape());
         features_ = input[0];
-        if (input.size() == 3) picture(input[0], input[1], input[2]);
+        if (input.size() == 3) picture(input[0], {input[1], input[2]});
         pending_.swapsBranch = true;
         finish(0);
     }
@@ -452,7 +467,7 @@ class Planner {
     }
 
     void listedPool(const ListedLayer& listed, const PoolWords& words) {
-        requirePicture(listed, words.adaptive ? 1 : words.size, words.padding);
+        requirePicture(listed, words.adaptive ? Sides(1) : words.size, words.padding);
         // ReLU and maximum give the same bits in either order; behind the pool there are fewer values.
         const bool swaps =
             !words.average && !pending_.before.empty() && pending_.before.back().kind == Fixed::Relu;
@@ -469,10 +484,15 @@ class Planner {
     }
 
     void listedConvolution(const ListedLayer& listed, const ConvWords& words) {
-        const std::int64_t padding = words.same ? words.kernel / 2 : words.padding;
+        const Sides padding = words.actualPadding();
         requirePicture(listed, words.kernel, padding);
+        if (channels_ % words.groups != 0 || words.channels % words.groups != 0)
+            throw BadInput(listed.expected("a group count that divides both its " +
+                                           counted(channels_, "input channel") + " and its " +
+                                           counted(words.channels, "output channel")));
         nextListed("conv" + std::to_string(++convolutions_));
-        convolution(owner_, {channels_, words.channels, words.kernel, padding, words.stride, words.bias});
+        convolution(owner_, {channels_, words.channels, words.kernel, padding, words.stride, words.bias,
+                             words.groups});
         endListed(listed);
     }
 
@@ -484,12 +504,15 @@ class Planner {
         groupNorm(nextNormName(), groups);
     }
 
-    void requirePicture(const ListedLayer& listed, std::int64_t window, std::int64_t padding) const {
+    void requirePicture(const ListedLayer& listed, Sides window, Sides padding) const {
         requirePictureFor(listed);
-        if (const std::int64_t side = std::min(height_, width_) + 2 * padding; window > side)
-            throw BadInput(listed.expected("a size of at most " + std::to_string(side) +
-                                           ", because its input is " + std::to_string(height_) + "×" +
-                                           std::to_string(width_)));
+        const Sides padded(height_ + 2 * padding.height, width_ + 2 * padding.width);
+        if (window.height <= padded.height && window.width <= padded.width) return;
+        const std::string largest = window.isSquare()
+                                        ? std::to_string(std::min(padded.height, padded.width))
+                                        : std::to_string(padded.height) + "x" + std::to_string(padded.width);
+        throw BadInput(listed.expected("a size of at most " + largest + ", because its input is " +
+                                       std::to_string(height_) + "×" + std::to_string(width_)));
     }
 
     /// Completes the last layer, which this text describes. One that no computer could hold is refused.
@@ -523,11 +546,11 @@ class Planner {
             throw BadInput(Problem{"model.kind", "convolutions need image data; use logistic or mlp"});
     }
     std::int64_t elements() const { return positions_ * features_; }
-    void picture(std::int64_t channels, std::int64_t height, std::int64_t width) {
+    void picture(std::int64_t channels, Sides size) {
         channels_ = channels;
-        height_ = height;
-        width_ = width;
-        features_ = channels * height * width;
+        height_ = size.height;
+        width_ = size.width;
+        features_ = channels * size.area();
     }
     /// `flops` is the forward arithmetic of the part with parameters; each of its two gradients takes the
     /// same.
@@ -572,7 +595,7 @@ class ListedPlanner {
                                          " classes, so this is an extra layer";
         if (const ListedLayer* block = planner_.openBlock(); block && outline.problems.empty())
             outline.problems.push_back(block->expected("add at the end of this residual block"));
-        const auto classes = [&] { planner_.listedLinear({input.classes, model.outputBias}); };
+        const auto classes = [&] { planner_.outputLayer(model); };
         note(outline.layers.emplace_back(), true, classes);
     }
 
@@ -661,6 +684,10 @@ ModelPlan planModel(const ModelSpec& model, const SampleShape& input) {
                },
                model);
     return planner.take();
+}
+
+std::int64_t outputsOf(const LayersModel& model, const SampleShape& input) {
+    return model.output == OutputKind::Sigmoid && input.classes == 2 ? 1 : input.classes;
 }
 
 LayerOutline outlineOf(const LayersModel& model, const SampleShape& input) {

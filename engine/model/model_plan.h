@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/spec/run_spec.h"
+#include "engine/spec/sides.h"
 
 namespace rondo {
 
@@ -15,8 +16,12 @@ struct LinearPlan {
 };
 /// A convolution over a C×H×W picture.
 struct ConvPlan {
-    std::int64_t inChannels = 0, outChannels = 0, kernel = 0, padding = 0, stride = 1;
+    std::int64_t inChannels = 0, outChannels = 0;
+    Sides kernel = 0, padding = 0, stride = 1;
     bool bias = true;
+    std::int64_t groups = 1;
+
+    Sides convolved(Sides image) const { return afterWindow(image, kernel, stride, padding); }
 };
 /// Over the last dimension.
 struct LayerNormPlan {
@@ -46,7 +51,7 @@ struct PassPlan {};
 
 /// Operations without parameters. Pool: the maximum or average of each window. Attention: causal, from
 /// queries, keys and values side by side [B, T, 3·width] to [B, T, width]. Mean: of each channel of a
-/// picture.
+/// picture. TwoLogits: turns a single logit z into (0, z), whose softmax is (1 − σ(z), σ(z)).
 enum class Fixed {
     Pool,
     Relu,
@@ -58,20 +63,24 @@ enum class Fixed {
     Tanh,
     Sigmoid,
     Dropout,
-    Normalise
+    Normalise,
+    LeakyRelu,
+    Relu6,
+    Silu,
+    TwoLogits
 };
 struct FixedPlan {
     FixedPlan(Fixed operation) : kind(operation) {}
-    /// Windows of size × size points, one for every `stride` points.
-    static FixedPlan pool(std::int64_t size, std::int64_t stride) {
+    static FixedPlan pool(Sides size, Sides stride) {
         FixedPlan plan(Fixed::Pool);
         plan.size = size;
         plan.stride = stride;
         return plan;
     }
     Fixed kind;
-    std::int64_t size = 2, stride = 2, padding = 0;  ///< of Pool; AdaptivePool has size × size outputs
+    Sides size = 2, stride = 2, padding = 0;  ///< of Pool; for AdaptivePool, `size` is that of the output
     bool average = false;
+    double slope = 0;  ///< of LeakyRelu
     struct Dropout {
         double probability = 0;
         bool channels = false;
@@ -80,9 +89,8 @@ struct FixedPlan {
     } dropout;
     Normalisation normalisation;
 
-    /// The height or width of a pooling's output.
-    std::int64_t pooled(std::int64_t length) const {
-        return kind == Fixed::AdaptivePool ? size : (length + 2 * padding - size) / stride + 1;
+    Sides pooled(Sides image) const {
+        return kind == Fixed::AdaptivePool ? size : afterWindow(image, size, stride, padding);
     }
 };
 

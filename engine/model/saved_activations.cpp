@@ -57,9 +57,9 @@ class SavedTensorCounter {
         if (std::exchange(channelsLast_, channelsLast) != channelsLast && pixels > 1 && elements_ > pixels)
             produce(elements_);
     }
-    void slideWindow(std::int64_t size, std::int64_t stride, std::int64_t padding) {
-        height_ = (height_ + 2 * padding - size) / stride + 1;
-        width_ = (width_ + 2 * padding - size) / stride + 1;
+    void resize(Sides size) {
+        height_ = size.height;
+        width_ = size.width;
     }
 
     void apply(const FixedPlan& fixed, std::int64_t heads) {
@@ -75,15 +75,19 @@ class SavedTensorCounter {
             case Fixed::Relu:
                 produce(elements_);
                 return saveCurrent();
+            case Fixed::TwoLogits:
+                return produce(2);
             case Fixed::Gelu:
+            case Fixed::LeakyRelu:
+            case Fixed::Relu6:
+            case Fixed::Silu:
                 saveCurrent();
                 return produce(elements_);
             case Fixed::Pool:
             case Fixed::AdaptivePool:
                 // LibTorch computes a global average as a mean, which saves nothing.
-                if (fixed.kind == Fixed::Pool || !fixed.average || fixed.size > 1) saveCurrent();
-                height_ = fixed.pooled(height_);
-                width_ = fixed.pooled(width_);
+                if (fixed.kind == Fixed::Pool || !fixed.average || fixed.size != 1) saveCurrent();
+                resize(fixed.pooled({height_, width_}));
                 produce(channels * height_ * width_);
                 return save(fixed.average ? 0 : kIndex * elements_);
             case Fixed::Attention:  // queries, keys and values by head, and the softmax of the scores
@@ -108,7 +112,7 @@ class SavedTensorCounter {
                               [&](const ConvPlan& conv) {
                                   convertTo(true);
                                   saveCurrent();
-                                  slideWindow(conv.kernel, conv.stride, conv.padding);
+                                  resize(conv.convolved({height_, width_}));
                               },
                               [&](const LayerNormPlan&) {
                                   saveCurrent();

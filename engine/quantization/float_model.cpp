@@ -108,11 +108,15 @@ std::vector<WeightedLayer> fusedWeights(const ModelPlan& plan, std::span<const f
             }
             continue;
         }
-        for (std::size_t c = 0, perChannel = count / channels; c < channels; ++c)
-            toChannelsLast(shape, weights.subspan(at + c * perChannel, perChannel),
-                           std::span(layer.weights).subspan(c * perChannel, perChannel));
+        const std::size_t perChannel = count / channels, stored = channels - shape.zeroChannels;
+        for (std::size_t c = 0; c < stored; ++c)
+            toChannelsLast(
+                shape, weights.subspan(at + c * perChannel, perChannel),
+                std::span(layer.weights).subspan((shape.zeroChannels + c) * perChannel, perChannel));
         layer.biases.resize(channels);
-        if (shape.bias) std::ranges::copy(weights.subspan(at + count, channels), layer.biases.begin());
+        if (shape.bias)
+            std::ranges::copy(weights.subspan(at + stored * perChannel, stored),
+                              std::span(layer.biases).last(stored).begin());
         if (shape.batchNormOffset)
             foldBatchNorm(layer,
                           weights.subspan(static_cast<std::size_t>(*shape.batchNormOffset), 4 * channels));

@@ -29,6 +29,7 @@ class Fuser {
     }
 
     void add(const LayerPlan& layer, const OpPlan& op) {
+        if (!problems_.empty()) return;
         name_ = layer.name;
         if (op.opensBranch || op.closesBranch) return unsupported("a residual connection");
         for (const FixedPlan& fixed : op.before) apply(fixed);
@@ -66,7 +67,9 @@ class Fuser {
                 return addRelu();
             case Fixed::Pool:
                 if (fixed.average) return unsupported("average pooling");
-                return fixed.padding > 0 ? unsupported("padded pooling") : addPool(fixed.size, fixed.stride);
+                if (fixed.padding != 0) return unsupported("padded pooling");
+                if (!fixed.size.isSquare() || !fixed.stride.isSquare()) return unsupported("oblong pooling");
+                return addPool(fixed.size.height, fixed.stride.height);
             case Fixed::Normalise:
                 begin(current_).normalisesInput = true;
                 layers_.back().name = "normalise";
@@ -85,6 +88,16 @@ class Fuser {
                 return;
             case Fixed::Gelu:
                 return unsupported("GELU");
+            case Fixed::LeakyRelu:
+                return unsupported("LeakyReLU");
+            case Fixed::Relu6:
+                return unsupported("ReLU6");
+            case Fixed::Silu:
+                return unsupported("SiLU");
+            case Fixed::TwoLogits:
+                layers_.back().output = current_ = {1, 1, 2};
+                layers_.back().zeroChannels = 1;
+                return;
             case Fixed::Attention:
                 return unsupported("attention");
             case Fixed::Mean:
@@ -132,14 +145,15 @@ class Fuser {
     }
 
     void addConvolution(const ConvPlan& conv) {
-        if (conv.padding >= conv.kernel) return unsupported("a padding as wide as the kernel");
-        const auto side = [&](std::int64_t length) {
-            return (length + 2 * conv.padding - conv.kernel) / conv.stride + 1;
-        };
-        FusedLayer& layer = begin({side(current_.height), side(current_.width), conv.outChannels});
-        layer.kernel = conv.kernel;
-        layer.padding = conv.padding;
-        layer.stride = conv.stride;
+        if (conv.groups > 1) unsupported("a grouped convolution");
+        if (!conv.kernel.isSquare() || !conv.stride.isSquare() || !conv.padding.isSquare())
+            unsupported("an oblong convolution");
+        if (conv.padding.height >= conv.kernel.height) unsupported("a padding as wide as the kernel");
+        const Sides size = conv.convolved({current_.height, current_.width});
+        FusedLayer& layer = begin({size.height, size.width, conv.outChannels});
+        layer.kernel = conv.kernel.height;
+        layer.padding = conv.padding.height;
+        layer.stride = conv.stride.height;
         layer.bias = conv.bias;
     }
 

@@ -30,6 +30,7 @@ struct FusedLayer {
     // Offsets into the model's flat parameter vector.
     std::int64_t weightOffset = 0;
     bool bias = true;
+    std::size_t zeroChannels = 0;  ///< the first output channels, which the model does not store
     std::optional<std::int64_t> batchNormOffset = {};
     FeatureMapShape flattened = {};  ///< a linear layer's input shape before it was flattened in CHW order
 

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <bitset>
+#include <cmath>
+
+#include "engine/data/column_guess.h"
 
 namespace rondo {
 
@@ -43,7 +46,49 @@ ClientScore weightedByLabels(std::span<const std::int64_t> samples, const Sample
     return score;
 }
 
+/// Agresti and Caffo's estimate, which stays positive at accuracies of 0 and 1.
+double errorOfDifference(double one, double other, std::int64_t samples) {
+    const auto count = static_cast<double>(samples);
+    const auto variance = [count](double accuracy) {
+        const double adjusted = (accuracy * count + 1) / (count + 2);
+        return adjusted * (1 - adjusted) / (count + 2);
+    };
+    return std::sqrt(variance(one) + variance(other));
+}
+
 }  // namespace
+
+std::string describeGains(const Report& report) {
+    constexpr std::size_t kMaxNamed = 3;
+    const bool isNamed = std::holds_alternative<ColumnSplit>(report.spec.split);
+    std::vector<std::pair<double, std::string>> clear;
+    std::vector<std::string> undecided;
+    for (const ClientScore& score : report.clientScores) {
+        if (!score.aloneAccuracy || !score.testAccuracy) continue;
+        const double gain = *score.testAccuracy - *score.aloneAccuracy;
+        std::string name = isNamed ? score.name : "client " + score.name;
+        if (std::abs(gain) >
+            2 * errorOfDifference(*score.testAccuracy, *score.aloneAccuracy, score.testSamples))
+            clear.emplace_back(gain, std::move(name));
+        else
+            undecided.push_back(std::move(name));
+    }
+    if (clear.empty())
+        return undecided.empty() ? ""
+                                 : "No client clearly gains or loses by federating: every difference from "
+                                   "training alone could be chance.";
+    std::ranges::stable_sort(clear, std::greater(), [](const auto& one) { return std::abs(one.first); });
+    std::vector<std::string> winners, losers;
+    for (const auto& [gain, name] : clear) (gain > 0 ? winners : losers).push_back(name);
+    std::string text;
+    if (!winners.empty())
+        text += "Federating beats training alone for " + listOfNames(winners, kMaxNamed) + ". ";
+    if (!losers.empty()) text += "Training alone is better for " + listOfNames(losers, kMaxNamed) + ". ";
+    if (!undecided.empty())
+        text += "For " + listOfNames(undecided, kMaxNamed) + ", the difference could be chance. ";
+    text.pop_back();
+    return text;
+}
 
 void scoreClients(Report& report, const Dataset& data, const ClientSplit& split,
                   std::span<const std::uint8_t> predicted) {

@@ -15,4 +15,8 @@ namespace rondo {
 void scoreClients(Report& report, const Dataset& data, const ClientSplit& split,
                   std::span<const std::uint8_t> predicted);
 
+/// Names the clients for which the federated model beats training alone, and those for which it loses. A
+/// difference counts if it exceeds twice its standard error. Empty without baselines.
+std::string describeGains(const Report& report);
+
 }  // namespace rondo

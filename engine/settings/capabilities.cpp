@@ -46,6 +46,40 @@ bool usesUsualLayers(const RunSpec& run) {
            });
 }
 
+bool usesMobileLayers(const RunSpec& run) {
+    const auto* model = std::get_if<LayersModel>(&run.model);
+    return model && (model->output != OutputKind::Softmax ||
+                     std::ranges::any_of(listedLayers(model->layers), [](const ListedLayer& layer) {
+                         return layer.words && !isUsual(*layer.words);
+                     }));
+}
+
+/// True for the settings with which older workers treat running statistics like parameters.
+bool needsSeparateStatistics(const RunSpec& run) {
+    const auto* listed = std::get_if<LayersModel>(&run.model);
+    const bool hasStatistics =
+        usesBatchNorm(run) ||
+        (listed && std::ranges::count(listed->layers, textOf(LayerName::BatchNorm)) > 0);
+    if (!hasStatistics || serves(run)) return false;
+    const AlgorithmTraits traits = traitsOf(run);
+    const bool compressed = !isKind<NoCompression>(run.compression);
+    if (traits.shardsModel()) return compressed || run.clipNorm || !traits.flushes;
+    if (!isKind<NoAttack>(run.attack)) return true;
+    // All statistics may be frozen. If they are not, an older worker refuses the settings below by itself.
+    if (run.weights.frozen > 0) return false;
+    if (traits.servers == 0) return compressed && !traits.replicasAgree;
+    const auto* federated = std::get_if<FederatedAlgorithm>(&run.algorithm);
+    const bool decays = std::visit(
+        [](const auto& rule) {
+            if constexpr (requires { rule.weightDecay; }) return rule.weightDecay > 0;
+            return true;
+        },
+        run.optimizer);
+    return !federated || compressed || decays || !isKind<AverageRule>(federated->server) ||
+           federated->correction != ClientCorrection::None || federated->proximalMu > 0 ||
+           federated->buffer > 0 || federated->clients.late != LateUpdates::Drop;
+}
+
 bool usesImportedSchedule(const RunSpec& run) {
     const StagesSpec* stages = stagesOf(run);
     if (!stages || stages->schedule != ScheduleChoice::Hand) return false;
@@ -87,6 +121,8 @@ constexpr std::array kCapabilities{
                [](const RunSpec& run) { return !run.weights.startFrom.empty(); }},
     Capability{"frozen_layers", "frozen layers", "model.frozen",
                [](const RunSpec& run) { return run.weights.frozen > 0; }},
+    Capability{"mobile_layers", "grouped convolutions, oblong kernels and newer activations", "model",
+               usesMobileLayers},
     Capability{"usual_layers", "dropout, residual blocks and other newer layers", "model", usesUsualLayers},
     Capability{kImageTransformsCapability, "the normalisation and augmentation of images", "data",
                [](const RunSpec& run) {
@@ -117,6 +153,9 @@ constexpr std::array kCapabilities{
                    return table && (!table->client.empty() || table->keepTotals ||
                                     run.split == SplitSpec(ColumnSplit{}));
                }},
+    Capability{
+        "client_arrays", "an .npz file for each client", "split.kind",
+        [](const RunSpec& run) { return isKind<NpyData>(run.data) && isKind<ColumnSplit>(run.split); }},
     Capability{"non_iid_workers", "non-IID data for workers", "split",
                [](const RunSpec& run) { return workersOwnSamples(run); }},
     Capability{"staleness_scaling", "learning-rate scaling for asynchronous updates", "algorithm.divide_by",
@@ -139,6 +178,8 @@ constexpr std::array kCapabilities{
                    return usesBatchNorm(run) && traits.trains && !traits.hasClients() &&
                           traits.layout != RankLayout::Alone;
                }},
+    Capability{"separate_statistics", "batch normalisation with these settings", "model.layers",
+               needsSeparateStatistics},
     Capability{"peer_compression", "compression in gossip and hybrid parallelism", "compression",
                [](const RunSpec& run) {
                    return !serves(run) && !isKind<NoCompression>(run.compression) &&
@@ -161,6 +202,8 @@ constexpr std::array kCapabilities{
                usesImportedSchedule},
     Capability{"accumulation", "gradient accumulation", "accumulation",
                [](const RunSpec& run) { return run.accumulation > 1; }},
+    Capability{"milestones", "learning-rate milestones", "optimizer.milestones",
+               [](const RunSpec& run) { return !run.rateSchedule.milestones.empty(); }},
     Capability{"rate_schedules", "learning-rate schedules", "optimizer",
                [](const RunSpec& run) { return run.rateSchedule != RateScheduleSpec{}; }},
     Capability{"gradient_clipping", "gradient clipping", "optimizer.clip_norm",

@@ -33,9 +33,13 @@ void checkMissingParts(const RunSpec& spec, std::int64_t parts, RuleCheck& check
 void checkClientColumn(const ResolvedRun& run, const ColumnSplit& split, const Owners& owners,
                        RuleCheck& check) {
     const auto* images = std::get_if<ImagesData>(&run.spec().data);
-    check.require(std::holds_alternative<CsvData>(run.spec().data) || (images && images->clientFolders),
+    const bool arraysOfClients = std::holds_alternative<NpyData>(run.spec().data) &&
+                                 (run.data().clients > 0 || !run.data().trainSamples);
+    check.require(std::holds_alternative<CsvData>(run.spec().data) || (images && images->clientFolders) ||
+                      arraysOfClients,
                   "split.kind",
-                  "column needs a table, so data.kind must be csv, or images with data.client_folders");
+                  "column needs a table, so data.kind must be csv, images with data.client_folders, or npy "
+                  "with a folder of .npz files");
     // A worker knows the shape of the data, but neither its samples nor its clients.
     check.require(!split.column.empty() || run.data().clients > 0 || !run.data().trainSamples, "split.column",
                   "name the column that says which client a row belongs to");
@@ -61,20 +65,6 @@ void checkAmounts(const SplitSpec& split, const DataFacts& data, const Owners& o
         check.require(owners.count * shards->perWorker <= *data.trainSamples, "split.per_worker", samples,
                       " cannot fill ", counted(shards->perWorker, "shard"), " for each of ",
                       counted(owners.count, owners.word), "; use fewer shards");
-}
-
-/// Running statistics are stored with the weights. Data-parallel workers keep them away from the optimiser
-/// and from gradient compression, but clients and gossip send them as part of the weights.
-bool supportsBatchNorm(const RunSpec& spec) {
-    const AlgorithmTraits traits = traitsOf(spec);
-    if (!traits.trains || !traits.batchNorm) return traits.batchNorm;
-    const bool compressed = !std::holds_alternative<NoCompression>(spec.compression);
-    if (traits.shardsModel()) return !compressed;
-    if (!traits.hasClients()) return traits.replicasAgree || (!compressed && spec.attack == AttackSpec{});
-    const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
-    const auto* adam = std::get_if<AdamOptimizer>(&spec.optimizer);
-    return !compressed && !std::holds_alternative<NesterovOptimizer>(spec.optimizer) &&
-           !(sgd && sgd->weightDecay > 0) && !(adam && adam->weightDecay > 0);
 }
 
 }  // namespace
@@ -108,19 +98,16 @@ void checkSplit(const ResolvedRun& run, RuleCheck& check) {
 
 void checkBatchNorm(const ResolvedRun& run, RuleCheck& check) {
     const RunSpec& spec = run.spec();
-    if (!run.model().trainsBatchNorm()) return;
+    const AlgorithmTraits traits = traitsOf(spec);
+    if (!traits.trains || !run.model().trainsBatchNorm()) return;
     const bool listed = std::holds_alternative<LayersModel>(spec.model);
     const char* const setting = listed ? "model.layers" : "model.norm";
     const char* const advice = listed ? "use norm group instead of norm batch" : "use group or none";
-    check.require(supportsBatchNorm(spec), setting,
-                  "these settings would corrupt the running statistics of batch normalisation; ", advice,
-                  ". "
-                  "batch needs algorithm.kind single, all_reduce, zero, local_sgd or map_reduce, model "
-                  "parallelism with a pipeline flush and no compression, gossip without "
-                  "compression or attacks, or plain FedAvg (server.kind average; no correction, proximal_mu, "
-                  "buffer, late updates, compression, "
-                  "weight decay or optimizer.kind nesterov)");
-    if (!traitsOf(spec).trains) return;
+    const bool aggregatesGradients = traits.servers > 0 && !traits.trainsLocally();
+    check.require(!aggregatesGradients || std::holds_alternative<NoDefence>(spec.defence), setting,
+                  "robust aggregation of gradients does not cover the running statistics of batch "
+                  "normalisation, so one attacker could still corrupt the model; ",
+                  advice, ", or use FedAvg, whose updates include the statistics");
     const auto* dp = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
     check.require(!dp || dp->multiplier == 0, setting,
                   "differential privacy does not support batch normalisation: noise would make the running "
@@ -173,6 +160,12 @@ void checkModel(const ResolvedRun& run, RuleCheck& check) {
     if (transformer)
         check.require(transformer->width % transformer->heads == 0, "model.heads", transformer->heads,
                       ", expected a divisor of the width, ", transformer->width);
+
+    const auto* listed = std::get_if<LayersModel>(&spec.model);
+    const std::int64_t classes = run.data().shape.classes;
+    check.require(!listed || listed->output != OutputKind::Sigmoid || classes == 2 || !run.data().shapeKnown,
+                  "model.output", "a single sigmoid output can only tell 2 classes apart, but the data has ",
+                  classes, "; choose other data, or use softmax");
 
     const bool shapeOnly = spec.weights.modelled;
     check.require(!shapeOnly || spec.runOn == RunOn::Virtual, "model.weights",

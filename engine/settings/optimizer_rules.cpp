@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
@@ -21,8 +23,17 @@ void checkAccumulation(const RunSpec& spec, RuleCheck& check) {
 
 void checkRateSchedule(const RunSpec& spec, RuleCheck& check) {
     const RateScheduleSpec& schedule = spec.rateSchedule;
-    check.require(schedule.kind != RateSchedule::Step || schedule.decaySteps, "optimizer.decay_steps",
-                  "the step schedule needs the number of steps between two decays");
+    check.require(schedule.kind != RateSchedule::Step || schedule.decaySteps || !schedule.milestones.empty(),
+                  "optimizer.decay_steps",
+                  "the step schedule needs the number of steps between two decays, or optimizer.milestones");
+    if (schedule.kind == RateSchedule::Step && !schedule.milestones.empty()) {
+        check.require(!schedule.decaySteps, "optimizer.decay_steps",
+                      "the step schedule decays either at regular intervals or at optimizer.milestones; "
+                      "remove one of them");
+        check.require(std::ranges::min(schedule.milestones) >= schedule.warmupSteps, "optimizer.milestones",
+                      "a milestone lies within the ", counted(schedule.warmupSteps, "warm-up step"),
+                      "; count milestones from the start of the run");
+    }
     if (schedule.kind != RateSchedule::Cosine) return;
     if (schedule.decaySteps)
         return check.require(*schedule.decaySteps > schedule.warmupSteps, "optimizer.decay_steps",

@@ -1,6 +1,7 @@
 #include "engine/settings/quick_start.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <filesystem>
@@ -21,9 +22,14 @@ std::optional<DataSpec> dataAt(const std::string& path) {
     const NpyData arrays{.path = path, .standardise = true};
     const ImagesData images{.path = path, .side = 32, .colour = true};
     if (std::error_code unknown; std::filesystem::is_directory(path, unknown)) {
-        for (const DataSpec& data : {DataSpec(CifarData{path}), DataSpec(IdxData{path}), DataSpec(arrays)})
+        for (const DataSpec& data : {DataSpec(CifarData{path}), DataSpec(IdxData{path})})
             if (factsOfFiles(data)) return data;
-        return clientTablesIn(path).size() < 2 || factsOfFiles(images) ? DataSpec(images) : table;
+        const std::optional<FileFacts> inArrays = factsOfFiles(arrays);
+        if (inArrays && inArrays->clients == 0) return arrays;
+        if (factsOfFiles(images)) return images;
+        if (clientTablesIn(path).size() >= 2) return table;
+        const bool hasArchives = !clientFilesIn(path, std::array<std::string_view, 1>{".npz"}).empty();
+        return hasArchives ? DataSpec(arrays) : images;
     }
     const std::string ending = std::filesystem::path(path).extension().string();
     const auto endsWith = [&](std::initializer_list<const char*> endings) {

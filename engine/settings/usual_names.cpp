@@ -77,6 +77,7 @@ constexpr SuggestedName kSuggestedNames[]{
     {kOptimizerStem, "momentum", "optimizer.kind=sgd", ", and choose optimizer.momentum"},
     {kRateStem, "ExponentialLR", "optimizer.schedule=step optimizer.decay_steps=1",
      ", and put gamma in optimizer.decay_factor"},
+    {kRateStem, "MultiStepLR", "optimizer.schedule=step", ", and list the steps in optimizer.milestones"},
     {kRateStem, "LinearLR", "optimizer.schedule=constant",
      ", and choose optimizer.warmup_steps for a warm-up"},
     {"", "batch_size", "batch"},

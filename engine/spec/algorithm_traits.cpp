@@ -11,8 +11,7 @@ AlgorithmTraits declaredTraits(const SingleAlgorithm&) {
             .exchange = "A single worker exchanges nothing.",
             .layout = RankLayout::Alone,
             .roundsPerStep = 0,
-            .unequalBatches = true,
-            .batchNorm = true};
+            .unequalBatches = true};
 }
 
 AlgorithmTraits declaredTraits(const AllReduceAlgorithm& a) {
@@ -22,8 +21,7 @@ AlgorithmTraits declaredTraits(const AllReduceAlgorithm& a) {
             .collective = a.collective,
             .overlapBucketMb = a.overlap ? std::optional(a.bucketMb) : std::nullopt,
             .compression = CompressionSupport::Any,
-            .unequalBatches = true,
-            .batchNorm = true};
+            .unequalBatches = true};
 }
 
 AlgorithmTraits declaredTraits(const ParameterServerAlgorithm& a) {
@@ -59,8 +57,7 @@ AlgorithmTraits declaredTraits(const GossipAlgorithm& a) {
             .star = a.graph == GraphKind::Star,
             .replicasAgree = false,
             .compression = CompressionSupport::PerSender,
-            .defences = DefenceSupport::CoordinateWise,
-            .batchNorm = true};
+            .defences = DefenceSupport::CoordinateWise};
 }
 
 AlgorithmTraits declaredTraits(const MapReduceAlgorithm& a) {
@@ -71,8 +68,7 @@ AlgorithmTraits declaredTraits(const MapReduceAlgorithm& a) {
             .exchange = "MapReduce broadcasts the weights and reduces the gradients as whole vectors.",
             .star = a.reduce == ReduceShape::Star,
             .taskFailure = a.taskFailure,
-            .unequalBatches = true,
-            .batchNorm = true};
+            .unequalBatches = true};
 }
 
 AlgorithmTraits declaredTraits(const PipelineAlgorithm& a) {
@@ -83,8 +79,7 @@ AlgorithmTraits declaredTraits(const PipelineAlgorithm& a) {
             .exchange = "Each pipeline stage sends activations forward and their gradients backward.",
             .shardsLayers = true,
             .mesh = {.pipeline = AlgorithmTraits::kAllWorkers},
-            .flushes = a.stages.flushes(),
-            .batchNorm = a.stages.flushes()};
+            .flushes = a.stages.flushes()};
 }
 
 AlgorithmTraits declaredTraits(const TensorAlgorithm&) {
@@ -92,8 +87,7 @@ AlgorithmTraits declaredTraits(const TensorAlgorithm&) {
             .workerMessage = "ring all-reduce between tensor ranks",
             .exchange = "Tensor ranks use a ring all-reduce on activations, not on weight gradients.",
             .shardsTensors = true,
-            .mesh = {.tensor = AlgorithmTraits::kAllWorkers},
-            .batchNorm = true};
+            .mesh = {.tensor = AlgorithmTraits::kAllWorkers}};
 }
 
 AlgorithmTraits declaredTraits(const HybridAlgorithm& a) {
@@ -107,8 +101,7 @@ AlgorithmTraits declaredTraits(const HybridAlgorithm& a) {
             .mesh = {static_cast<int>(a.data), static_cast<int>(a.pipeline), static_cast<int>(a.tensor)},
             .flushes = a.stages.flushes(),
             .compression = a.data > 1 ? CompressionSupport::Any : CompressionSupport::None,
-            .unequalBatches = a.stages.flushes(),
-            .batchNorm = a.stages.flushes()};
+            .unequalBatches = a.stages.flushes()};
 }
 
 AlgorithmTraits declaredTraits(const ZeroAlgorithm& a) {
@@ -119,8 +112,7 @@ AlgorithmTraits declaredTraits(const ZeroAlgorithm& a) {
             .workerMessage = "shard",
             .exchange = "ZeRO reduce-scatters the gradients and all-gathers the parameters.",
             .sharding = StateSharding{static_cast<int>(a.stage), static_cast<int>(a.shardGroup)},
-            .unequalBatches = true,
-            .batchNorm = true};
+            .unequalBatches = true};
 }
 
 AlgorithmTraits declaredTraits(const LocalSgdAlgorithm& a) {
@@ -129,8 +121,7 @@ AlgorithmTraits declaredTraits(const LocalSgdAlgorithm& a) {
             .exchange = "Workers all-reduce the change of their weights after each period of local steps.",
             .collective = Collective::Ring,
             .stepsPerRound = a.period,
-            .replicasAgree = false,
-            .batchNorm = true};
+            .replicasAgree = false};
 }
 
 AlgorithmTraits declaredTraits(const LargeModelAlgorithm& a) {
@@ -163,9 +154,6 @@ AlgorithmTraits declaredTraits(const FederatedAlgorithm& a) {
     traits.localEpochs = a.localEpochs;
     traits.updateBuffer = a.buffer;
     traits.correction = a.correction;
-    traits.batchNorm = std::holds_alternative<AverageRule>(a.server) &&
-                       a.correction == ClientCorrection::None && a.proximalMu == 0 && a.buffer == 0 &&
-                       a.clients.late == LateUpdates::Drop;
     return traits;
 }
 
@@ -198,8 +186,7 @@ AlgorithmTraits traitsOf(const RunSpec& spec) {
             .layout = RankLayout::Dispatcher,
             .servers = 1,
             .mesh = {.data = workers},
-            .roundsPerStep = 0,
-            .batchNorm = true};
+            .roundsPerStep = 0};
 }
 
 }  // namespace rondo

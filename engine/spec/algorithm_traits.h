@@ -99,7 +99,6 @@ struct AlgorithmTraits {
     bool privacy = false;  ///< differential privacy and secure aggregation
     /// A step weights each gradient by its samples, so the global batch may be divided unequally.
     bool unequalBatches = false;
-    bool batchNorm = false;  ///< running statistics are kept or averaged, never optimised like weights
 
     bool hasClients() const { return layout == RankLayout::Clients; }
     bool shardsModel() const { return shardsLayers || shardsTensors; }

@@ -28,7 +28,7 @@ class LayerText {
         bool named = false, pair = false;
         while (!text.empty()) {
             char next = plain(takeCharacter(text));
-            if (next == '.' && isLetter(sign) && name_ != "dropout") {  // "nn.Conv2d"
+            if (next == '.' && isLetter(sign) && name_ != "dropout" && name_ != "leakyrelu") {  // "nn.Conv2d"
                 name_.clear();
                 before = sign = ' ';
                 continue;
@@ -85,10 +85,14 @@ class LayerText {
         ++next_;
         return value;
     }
-    /// The same for "5x5" or "5", which mean the same here.
-    std::int64_t square(const IntegerLimits& limits) {
-        const std::int64_t side = number(limits);
-        return take("x") && number(limits) != side ? 0 : side;
+    /// Reads "1x7", or "5" for 5x5. Empty unless both numbers are within the limits.
+    std::optional<Sides> sides(const IntegerLimits& limits) {
+        const std::size_t before = next_;
+        const std::int64_t height = number(limits);
+        if (next_ == before) return std::nullopt;
+        if (!take("x")) return height;
+        const std::int64_t width = number(limits);
+        return next_ == before + 3 ? std::optional(Sides(height, width)) : std::nullopt;
     }
     bool ended() const { return next_ == parts_.size(); }
 
@@ -150,9 +154,14 @@ bool takeNoBias(LayerText& text) {
            text.take({"use", "bias", "false"});
 }
 
-bool readPadding(LayerText& text, std::int64_t& padding) {
-    return text.take("valid") || text.take({"0", "x", "0"}) || text.take("0") ||
-           (padding = text.square(kWindows)) > 0;
+bool readSides(LayerText& text, const IntegerLimits& limits, Sides& sides) {
+    const std::optional<Sides> read = text.sides(limits);
+    sides = read.value_or(sides);
+    return read.has_value();
+}
+
+bool readPadding(LayerText& text, Sides& padding) {
+    return text.take("valid") || readSides(text, {0, kWindows.high}, padding);
 }
 
 /// Reads what follows the kernel size. In PyTorch's order, the stride and the padding need no names.
@@ -162,17 +171,22 @@ bool readConvOptions(LayerText& text, ConvWords& conv, bool pytorchOrder) {
             conv.bias = false;
             continue;
         }
+        if (text.take("groups")) {
+            conv.groups = text.number(kWidths);
+            if (conv.groups == 0) return false;
+            continue;
+        }
         const bool isStride = text.take("stride") || text.take("strides"),
                    isPadding = !isStride && text.take("padding");
         const bool isSame = !isStride && text.take("same"), isNamed = isStride || isPadding || isSame;
         if (!isNamed && !pytorchOrder) return false;
         if (isNamed ? isStride : !strideGiven) {
-            conv.stride = text.square(kWindows);
-            if (std::exchange(strideGiven, true) || conv.stride == 0) return false;
+            if (std::exchange(strideGiven, true) || !readSides(text, kWindows, conv.stride)) return false;
             continue;
         }
         if (std::exchange(paddingGiven, true) || !(isSame || readPadding(text, conv.padding))) return false;
-        conv.same = isSame || (conv.padding > 0 && 2 * conv.padding + 1 == conv.kernel);
+        const Sides keepingSize(2 * conv.padding.height + 1, 2 * conv.padding.width + 1);
+        conv.same = isSame || (conv.padding != 0 && conv.kernel == keepingSize);
         if (conv.same) conv.padding = 0;
     }
     return true;
@@ -189,31 +203,37 @@ ReadLayer convIn(LayerText& text) {
     conv.kernel = kernelNext();
     // PyTorch's Conv2d(1, 16, 5) begins with the channels of its input.
     const std::int64_t third = kernelNext();
-    if (third > 0) conv = {conv.kernel, third};
-    const bool read =
-        conv.channels > 0 && allows(kWindows, conv.kernel) && (third > 0 || !(namesInput || namesOutput)) &&
-        (!text.take("x") || text.number(kWidths) == conv.kernel) && readConvOptions(text, conv, third > 0);
+    if (third > 0) conv = {conv.kernel.height, third};
+    if (text.take("x")) conv.kernel.width = text.number(kWidths);
+    const bool read = conv.channels > 0 && allows(kWindows, conv.kernel.height) &&
+                      allows(kWindows, conv.kernel.width) && (third > 0 || !(namesInput || namesOutput)) &&
+                      readConvOptions(text, conv, third > 0);
     if (!read && text.take("activation")) return {{}, kOwnActivation, false};
-    if (read && conv.same && conv.kernel % 2 == 0) return {{}, "an odd kernel size for same padding", false};
+    if (read && conv.same && conv.kernel.area() % 2 == 0)
+        return {{}, "an odd kernel size for same padding", false};
     if (read && third > 0)
         return {{}, "only the output channels, because the input is inferred: " + textOf(conv), false};
     if (read) return {conv, {}, false};
-    return {{},
-            "channels (" + wordsFor(kWidths) + ") and a square kernel (" + wordsFor(kWindows) +
-                ") as in conv 16 5x5, optionally followed by same or padding 1, stride 2 and no bias",
-            false};
+    return {
+        {},
+        "channels (" + wordsFor(kWidths) + ") and a kernel size (" + wordsFor(kWindows) +
+            ") as in conv 16 5x5, optionally followed by same or padding 1, stride 2, groups 4 and no bias",
+        false};
 }
 
 template <bool Average>
 ReadLayer poolIn(LayerText& text) {
     if (text.take("kernel") || text.take("pool")) text.take("size");
-    PoolWords pool{.size = text.square(kWindows), .average = Average};
-    bool read = !text.take("padding") || readPadding(text, pool.padding);
-    const bool given = text.take("stride") || text.take("strides") || !text.ended();
-    pool.stride = given ? text.square(kWindows) : pool.size;
+    PoolWords pool{.average = Average};
+    bool read =
+        readSides(text, kWindows, pool.size) && (!text.take("padding") || readPadding(text, pool.padding));
+    pool.stride = pool.size;
+    if (text.take("stride") || text.take("strides") || !text.ended())
+        read = read && readSides(text, kWindows, pool.stride);
     if (text.take("padding") || !text.ended()) read = read && readPadding(text, pool.padding);
-    if (read && pool.size > 0 && pool.stride > 0 && 2 * pool.padding <= pool.size && text.ended())
-        return {pool, {}, false};
+    const bool paddingFits =
+        2 * pool.padding.height <= pool.size.height && 2 * pool.padding.width <= pool.size.width;
+    if (read && paddingFits && text.ended()) return {pool, {}, false};
     return {{},
             "a size of " + wordsFor(kWindows) +
                 " as in pool 2, optionally followed by stride 2 and a padding of up to half the size",
@@ -223,9 +243,10 @@ ReadLayer poolIn(LayerText& text) {
 template <bool Average>
 ReadLayer adaptivePoolIn(LayerText& text) {
     text.take({"output", "size"});
-    const std::int64_t side = text.ended() ? 1 : text.square(kWindows);
-    if (side > 0 && text.ended()) return {PoolWords{side, side, 0, Average, true}, {}, false};
-    return {{}, "a square output size of " + wordsFor(kWindows) + " as in adaptive avgpool 1", false};
+    Sides size = 1;
+    if ((text.ended() || readSides(text, kWindows, size)) && text.ended())
+        return {PoolWords{size, size, 0, Average, true}, {}, false};
+    return {{}, "an output size of " + wordsFor(kWindows) + " as in adaptive avgpool 1", false};
 }
 
 ReadLayer linearIn(LayerText& text) {
@@ -253,6 +274,13 @@ ReadLayer dropoutIn(LayerText& text) {
         {}, "a probability from 0.001 to below 1 as in dropout 0.5, optionally followed by channels", true};
 }
 
+ReadLayer leakyReluIn(LayerText& text) {
+    LeakyReluWords leaky;
+    if (text.take({"negative", "slope"}) || text.take("alpha") || !text.ended()) leaky.slope = text.decimal();
+    if (leaky.slope >= 0 && leaky.slope <= 1 && text.ended()) return {leaky, {}, false};
+    return {{}, "a negative slope from 0 to 1 as in leaky relu 0.01", true};
+}
+
 ReadLayer batchNormIn(LayerText& text) {
     text.take({"1", "d"});
     text.take({"num", "features"});
@@ -272,6 +300,10 @@ template <auto Words>
 ReadLayer nameIn(LayerText& text) {
     if (text.ended()) return {Words, {}, false};
     return {{}, textOf(Words) + " without arguments", true};
+}
+
+ReadLayer reluIn(LayerText& text) {
+    return text.take("6") ? nameIn<LayerName::Relu6>(text) : nameIn<ReluWords{}>(text);
 }
 
 constexpr std::pair<std::string_view, ReadLayer (*)(LayerText&)> kReaders[]{
@@ -299,7 +331,10 @@ constexpr std::pair<std::string_view, ReadLayer (*)(LayerText&)> kReaders[]{
     {"linear", linearIn},
     {"dense", linearIn},
     {"fc", linearIn},
-    {"relu", nameIn<ReluWords{}>},
+    {"relu", reluIn},
+    {"leakyrelu", leakyReluIn},
+    {"silu", nameIn<LayerName::Silu>},
+    {"swish", nameIn<LayerName::Silu>},
     {"gelu", nameIn<GeluWords{}>},
     {"normlayer", nameIn<NormWords{}>},
     {"layernorm", nameIn<NormWords{}>},
@@ -308,15 +343,12 @@ constexpr std::pair<std::string_view, ReadLayer (*)(LayerText&)> kReaders[]{
     {"flatten", nameIn<FlattenWords{}>},
 };
 
-constexpr std::string_view kActivations = "relu, gelu, tanh or sigmoid";
 /// Layers that other libraries have, and what to write instead. None of them changes the shape.
 constexpr std::pair<std::string_view, std::string_view> kOthers[]{
     {"softmax", "no softmax layer, because the cross-entropy loss includes it"},
     {"logsoftmax", "no softmax layer, because the cross-entropy loss includes it"},
     {"norm", "norm batch, norm layer or norm group 8"},
-    {"leakyrelu", kActivations},
-    {"elu", kActivations},
-    {"silu", kActivations},
+    {"elu", "relu, relu6, leaky relu, gelu, silu, tanh or sigmoid"},
 };
 
 ReadLayer layerIn(std::string_view written) {
@@ -349,22 +381,25 @@ std::vector<ListedLayer> listedLayers(std::span<const std::string> texts) {
 
 std::string textOf(const LayerWords& layer) {
     const auto number = [](std::int64_t value) { return ' ' + std::to_string(value); };
+    const auto both = [&](Sides sides) { return number(sides.height) + 'x' + std::to_string(sides.width); };
+    const auto brief = [&](Sides sides) { return sides.isSquare() ? number(sides.height) : both(sides); };
     const auto padding = [&](const auto& words) {
-        return words.padding > 0 ? " padding" + number(words.padding) : "";
+        return words.padding != 0 ? " padding" + brief(words.padding) : "";
     };
     return std::visit(
         Overloaded{
             [&](const ConvWords& conv) {
-                return "conv" + number(conv.channels) + number(conv.kernel) + 'x' +
-                       std::to_string(conv.kernel) + (conv.same ? " same" : "") +
-                       (conv.stride > 1 ? " stride" + number(conv.stride) : "") + padding(conv) +
+                return "conv" + number(conv.channels) + both(conv.kernel) + (conv.same ? " same" : "") +
+                       (conv.stride != 1 ? " stride" + brief(conv.stride) : "") + padding(conv) +
+                       (conv.groups > 1 ? " groups" + number(conv.groups) : "") +
                        (conv.bias ? "" : " no bias");
             },
             [&](const PoolWords& pool) {
                 return std::string(pool.adaptive ? "adaptive " : "") + (pool.average ? "avgpool" : "pool") +
-                       number(pool.size) + (pool.stride != pool.size ? " stride" + number(pool.stride) : "") +
+                       brief(pool.size) + (pool.stride != pool.size ? " stride" + brief(pool.stride) : "") +
                        padding(pool);
             },
+            [](const LeakyReluWords& leaky) { return "leaky relu " + plainNumber(leaky.slope); },
             [&](const LinearWords& linear) {
                 return "linear" + number(linear.width) + (linear.bias ? "" : " no bias");
             },
@@ -380,6 +415,16 @@ std::string textOf(const LayerWords& layer) {
             [](const FlattenWords&) { return std::string("flatten"); },
         },
         layer);
+}
+
+bool isUsual(const LayerWords& layer) {
+    if (const auto* conv = std::get_if<ConvWords>(&layer))
+        return conv->groups == 1 && conv->kernel.isSquare() && conv->stride.isSquare() &&
+               conv->padding.isSquare();
+    if (const auto* pool = std::get_if<PoolWords>(&layer))
+        return pool->size.isSquare() && pool->stride.isSquare() && pool->padding.isSquare();
+    return !std::holds_alternative<LeakyReluWords>(layer) && layer != LayerWords(LayerName::Relu6) &&
+           layer != LayerWords(LayerName::Silu);
 }
 
 bool isBasic(const LayerWords& layer) {
@@ -438,6 +483,9 @@ std::span<const LayerExample> layerExamples() {
         {"adaptive avgpool 1", "global average pooling"},
         {"tanh", "tanh activation"},
         {"sigmoid", "sigmoid activation"},
+        {"leaky relu 0.01", "LeakyReLU activation"},
+        {"relu6", "ReLU6 activation"},
+        {"silu", "SiLU activation"},
         {"branch", "begins a residual block"},
         {"shortcut", "begins the block's projection shortcut"},
         {"add", "ends a residual block"},

@@ -10,24 +10,29 @@
 
 #include "engine/base/result.h"
 #include "engine/spec/model_spec.h"
+#include "engine/spec/sides.h"
 
 namespace rondo {
 
 // The layers that a user lists in `model.layers`, one text each, as the manual describes.
 
 struct ConvWords {
-    std::int64_t channels = 0, kernel = 0;
+    std::int64_t channels = 0;
+    Sides kernel = 0;
     bool same = false;  ///< padded by half the kernel, which is odd: only the stride makes pictures smaller
-    std::int64_t stride = 1;
-    std::int64_t padding = 0;  ///< unless `same`
+    Sides stride = 1;
+    Sides padding = 0;  ///< unless `same`
     bool bias = true;
+    std::int64_t groups = 1;
+
+    Sides actualPadding() const { return same ? Sides(kernel.height / 2, kernel.width / 2) : padding; }
     bool operator==(const ConvWords&) const = default;
 };
-/// The maximum or the average of each window of size × size points.
+/// The maximum or the average of each window.
 struct PoolWords {
-    std::int64_t size = 0, stride = 0, padding = 0;
+    Sides size = 0, stride = 0, padding = 0;
     bool average = false;
-    bool adaptive = false;  ///< `size` is the side of the output, and the windows follow from it
+    bool adaptive = false;  ///< `size` is that of the output, and the windows follow from it
     bool operator==(const PoolWords&) const = default;
 };
 struct LinearWords {
@@ -40,6 +45,10 @@ struct ReluWords {
 };
 struct GeluWords {
     bool operator==(const GeluWords&) const = default;
+};
+struct LeakyReluWords {
+    double slope = 0.01;
+    bool operator==(const LeakyReluWords&) const = default;
 };
 /// Group normalisation; with one group it is layer normalisation.
 struct NormWords {
@@ -57,15 +66,17 @@ struct DropoutWords {
 };
 /// Further layers without arguments. A residual block is: branch, its layers, perhaps shortcut and the layers
 /// of a projection, add.
-enum class LayerName : std::uint8_t { Tanh, Sigmoid, BatchNorm, Branch, Shortcut, Add };
+enum class LayerName : std::uint8_t { Tanh, Sigmoid, BatchNorm, Branch, Shortcut, Add, Relu6, Silu };
 constexpr auto namesOf(LayerName) {
-    return nameList("tanh", "sigmoid", "norm batch", "branch", "shortcut", "add");
+    return nameList("tanh", "sigmoid", "norm batch", "branch", "shortcut", "add", "relu6", "silu");
 }
 using LayerWords = std::variant<ConvWords, PoolWords, LinearWords, ReluWords, GeluWords, NormWords,
-                                FlattenWords, DropoutWords, LayerName>;
+                                FlattenWords, DropoutWords, LayerName, LeakyReluWords>;
 
 /// True for the layers that every worker with the capability "custom_layers" knows.
 bool isBasic(const LayerWords& layer);
+/// The same for the capability "usual_layers".
+bool isUsual(const LayerWords& layer);
 
 struct ListedLayer {
     std::string place;                ///< "model.layers.2"

@@ -220,6 +220,14 @@ void LayersModel::describe(SpecVisitor& v) {
                .help = "The final classification layer has a bias",
                .unset = outputBias},
               outputBias);
+    choose(v,
+           {.key = "output",
+            .label = "Output",
+            .help = "softmax has an output for each class. sigmoid has a single output for two classes, "
+                    "and trains with the binary cross-entropy",
+            .newer = true,
+            .unset = output == OutputKind::Softmax},
+           output);
 }
 
 void WeightsSpec::describe(SpecVisitor& v) {

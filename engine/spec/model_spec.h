@@ -60,11 +60,17 @@ struct Resnet20Model {
     static constexpr std::string_view kind = "resnet20";
     bool operator==(const Resnet20Model&) const = default;
 };
+/// A logit for each class, or a single logit for the second of two classes.
+enum class OutputKind : std::uint8_t { Softmax, Sigmoid };
+constexpr auto namesOf(OutputKind) {
+    return nameList("softmax", "sigmoid");
+}
 /// Layers that the user lists (layer_words.h). The linear layer that gives the classes comes behind them.
 struct LayersModel {
     static constexpr std::string_view kind = "layers";
     std::vector<std::string> layers{"linear 64", "relu"};
     bool outputBias = true;
+    OutputKind output = OutputKind::Softmax;
     void describe(SpecVisitor&);
     bool operator==(const LayersModel&) const = default;
 };

@@ -50,7 +50,7 @@ void RateScheduleSpec::describe(SpecVisitor& v) {
            {.key = "schedule",
             .label = "Rate schedule",
             .help = "How the learning rate decays after the warm-up. step multiplies it by a factor at "
-                    "regular intervals; cosine anneals it along half a cosine",
+                    "regular intervals or at milestones; cosine anneals it along half a cosine",
             .newer = true,
             .unset = kind == defaults.kind},
            kind);
@@ -61,6 +61,16 @@ void RateScheduleSpec::describe(SpecVisitor& v) {
                        .unit = "steps",
                        .applies = kind != RateSchedule::Constant},
                       decaySteps, {1, RunLimits::steps});
+    constexpr std::size_t kMaxMilestones = 256;
+    v.integers({.key = "milestones",
+                .label = "Milestones",
+                .help = "The steps at which the step schedule decays, as in MultiStepLR. They replace the "
+                        "decay steps",
+                .unit = "steps",
+                .applies = kind == RateSchedule::Step,
+                .newer = true,
+                .unset = milestones.empty()},
+               milestones, {1, RunLimits::steps}, kMaxMilestones);
     v.real({.key = "decay_factor",
             .label = "Decay factor",
             .help = "Factor by which each decay of the step schedule multiplies the learning rate",

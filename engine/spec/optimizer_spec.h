@@ -4,6 +4,7 @@
 #include <optional>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "engine/base/names.h"
 
@@ -43,8 +44,9 @@ struct RateScheduleSpec {
     RateSchedule kind = RateSchedule::Constant;
     /// Step: the steps between two decays. Cosine: the step at which the rate reaches its minimum.
     std::optional<std::int64_t> decaySteps;
-    double decayFactor = 0.1;  ///< of Step
-    double finalFraction = 0;  ///< of Cosine: the minimum as a fraction of the learning rate
+    double decayFactor = 0.1;                   ///< of Step
+    double finalFraction = 0;                   ///< of Cosine: the minimum as a fraction of the learning rate
+    std::vector<std::int64_t> milestones = {};  ///< of Step: the steps with a decay, instead of `decaySteps`
     void describe(SpecVisitor&);
     bool operator==(const RateScheduleSpec&) const = default;
 };

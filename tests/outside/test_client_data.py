@@ -5,9 +5,10 @@ import shutil
 import struct
 import unittest
 
+import numpy
 import torch
 from command_line import ROOT, CommandLineTest
-from depth import exhaustive_only
+from depth import exhaustive_only, sample
 from PIL import Image
 
 SIZES = {"east": 300, "north, 2": 200, "west": 60}
@@ -58,12 +59,54 @@ class ClientData(CommandLineTest):
         """With full batches, the order of the samples does not matter."""
         common = "data.test_path=held", "batch=1000", "optimizer.learning_rate=0.3", "algorithm.local_epochs=2"
         report = self.train(*common, "algorithm.baselines=true")
+        self.assertIn("Training alone is better for west.", " ".join(report["notices"]))
         self.assertEqual(report["weights_sha256"], self.train(*common)["weights_sha256"])
         for client in report["clients"]:
             for key, path in ("alone_accuracy", f"sites/{client['name']}.csv"), ("pooled_accuracy", "sites"):
                 alone = self.train(*common[1:3], f"data.path={path}", f"data.test_path=held/{client['name']}.csv", "workers=1",
                                    'algorithm={"kind":"single"}', 'split={"kind":"iid"}', 'stop={"epochs":10}')
                 self.assertAlmostEqual(client[key], alone["test_accuracy"])
+
+    def test_test_files_beside_the_training_files_equal_a_test_folder(self):
+        expected = self.train("data.test_path=held")
+        for index, (train, test) in enumerate(sample((("{}/train.csv", "{}/test.csv"), ("train/{}.csv", "Test/{}.csv"),
+                                                      ("{}.csv", "{}_test.csv"), ("train-{}.csv", "validation-{}.csv")), 2)):
+            for client in SIZES:
+                self.write(f"own{index}/" + train.format(client), table(visits(client, "sites")))
+                self.write(f"own{index}/" + test.format(client), table(visits(client, "held")))
+            report = self.train(f"data.path=own{index}")
+            self.assertEqual(report["weights_sha256"], expected["weights_sha256"])
+            self.assertEqual(*([(one["name"], one["test_accuracy"]) for one in run["clients"]] for run in (report, expected)))
+        self.write("sites/south_test.csv", table(visits("west", "held")))
+        self.assertIn("south_test.csv looks like a client's test file", self.cli("run", "sites", code=2).stderr)
+
+    def test_an_archive_for_each_client_equals_their_tables(self):
+        def arrays(client, part, dtype):
+            rows = visits(client, part)
+            return numpy.array([row[:2] for row in rows], dtype), numpy.array([row[2] for row in rows])
+
+        (self.folder / "arrays").mkdir()
+        for client, dtype in zip(SIZES, ("f4", "f8", "f4"), strict=True):
+            (x, y), (x_test, y_test) = arrays(client, "sites", dtype), arrays(client, "held", dtype)
+            numpy.savez(self.folder / f"arrays/{client}.npz", x_train=x, y_train=y, x_test=x_test, y_test=y_test)
+        options = "--set=batch=1000", "--set=stop.rounds=5", '--set=model={"kind":"logistic"}'
+        tables, archives = self.json("run", "sites", "--set=data.test_path=held", *options), self.json("run", "arrays", *options)
+        for key in "name", "test_samples", "test_accuracy":
+            self.assertEqual(*([client[key] for client in report["clients"]] for report in (tables, archives)))
+
+    def test_a_copy_of_the_other_clients_rows_is_named_but_chance_repeats_are_not(self):
+        self.write("sites/all.csv", table([row for client in SIZES for row in visits(client, "sites")]))
+        self.assertIn("The client all has copies of the samples of east", " ".join(self.train()["data"]["warnings"]))
+        draw = random.Random(1)
+        for client, size in ("big", 3000), ("small", 60):
+            self.write(f"coarse/{client}.csv", table([(draw.randrange(25), draw.randrange(25), draw.choice("xy")) for _ in range(size)]))
+        self.assertNotIn("copies", " ".join(self.json("run", "coarse", "--set=stop.rounds=1")["data"]["warnings"]))
+
+    def test_full_width_labels_are_merged(self):
+        expected = self.train()["weights_sha256"]
+        self.write("sites/west.csv", table(visits("west", "sites")).replace("well", "ｗｅｌｌ").replace("ill", "ＩＬＬ"))
+        report = self.train()
+        self.assertEqual((report["data"]["classes"], report["weights_sha256"]), (["ill", "well"], expected))
 
     def images(self, *folders, count=12):
         for folder in folders:
@@ -163,7 +206,7 @@ class ClientData(CommandLineTest):
                               ("a,b,label\n\n1,2,ill\n3,,well\n", "line 4 of west.csv")):
             self.write("sites/west.csv", text)
             self.assertIn(message, self.cli("run", "sites", "--set=data.missing=refuse", code=2).stderr)
-        self.write("held/test.csv", table(visits("west", "held")))
+        self.write("held/train.csv", table(visits("west", "held")))
         self.assertIn("train/test split", self.cli("run", "held", code=2).stderr)
 
 

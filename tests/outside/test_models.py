@@ -6,6 +6,7 @@ import re
 import subprocess
 import sys
 import unittest
+import warnings
 
 import numpy
 import torch
@@ -23,6 +24,7 @@ PIPELINE = {"kind": "pipeline", "micro_batches": 2}
 STRATEGIES = {
     "all-reduce": {"algorithm": {"kind": "all_reduce"}, "batch": SAMPLES // 2},
     "processes": {"algorithm": {"kind": "all_reduce"}, "batch": SAMPLES // 2, "run_on": "processes"},
+    "server": {"algorithm": {"kind": "parameter_server", "servers": 3}, "batch": SAMPLES // 2},
     "zero": {"algorithm": {"kind": "zero", "stage": 3}, "batch": SAMPLES // 2},
     "pipeline": {"algorithm": PIPELINE},
     "zero bubble": {"algorithm": {**PIPELINE, "schedule": "zb_h1"}},
@@ -40,6 +42,14 @@ class Custom(nn.Module):
 
     def forward(self, x):
         return self.function(self, x)
+
+
+class KeptInEvaluation(nn.Sequential):
+    def __init__(self, channels):
+        super().__init__(nn.BatchNorm2d(channels))
+
+    def train(self, mode=True):
+        return super().train(False)
 
 
 def residual(*branch, shortcut=()):
@@ -60,6 +70,14 @@ def resnet():
     return nn.Sequential(*conv(3, 8, 3), nn.ReLU(), residual(*conv(8, 8, 3), nn.ReLU(True), *conv(8, 8, 3)), nn.ReLU(),
                          residual(*conv(8, 12, 3, 2), nn.ReLU(), *conv(12, 12, 3), shortcut=conv(8, 12, 1, 2)), nn.ReLU(),
                          Custom(lambda _, x: x.mean((2, 3))), nn.Linear(12, 4))
+
+
+def mobile():
+    return nn.Sequential(
+        nn.Conv2d(3, 6, (1, 5), padding=(0, 2)), nn.LeakyReLU(0.2), nn.MaxPool2d((2, 1)),
+        residual(nn.Conv2d(6, 6, 3, padding=1, groups=6, bias=False), nn.BatchNorm2d(6), nn.ReLU6(True), nn.Conv2d(6, 6, 1, groups=2)),
+        nn.Conv2d(6, 4, (3, 2), (1, 2), (2, 0)), nn.GroupNorm(2, 4), nn.SiLU(), nn.AdaptiveAvgPool2d((2, 3)),
+        Custom(lambda m, x: m.out(x.clone().to("cpu").flatten(1).unsqueeze(2).squeeze(2)), out=nn.Linear(24, 4)))
 
 
 def mlp():
@@ -122,7 +140,7 @@ class Models(CommandLineTest):
     def test_five_steps_equal_pytorchs(self):
         batches = self.halves({})
         clients = self.halves({"algorithm": {"kind": "federated", "clients": 2, "fraction": 0.5}}, steps=1) * STEPS
-        for make in sample((resnet, cnn), 2):
+        for make in sample((resnet, cnn, mobile), 3):
             model = make()
             for name, settings in sample(STRATEGIES.items(), 3):
                 with self.subTest(model=make.__name__, strategy=name):
@@ -139,8 +157,7 @@ class Models(CommandLineTest):
         model, augmented = mlp(), ("--set=data.random_crop=2", "--set=data.random_flip=true")
         expected = floats(self.trained(model, *augmented, workers=1))
         self.assertGreater((expected - floats(self.trained(model, *augmented, workers=1, seed=2))).abs().max(), 1e-3)
-        others = {"tensor": {"algorithm": {"kind": "tensor"}}, "accumulation": {"workers": 1, "accumulation": 3},
-                  "server": {"algorithm": {"kind": "parameter_server"}, "batch": SAMPLES // 2}, **STRATEGIES}
+        others = {"tensor": {"algorithm": {"kind": "tensor"}}, "accumulation": {"workers": 1, "accumulation": 3}, **STRATEGIES}
         del others["fedavg"]
         for name, settings in others.items():
             with self.subTest(name):
@@ -179,7 +196,7 @@ class Models(CommandLineTest):
 
     @exhaustive_only
     def test_torchscript_gives_the_modules_outputs(self):
-        for make in cnn, resnet, mlp:
+        for make in cnn, resnet, mobile, mlp:
             trained = self.trained(make())
             self.cli("export", "end.safetensors", "--to", "torch", "--out", "model.pt")
             torch.testing.assert_close(torch.jit.load(self.folder / "model.pt")(self.x), trained(self.x) if make is not cnn
@@ -196,17 +213,75 @@ class Models(CommandLineTest):
                 "cannot trace": lambda m, x: m.a(x) if x.sum() > 0 else x, "return the logits": lambda m, x: m.a(x).softmax(1),
                 "end with a linear": lambda m, x: m.a(x).relu(), "self.training": lambda m, x: m.a(functional.dropout(x)),
                 "in place": lambda m, x: m.b(m.a(x.relu_()) + x), "outside a standard layer": lambda m, x: m.a(x + m.b.bias),
-                "may differ": lambda m, x: m.a(x.tanh() if m.training else x), "detach at": lambda m, x: m.b(m.a(x).detach()),
+                "may differ": lambda m, x: m.a(x.tanh() if m.training else x), "float32": lambda m, x: m.a(x.to(torch.half).float()),
+                "gradient of its": lambda m, x: m.b((y := m.a(x)).detach() + m.c(y)),
+                "output would differ": lambda m, x: m.b(m.a(x.contiguous().relu_()) + x),
                 "nested": lambda m, x: m.b(m.a(x) + x + x.relu())}.items():
             with self.subTest(words), self.assertRaisesRegex(UnsupportedModelError, rf"(?=.*{words}).* at test_models.py:\d+: .*launch"):
-                convert(Custom(function, a=nn.Linear(4, 4), b=nn.Linear(4, 4)), torch.randn(3, 4), self.folder / "refused")
-        for words, layer in {"groups=1": nn.Conv2d(3, 3, 1, groups=3), "momentum": nn.BatchNorm2d(3, momentum=0.01),
-                             "ceil_mode": nn.MaxPool2d(1, ceil_mode=True), "LeakyReLU (0)": nn.LeakyReLU(),
-                             "frozen": nn.Conv2d(3, 3, 1).requires_grad_(False),
+                convert(Custom(function, a=nn.Linear(4, 4), b=nn.Linear(4, 4), c=nn.Linear(4, 4)), torch.randn(3, 4), self.folder / "refused")
+        for words, layer in {"dilation=1": nn.Conv2d(3, 3, 1, dilation=2), "momentum": nn.BatchNorm2d(3, momentum=0.01),
+                             "ceil_mode": nn.MaxPool2d(1, ceil_mode=True), "ELU (0)": nn.ELU(),
+                             "still updates its running statistics": nn.BatchNorm2d(3).requires_grad_(False), "evaluation mode": KeptInEvaluation(3),
+                             "whole layers": nn.Sequential(nn.Conv2d(3, 3, 1), nn.Conv2d(3, 3, 1).requires_grad_(False)),
                              "hook": nn.utils.spectral_norm(nn.Conv2d(3, 3, 1))}.items():
             with self.subTest(words), self.assertRaisesRegex(UnsupportedModelError, re.escape(words)):
                 convert(nn.Sequential(layer, nn.Flatten(), nn.Linear(432, 4)), self.x, self.folder / "refused")
         self.assertFalse((self.folder / "refused").exists())
+
+    def test_a_frozen_backbone_stays_as_it_is(self):
+        def without_gradients(m, x):
+            with torch.no_grad():
+                x = m.backbone(x)
+            return m.head(x)
+
+        backbone = nn.Sequential(*resnet()[:-1], nn.Dropout(0.5))
+        plain = nn.Sequential(nn.Flatten(), nn.Linear(432, 12), nn.Tanh())
+        for model in (nn.Sequential(backbone.requires_grad_(False).eval(), nn.Linear(12, 4)),
+                      Custom(without_gradients, backbone=plain, head=nn.Linear(12, 4))):
+            expected = copy.deepcopy(model)
+            sgd = torch.optim.SGD(expected.parameters(), RATE, weight_decay=0.1)
+            for _ in range(STEPS):
+                sgd.zero_grad(set_to_none=True)
+                functional.cross_entropy(expected(self.x), self.y).backward()
+                sgd.step()
+            for name in "server", "fedavg":
+                trained = self.trained(model, **STRATEGIES[name], optimizer={"learning_rate": RATE, "weight_decay": 0.1})
+                torch.testing.assert_close(floats(trained), floats(expected))
+
+    def test_one_output_and_milestones_equal_pytorchs(self):
+        self.y = self.y % 2
+        self.save("data.npz", self.x)
+        for last in nn.Sigmoid(), nn.Identity():
+            model = nn.Sequential(nn.Flatten(), nn.Linear(432, 8), nn.Tanh(), nn.Linear(8, 1), Custom(lambda _, x: x.squeeze(1)), last)
+            expected = copy.deepcopy(model)
+            sgd = torch.optim.SGD(expected.parameters(), 0.5)
+            schedule = torch.optim.lr_scheduler.MultiStepLR(sgd, [1, 4], 0.3)
+            for _ in range(STEPS):
+                sgd.zero_grad()
+                functional.binary_cross_entropy_with_logits(expected[:-1](self.x), self.y.float()).backward()
+                sgd.step()
+                schedule.step()
+            optimizer = {"learning_rate": 0.5, "schedule": "step", "milestones": [1, 4], "decay_factor": 0.3}
+            for algorithm in {"kind": "tensor"}, PIPELINE:
+                torch.testing.assert_close(floats(self.trained(model, algorithm=algorithm, optimizer=optimizer)), floats(expected))
+
+    def test_the_loaded_module_has_the_runs_loss_on_raw_values(self):
+        self.x = torch.randn(SAMPLES, 3) * torch.tensor([9, 0.01, 50]) + torch.tensor([54, 0.3, -240])
+        self.save("data.npz", self.x)
+        data = {"kind": "npy", "path": "data.npz", "standardise": True}
+        trained = self.trained(nn.Sequential(nn.Linear(3, 8), nn.ReLU(), nn.Linear(8, 4)), data=data)
+        self.assertAlmostEqual(functional.cross_entropy(trained(self.x / 2), self.y).item(), self.report["test_loss"], 3)
+        before = tensor_file.read(self.folder / "end.safetensors")[0]
+        convert(trained, self.x, self.folder / "again")
+        torch.testing.assert_close(tensor_file.read(self.folder / "again/initial.safetensors")[0], before, atol=1e-4, rtol=0)
+
+        unfoldable = nn.Sequential(nn.Linear(3, 4, bias=False))
+        with warnings.catch_warnings(record=True) as said:
+            warnings.simplefilter("always")
+            self.trained(unfoldable, data=data)
+            scaling = load_weights(unfoldable, self.folder / "end.safetensors")
+        self.assertIn("scaled inputs", str(said[-1].message))
+        self.assertAlmostEqual(functional.cross_entropy(unfoldable(scaling(self.x / 2)), self.y).item(), self.report["test_loss"], 3)
 
     def test_weights_of_another_model_change_nothing(self):
         self.trained(mlp())

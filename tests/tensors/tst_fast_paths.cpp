@@ -63,7 +63,7 @@ class TestFastPaths : public QObject {
         const torch::Tensor x = torch::rand({batch, in, side, side}).requires_grad_();
         const std::vector<torch::Tensor> p{torch::rand({out, in, kernel, kernel}).requires_grad_(),
                                            torch::rand({out}).requires_grad_()};
-        const torch::Tensor expected = torch::conv2d(x, p[0], p[1], conv.stride);
+        const torch::Tensor expected = torch::conv2d(x, p[0], p[1], conv.stride.list());
         const torch::Tensor actual = rondo::apply(OpPlan{.kind = conv}, p, Flow{x}).front();
         QVERIFY(isClose(actual, expected));
         const torch::Tensor dy = torch::rand(expected.sizes());

@@ -189,25 +189,33 @@ class TestNorm : public QObject {
         compareRuns(train(many), train(one));
     }
 
-    void batchNormAcrossRanks_isRefusedWithTheReason_data() {
-        QTest::addColumn<QString>("change");
-        for (const char* change :
-             {R"(algorithm={"kind":"parameter_server"})", R"(algorithm={"kind":"large_batch"})",
-              "algorithm.proximal_mu=0.1", "algorithm.late_updates=accept", "algorithm.correction=scaffold",
-              R"(algorithm.server={"kind":"adam"})", R"(compression={"kind":"quantize"})",
-              "optimizer.weight_decay=0.001"})
-            QTest::newRow(change) << QString(change);
+    void batchNorm_isRefusedOnlyWhereItsStatisticsWouldBeUnprotected_data() {
+        QTest::addColumn<QStringList>("changes");
+        QTest::addColumn<bool>("isRefused");
+        const QString server = R"(algorithm={"kind":"parameter_server"})";
+        const QString fedSgd = R"(algorithm={"kind":"large_batch"})";
+        const QString median = "defence.kind=median";
+        const auto row = [](const QStringList& changes, bool isRefused) {
+            QTest::newRow(qPrintable(changes.join(' '))) << changes << isRefused;
+        };
+        for (const QString& change : QStringList{
+                 server, fedSgd, median, "algorithm.proximal_mu=0.1", "algorithm.correction=scaffold",
+                 "algorithm.server.kind=adam", "compression.kind=quantize", "optimizer.weight_decay=0.001"})
+            row({change}, false);
+        row({server, median}, true);
+        row({fedSgd, median}, true);
+        row({"privacy.kind=dp"}, true);
     }
-    void batchNormAcrossRanks_isRefusedWithTheReason() {
-        QFETCH(QString, change);
-        const auto settings = toJson(normed(Norm::Batch, FederatedAlgorithm{}, 2));
-        QVERIFY(runSpecFrom(settings).ok());
-        const auto changed = withAssignment(settings, change.toStdString());
-        QVERIFY(changed.ok());
-        const auto read = runSpecFrom(*changed);
-        QVERIFY(!read.ok());
-        QVERIFY2(hasFacts(read.error(), "…model.norm: …batch normalisation…group or none…"),
-                 read.error().c_str());
+    void batchNorm_isRefusedOnlyWhereItsStatisticsWouldBeUnprotected() {
+        QFETCH(const QStringList, changes);
+        QFETCH(const bool, isRefused);
+        boost::json::value settings = toJson(normed(Norm::Batch, FederatedAlgorithm{}, 4));
+        for (const QString& change : changes)
+            settings = valueOrThrow(withAssignment(settings, change.toStdString()));
+        const auto read = runSpecFrom(settings);
+        QVERIFY2(read.ok() != isRefused, read ? "accepted" : read.error().c_str());
+        if (isRefused)
+            QVERIFY2(hasFacts(read.error(), "…batch normalisation…group or none…"), read.error().c_str());
     }
 };
 

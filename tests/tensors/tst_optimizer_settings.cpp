@@ -291,9 +291,8 @@ class TestOptimizerSettings : public QObject {
                  {R"("algorithm": {"kind": "pipeline", "schedule": "pipedream", "micro_batches": 2})",
                   "1f1b"},
                  {sgd + R"("clip_norm": 1}, "compression": {"kind": "dgc"})", "compression.clipping_norm"},
-                 {R"("algorithm": {"kind": "federated"}, "data": {"kind": "digits"},
-                     "model": {"kind": "lenet", "norm": "batch"})",
-                  "running statistics"}}) {
+                 {sgd + R"("schedule": "step", "decay_steps": 3, "milestones": [4]})",
+                  "remove one of them"}}) {
             const auto spec = read(change);
             QVERIFY2(!spec.ok(), change.c_str());
             QVERIFY2(spec.error().find(remedy) != std::string::npos, spec.error().c_str());

@@ -117,6 +117,10 @@ std::optional<RunSpec> drawRun(RandomRuns& random, const Focus& focus) {
         RunSpec spec = random.run(static_cast<int>(random.below(RandomRuns::kAlgorithms)));
         spec.data = DigitsData{.train = 101, .test = 16};
         spec.model = drawLayers(random);
+        if (focus.path == "model.output") {  // A single output needs two classes.
+            spec.data = MoonsData{.train = 101, .test = 16};
+            spec.model = LayersModel{{"linear 8", "tanh", "linear 8", "tanh", "linear 8", "tanh"}};
+        }
         spec.cluster.deviceGflops = random.logUniform(0.001, 1);
         for (int attempt = 0; attempt < 10; ++attempt) {
             if (!change(spec, focus)) continue;
@@ -282,9 +286,8 @@ class TestRandomSettings final : public QObject {
     /// Draws again if the settings are refused once the data is known, as when a client gets no samples.
     static std::optional<TrainingResult> trainDrawn(RandomRuns& random, const Focus& focus) {
         for (int attempt = 0; attempt < 10; ++attempt) {
-            std::optional<RunSpec> spec = drawRun(random, focus);
+            const std::optional<RunSpec> spec = drawRun(random, focus);
             if (!spec) break;
-            if (clipsRunningStatistics(*spec)) spec->clipNorm.reset();  // It has a slot of its own.
             try {
                 return train(*spec);
             } catch (const BadInput& refusal) {
@@ -300,9 +303,6 @@ class TestRandomSettings final : public QObject {
         checkThreads(run.report);
         checkEquivalent(run);
         checkResuming(run.report, random);
-    }
-    static bool clipsRunningStatistics(const RunSpec& spec) {
-        return spec.clipNorm && hasBatchNorm(spec) && cutsModel(spec);
     }
 
   private Q_SLOTS:
@@ -358,7 +358,6 @@ class TestRandomSettings final : public QObject {
         QCOMPARE(problems_, QStringList());
         spec.clipNorm = 0.1;
         checkEquivalent(train(spec));
-        QEXPECT_FAIL("", "A pipeline clips the running statistics together with the gradients.", Continue);
         QCOMPARE(problems_, QStringList());
     }
 };

@@ -76,7 +76,7 @@ void Federated::train(ClientHost& host) const {
 
 void Federated::serve(Server& server, ClientRoster& roster) const {
     std::vector<ClientLoad> loads = clientLoads(spec_, model_, roster.samples());
-    RoundServer rounds(server, roster, spec_);
+    RoundServer rounds(server, roster, spec_, model_);
     if (ranksAreProcesses(spec_)) rounds.registerWorkers();
     ClientTimeline timeline(spec_, std::move(loads), rounds.chooseRandomness());
     timeline.restore(roster.rounds().timeline);
@@ -103,7 +103,7 @@ std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,
                        epochs = traitsOf(spec).localEpochs;
     const double gflop = gflopPerSample(model), encoding = gflopOfEncoding(spec, model),
                  down = static_cast<double>(messagesEachWay(spec) * parameters) * 4,
-                 up = static_cast<double>(uploadBytes(spec, parameters));
+                 up = static_cast<double>(uploadBytes(spec, parameters, RunningStatistics(model).size()));
     const MaskTalk before = talkBefore(spec, cohort), after = talkAfter(spec, cohort);
     std::vector<ClientLoad> loads;
     for (const std::int64_t own : samples) {
@@ -118,9 +118,9 @@ std::int64_t updatesPerRound(const RunSpec& spec) {
     return buffer > 0 ? buffer : chosenPerRound(*clientsOf(spec));
 }
 
-std::int64_t uploadBytes(const RunSpec& spec, std::int64_t parameters) {
+std::int64_t uploadBytes(const RunSpec& spec, std::int64_t parameters, std::int64_t statistics) {
     const auto codec = makeCodec(spec.compression);
-    return (codec ? codec->bytesFor(parameters) : parameters * 4) +
+    return (codec ? codec->bytesFor(parameters) + statistics * 4 : parameters * 4) +
            (messagesEachWay(spec) - 1) * parameters * 4;
 }
 

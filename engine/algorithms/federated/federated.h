@@ -48,8 +48,9 @@ std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,
                                     std::span<const std::int64_t> samples);
 /// The number of client updates that the server aggregates in a round if none is lost.
 std::int64_t updatesPerRound(const RunSpec& spec);
-/// The bytes of one client's update after compression, including SCAFFOLD's control variate.
-std::int64_t uploadBytes(const RunSpec& spec, std::int64_t parameters);
+/// The bytes of one client's update after compression, including SCAFFOLD's control variate and the
+/// running `statistics`, which are not compressed.
+std::int64_t uploadBytes(const RunSpec& spec, std::int64_t parameters, std::int64_t statistics);
 /// How many epochs of all clients' samples together are processed in a round. `samples`: their number, which
 /// matters only for large batches.
 double epochsPerRound(const RunSpec& spec, std::int64_t samples);

@@ -48,7 +48,9 @@ Problems phoneSettingProblems(const RunSpec& spec) {
 std::int64_t poolingBefore(const OpPlan& op) {
     const bool pools = !op.before.empty() && op.before.front().kind == Fixed::Pool &&
                        !op.before.front().average && op.before.front().padding == 0;
-    return pools && op.before.front().size == op.before.front().stride ? op.before.front().size : 1;
+    if (!pools) return 1;
+    const FixedPlan& pool = op.before.front();
+    return pool.size == pool.stride && pool.size.isSquare() ? pool.size.height : 1;
 }
 
 /// Fills in the pooling and the widths. False if the model is no MLP with ReLU.

@@ -31,12 +31,12 @@ double cosineOf(std::span<const float> a, std::span<const float> b) {
 
 }  // namespace
 
-RoundServer::RoundServer(Server& server, ClientRoster& roster, const RunSpec& spec)
+RoundServer::RoundServer(Server& server, ClientRoster& roster, const RunSpec& spec, const ModelPlan& model)
     : server_(server),
       roster_(roster),
       spec_(spec),
       averaging_(std::get_if<FederatedAlgorithm>(&spec_.algorithm)),
-      pipeline_(spec),
+      pipeline_(spec, model),
       scaffold_(traitsOf(spec).correction == ClientCorrection::Scaffold),
       nova_(traitsOf(spec).correction == ClientCorrection::Nova),
       inVirtualTime_(spec.runOn == RunOn::Virtual),
@@ -364,6 +364,7 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     const double gradients = gradientsIn(spec_, answer.done.steps, server_.learningRate(task.round));
     scale /= gradients;
     gradients_ += weight * gradients;
+    pipeline_.statistics().scale(gradients, answer.update.values);  // FedNova normalises only the parameters
     aggregator_->add({task.client, answer.update.values, answer.update.masked, answer.done.own, scale});
     weights_ += weight;
     // An update from before a checkpoint has no control variate if SCAFFOLD was off then.
@@ -389,9 +390,15 @@ void RoundServer::changeModel() {
         if (out != combined.rejected.end() && *out++ != 0)
             one.told.outcome = ClientReturned::Outcome::LeftOut;
     }
+    const RunningStatistics& statistics = pipeline_.statistics();
+    const std::vector<float> change = statistics.extract(mean);
+    // An update that is still on its way must lead from the new statistics to its client's.
+    for (auto& [task, late] : answers_) statistics.add(change, -1, late.update.values);
+    std::vector<float> next = statistics.gather(server_.weights().floats());
+    std::ranges::transform(next, change, next.begin(), std::plus());
     if (!averaging_) {
         if (spec_.clipNorm) clipGradient(mean, *spec_.clipNorm);
-        return server_.update(mean, round_, 1);
+        return server_.update(mean, next, round_, 1);
     }
     if (nova_)
         for (float& value : mean) value *= static_cast<float>(gradients_ / weights_);
@@ -400,6 +407,7 @@ void RoundServer::changeModel() {
                         [&](const std::string& name, float first) -> std::vector<float>& {
                             return roster_.remembered(name, first);
                         });
+        statistics.scatter(next, weights);
     });
 }
 

@@ -77,7 +77,7 @@ void receiveNote(Communicator& comm, Rank from, Tag tag, Note& note) {
 /// Thread: the server's lane.
 class RoundServer {
   public:
-    RoundServer(Server& server, ClientRoster& roster, const RunSpec& spec);
+    RoundServer(Server& server, ClientRoster& roster, const RunSpec& spec, const ModelPlan& model);
     /// Waits for the first request of every worker: before tasks are given out, the server must know which
     /// worker has which data.
     void registerWorkers();

@@ -51,8 +51,10 @@ class Server {
     /// Sends. The time counts towards its `synchronise` phase.
     virtual void answer(FunctionRef<void(Communicator&)> send) = 0;
     /// One optimiser update of the shard with a gradient of the same size (empty if weights are only
-    /// counted), at `factor` times the learning rate of `step`.
-    virtual void update(std::span<const float> gradient, std::int64_t step, double factor) = 0;
+    /// counted), at `factor` times the learning rate of `step`. The shard's running statistics become
+    /// `statistics`.
+    virtual void update(std::span<const float> gradient, std::span<const float> statistics, std::int64_t step,
+                        double factor) = 0;
     /// Spends the modelled time of decoding a push (CodecFlops).
     virtual void decompress(double flops) = 0;
     virtual double learningRate(std::int64_t step) const = 0;

@@ -64,7 +64,7 @@ class DataParallelWorker : public virtual Worker {
     virtual Compressor* compressor() = 0;
     /// The running statistics of batch normalisation that update() will adopt: rank 0's from this step's
     /// forward pass, and zeros at other ranks. Uncompressed gradients carry them along. With compression the
-    /// algorithm must sum them over the ranks itself.
+    /// algorithm must sum them over the ranks itself. Every worker of a parameter server has its own.
     virtual Values runningStatistics() = 0;
 
     /// Queues a bucket's exchange, which runs while the computation continues.

@@ -18,15 +18,17 @@ namespace rondo {
 
 namespace {
 
-auto attackTransform(const RunSpec& spec, const std::vector<std::int32_t>& attackers) {
-    return [attack = spec.attack, attackers, seed = static_cast<std::uint64_t>(spec.seed),
+auto attackTransform(const RunSpec& spec, const std::vector<std::int32_t>& attackers,
+                     const RunningStatistics& statistics) {
+    return [attack = spec.attack, attackers, statistics, seed = static_cast<std::uint64_t>(spec.seed),
             clients = traitsOf(spec).hasClients()](OutgoingUpdate& update) {
         if (!std::ranges::binary_search(attackers, update.sender)) return;
         const std::uint64_t own =
             clients ? seedFor(taskSeed(seed, update.sender, update.round.number), "lie")
                     : seedFor(seedFor(seed, "worker lies", static_cast<std::uint64_t>(update.sender)), "step",
                               static_cast<std::uint64_t>(update.round.number));
-        attackUpdate(attack, update.values.floats(), own);
+        statistics.setAside(update.values.floats(),
+                            [&] { attackUpdate(attack, update.values.floats(), own); });
     };
 }
 
@@ -49,23 +51,39 @@ auto noiseTransform(const DifferentialPrivacySpec& noise, std::int64_t seed) {
     };
 }
 
-auto compressionTransform(int servers) {
-    return [servers](OutgoingUpdate& update) {
+Parcel encodeShard(OutgoingUpdate& update, Values shard, int server, const RunningStatistics& statistics) {
+    Parcel message;
+    statistics.setAside(shard.floats(),
+                        [&] { message = update.compressor->encode(shard, server, update.tag); });
+    message.payloadBytes += statistics.size() * 4;
+    const std::vector<float> values = statistics.gather(shard.floats());
+    if (values.empty()) return message;
+    std::vector<std::byte>& bytes =
+        update.withStatistics.emplace_back(message.bytes.begin(), message.bytes.end());
+    std::ranges::copy(std::as_bytes(std::span(values)), std::back_inserter(bytes));
+    message.bytes = bytes;
+    return message;
+}
+
+auto compressionTransform(const std::vector<RunningStatistics>& shards) {
+    return [shards, servers = static_cast<int>(shards.size())](OutgoingUpdate& update) {
         if (!update.compressor) return;
         update.messages.clear();
         for (int server = 0; server < servers; ++server)
-            update.messages.push_back(
-                update.compressor->encode(shardOf(update.values, servers, server), server, update.tag));
+            update.messages.push_back(encodeShard(update, shardOf(update.values, servers, server), server,
+                                                  shards[static_cast<std::size_t>(server)]));
     };
 }
 
-auto maskingTransform(const RunSpec& spec) {
-    return [spec](OutgoingUpdate& update) {
+auto maskingTransform(const RunSpec& spec, const RunningStatistics& statistics) {
+    return [spec, statistics](OutgoingUpdate& update) {
+        const double gradients = gradientsIn(spec, update.steps, update.learningRate);
+        statistics.scale(gradients, update.values.floats());  // FedNova normalises only the parameters
         const MaskingGrid grid(spec.privacy, update.round.cohort, update.round.samples);
         update.masked.resize(update.values.size());
-        update.maskedNonFinite = !toFixedPoint(
-            update.values.floats(), grid.fraction(grid.weightOf(update.samples)),
-            1 / gradientsIn(spec, update.steps, update.learningRate), grid.range(), update.masked);
+        update.maskedNonFinite =
+            !toFixedPoint(update.values.floats(), grid.fraction(grid.weightOf(update.samples)), 1 / gradients,
+                          grid.range(), update.masked);
         update.keys->mask(update.masked);
         const auto bytes = std::as_bytes(std::span(update.masked));
         update.messages.assign(1, {.tag = update.tag, .bytes = bytes, .payloadBytes = std::ssize(bytes)});
@@ -74,19 +92,25 @@ auto maskingTransform(const RunSpec& spec) {
 
 }  // namespace
 
-UpdatePipeline::UpdatePipeline(const RunSpec& spec)
+UpdatePipeline::UpdatePipeline(const RunSpec& spec, const ModelPlan& model)
     : attack_(spec.attack),
       attackers_(selectAttackers(spec)),
       servers_(std::max(1, serversOf(spec))),
+      statistics_(model),
       masks_(usesSecureAggregation(spec.privacy)),
       codec_(makeCodec(spec.compression)) {
+    for (int server = 0; server < servers_; ++server) {
+        const auto [begin, end] = chunkOf(model.trainedParameters(), servers_, server);
+        shards_.push_back(statistics_.within({begin, end}));
+    }
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
-    if (!attackers_.empty()) transforms_.push_back({"attack", attackTransform(spec, attackers_)});
+    if (!attackers_.empty())
+        transforms_.push_back({"attack", attackTransform(spec, attackers_, statistics_)});
     if (noise && clientsClip(*noise)) transforms_.push_back({"clipping", clippingTransform(*noise)});
     if (noise && noise->at == NoiseAddedBy::Clients)
         transforms_.push_back({"noise", noiseTransform(*noise, spec.seed)});
-    if (codec_) transforms_.push_back({"compression", compressionTransform(servers_)});
-    if (masks_) transforms_.push_back({"masking", maskingTransform(spec)});
+    if (codec_) transforms_.push_back({"compression", compressionTransform(shards_)});
+    if (masks_) transforms_.push_back({"masking", maskingTransform(spec, statistics_)});
 }
 
 std::vector<std::string_view> UpdatePipeline::names() const {
@@ -104,7 +128,7 @@ void UpdatePipeline::apply(OutgoingUpdate& update) const {
     for (const Transform& transform : transforms_) transform.apply(update);
 }
 
-DecodedUpdate UpdatePipeline::decode(ReceivedBytes bytes, std::size_t elements) const {
+DecodedUpdate UpdatePipeline::decode(ReceivedBytes bytes, std::size_t elements, int server) const {
     DecodedUpdate decoded;
     if (masks_) {
         if (bytes.size() != elements * sizeof(std::uint32_t))
@@ -114,10 +138,17 @@ DecodedUpdate UpdatePipeline::decode(ReceivedBytes bytes, std::size_t elements) 
         return decoded;
     }
     decoded.values.resize(elements);
-    if (codec_ && elements > 0)
-        codec_->add(bytes, decoded.values);
-    else
+    if (!codec_ || elements == 0) {
         copyFloats(Values(decoded.values), bytes);
+        return decoded;
+    }
+    std::vector<float> statistics(static_cast<std::size_t>(statisticsAt(server).size()));
+    const std::size_t tail = statistics.size() * sizeof(float);
+    if (bytes.size() < tail)
+        throw CommError(CommError::Kind::WrongSize, "a compressed update lacks its running statistics");
+    codec_->add(bytes.first(bytes.size() - tail), decoded.values);
+    std::ranges::copy(bytes.last(tail), std::as_writable_bytes(std::span(statistics)).begin());
+    statisticsAt(server).scatter(statistics, decoded.values);
     return decoded;
 }
 
@@ -131,7 +162,8 @@ void UpdatePipeline::collude(std::span<std::vector<float>* const> attackers, std
     honest.reserve(attackers.size());
     for (const std::vector<float>* update : attackers) honest.emplace_back(*update);
     const std::vector<float> common = alieUpdate(std::get<AlieAttack>(attack_), honest, total);
-    for (std::vector<float>* update : attackers) *update = common;
+    for (std::vector<float>* update : attackers)
+        statistics_.setAside(*update, [&] { std::ranges::copy(common, update->begin()); });
 }
 
 Values shardOf(Values whole, int servers, int index) {

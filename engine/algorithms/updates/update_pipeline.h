@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/comm/communicator.h"
+#include "engine/model/running_statistics.h"
 #include "engine/spec/run_spec.h"
 
 namespace rondo {
@@ -37,9 +38,10 @@ struct OutgoingUpdate {
     double learningRate = 0;              ///< of those steps
 
     // The pipeline fills in the rest.
-    /// One message for each server. They point into `values`, `compressor` or `masked`.
+    /// One message for each server. They point into `values`, `compressor` or the vectors below.
     std::vector<Parcel> messages = {};
     std::vector<std::uint32_t> masked = {};
+    std::vector<std::vector<std::byte>> withStatistics = {};
     bool maskedNonFinite = false;  ///< the masks hide NaN or infinity, so the client has to report it
 };
 
@@ -58,19 +60,27 @@ struct DecodedUpdate {
 ///   compression  Each server's shard is encoded.
 ///   masking      For secure aggregation, the update is rounded to integers and masked.
 ///
+/// Running statistics are neither attacked nor compressed: a compressed message ends with them as floats.
+/// Differential privacy and masks must cover all that the server sees, so they include the statistics.
+///
 /// Training and gradient inversion both use it, so inversion attacks the bytes that a server receives.
 /// All-reduce has no server and no transforms; its compression is part of the collective.
 ///
 /// Stateless: one object serves all ranks at the same time.
 class UpdatePipeline {
   public:
-    explicit UpdatePipeline(const RunSpec& spec);
+    UpdatePipeline(const RunSpec& spec, const ModelPlan& model);
 
     /// The names of the transforms, in order.
     std::vector<std::string_view> names() const;
     void apply(OutgoingUpdate& update) const;
-    /// Decodes a message with `elements` values. Throws CommError if it is malformed.
-    DecodedUpdate decode(ReceivedBytes bytes, std::size_t elements) const;
+    /// Decodes a message to that server with `elements` values. Throws CommError if it is malformed.
+    DecodedUpdate decode(ReceivedBytes bytes, std::size_t elements, int server = 0) const;
+
+    const RunningStatistics& statistics() const { return statistics_; }
+    const RunningStatistics& statisticsAt(int server) const {
+        return shards_[static_cast<std::size_t>(server)];
+    }
 
     bool isAttacker(std::int64_t sender) const;
     /// True if the attackers of a round send one common update (AlieAttack).
@@ -87,6 +97,8 @@ class UpdatePipeline {
     const AttackSpec attack_;
     const std::vector<std::int32_t> attackers_;
     const int servers_;
+    const RunningStatistics statistics_;
+    std::vector<RunningStatistics> shards_;  ///< by server
     const bool masks_;
     const std::shared_ptr<const GradientCodec> codec_;  ///< null without compression
     std::vector<Transform> transforms_;

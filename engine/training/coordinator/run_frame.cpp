@@ -4,6 +4,7 @@
 
 #include <boost/json/serialize.hpp>
 #include <chrono>
+#include <iterator>
 #include <numeric>
 
 #include "engine/algorithms/doubts.h"
@@ -504,7 +505,8 @@ TrainingResult RunFrame::end() {
         noticeFromOutside(Notice::Kind::Warning,
                           "No weights can be saved, because the run failed before a complete model was "
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
-    result_.report.notices = sink_.sentences();
+    std::ranges::copy(sink_.sentences(),
+                      std::inserter(result_.report.notices, result_.report.notices.begin()));
     result_.report.signs = sink_.signs();
     if (!reportsSkew(spec_)) result_.report.signs.skew.reset();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;

@@ -126,6 +126,8 @@ void TrainingFrame::evaluateClients() {
     const std::string missing =
         addBaselines(result_.report, *data_, split_, result_.model, initialWeights_, control_.stopToken());
     if (!missing.empty()) notice(Notice::Kind::Information, missing);
+    if (std::string gains = describeGains(result_.report); !gains.empty())
+        result_.report.notices.push_back(std::move(gains));
 }
 
 void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr& failure) {

@@ -86,7 +86,7 @@ ObservedUpdate updateOfClient(std::int64_t client, const RunSnapshot& snapshot, 
     DetachedClients detached(spec, rates, train, data, snapshot.model, snapshot.weights);
     TorchClients& clients = detached.clients;
 
-    const UpdatePipeline pipeline(spec);
+    const UpdatePipeline pipeline(spec, snapshot.model);
     const auto elements = static_cast<std::size_t>(snapshot.model.trainedParameters());
     const std::vector<std::int64_t> cohort = cohortWith(client, snapshot);
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
@@ -155,7 +155,7 @@ ObservedUpdate updateOfWorker(std::int64_t worker, const RunSnapshot& snapshot, 
     EpochOrders orders(train.size(), static_cast<std::uint64_t>(spec.seed), splitAmongWorkers(spec, train));
     BatchPlan plan(orders, spec.batch, static_cast<int>(spec.workers), spec.split);
     const std::vector<BucketRange> buckets = planBuckets(snapshot.model, spec.algorithm);
-    const UpdatePipeline pipeline(spec);
+    const UpdatePipeline pipeline(spec, snapshot.model);
     const int servers = serversOf(spec);
     // Otherwise a worker weights its gradient for a sum over the global batch, and the server can undo that.
     const bool sendsOwnMean = RobustGradients(spec).enabled() || !traitsOf(spec).lockStep();
@@ -192,7 +192,7 @@ ObservedUpdate updateOfWorker(std::int64_t worker, const RunSnapshot& snapshot, 
         for (int server = 0; server < servers; ++server) {
             const DecodedUpdate shard =
                 pipeline.decode(update.messages[static_cast<std::size_t>(server)].bytes,
-                                shardOf(update.values, servers, server).size());
+                                shardOf(update.values, servers, server).size(), server);
             gradient.insert(gradient.end(), shard.values.begin(), shard.values.end());
         }
         for (float& value : gradient) value *= static_cast<float>(divisor / samples);

@@ -19,10 +19,13 @@ constexpr int kRestarts = 4, kRestartIterations = 60, kRefineIterations = 300, k
 
 std::vector<std::int64_t> inferLabels(const InversionTarget& target, std::int64_t images) {
     // The last tensor is the output bias, or else the weights, whose rows have the same signs after a ReLU.
-    const auto last = target.gradient.last(
-        static_cast<std::size_t>(target.plan.layers.back().ops.back().tensors.back().elements()));
-    std::vector<float> residual(static_cast<std::size_t>(target.plan.input.classes));
+    const OpPlan& output = target.plan.layers.back().ops.back();
+    const bool oneLogit = output.tensors.empty();
+    const OpPlan& linear = oneLogit ? target.plan.layers.back().ops.front() : output;
+    const auto last = target.gradient.last(static_cast<std::size_t>(linear.tensors.back().elements()));
+    std::vector<float> residual(static_cast<std::size_t>(oneLogit ? 1 : target.plan.input.classes));
     for (std::size_t i = 0; i < last.size(); ++i) residual[i * residual.size() / last.size()] += last[i];
+    if (oneLogit) residual = {-residual.front(), residual.front()};
     std::vector<std::int64_t> labels;
     while (std::ssize(labels) < images) {
         const auto lowest = std::ranges::min_element(residual);

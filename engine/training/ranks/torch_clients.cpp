@@ -46,7 +46,7 @@ TorchClients::TorchClients(const RunSpec& spec, const LearningRates& rates, cons
       compresses_(!std::holds_alternative<NoCompression>(spec.compression)),
       remembers_(rememberedCopies(spec.compression) > 0),
       samples_(train),
-      pipeline_(spec),
+      pipeline_(spec, replica.plan()),
       data_(data),
       buckets_(buckets),
       replica_(replica),
@@ -189,7 +189,9 @@ void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint
                     gradients.sub_(given_, averaging_->proximalMu);
                 }
                 if (scaffold_) gradients.add_(correction_);
-                optimizer->update(weights, gradients, rates_.factor(taskRound_));
+                pipeline_.statistics().setAside(floatsIn(weights), [&] {
+                    optimizer->update(weights, gradients, rates_.factor(taskRound_));
+                });
             });
         }
     }
@@ -208,6 +210,7 @@ void TorchClients::changeControl(std::int64_t steps) {
         controlChange_.zero_();
     else
         controlChange_.copy_(replica_.trainedGradients()).div_(-length).sub_(serverControl_);
+    pipeline_.statistics().extract(floatsIn(controlChange_));
 }
 
 void TorchClients::takeGradient(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work) {
@@ -216,7 +219,15 @@ void TorchClients::takeGradient(std::span<const std::int64_t> samples, std::uint
         random.shuffle(std::span(chosen_));
         chosen_.resize(batch);
     }
+    const RunningStatistics& statistics = pipeline_.statistics();
+    const std::span<float> weights = floatsIn(replica_.trainedWeights()),
+                           update = floatsIn(replica_.trainedGradients());
+    const std::vector<float> before = statistics.gather(weights);
     backward(chosen_, work);
+    // As in FedAvg, the update carries the change of the running statistics.
+    statistics.scatter(statistics.gather(weights), update);
+    statistics.add(before, -1, update);
+    statistics.scatter(before, weights);
 }
 
 Compressor& TorchClients::prepareCompressor() {

@@ -58,7 +58,8 @@ class TorchDataParallelWorker final : public TorchWorker,
         : TorchWorker(shared, rank),
           algorithm_(algorithm),
           statistics_(shared.model),
-          ownsStatistics_(rank.value == 0 || !traitsOf(shared.spec).replicasAgree),
+          ownsStatistics_(rank.value == 0 || !traitsOf(shared.spec).replicasAgree ||
+                          serversOf(shared.spec) > 0),
           poisons_(poisons(shared.spec.attack) &&
                    std::ranges::count(selectAttackers(shared.spec), rank.value) > 0) {
         compressor_ = makeCompressor(shared.spec, rank, shared.buckets);
@@ -185,8 +186,8 @@ class TorchDataParallelWorker final : public TorchWorker,
     }
 
     void updateWeights() {
-        if (!compressor_) nextStatistics_ = statistics_.gather(gradients().floats());
-        statistics_.scatter(std::vector<float>(nextStatistics_.size()), gradients().floats());
+        std::vector<float> carried = statistics_.extract(gradients().floats());
+        if (!compressor_) nextStatistics_ = std::move(carried);
         if (shared_.spec.clipNorm) clipGradient(gradients().floats(), *shared_.spec.clipNorm);
         optimizer_->update(replica_->trainedWeights(), replica_->trainedGradients(),
                            shared_.rates.factor(step_.value));

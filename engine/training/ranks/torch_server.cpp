@@ -37,6 +37,7 @@ TorchServer::TorchServer(SharedRun& shared, Rank rank)
         startsWith_[worker] = shared.ownStarts[worker].step.value;
     const auto [begin, end] = chunkOf(shared.model.trainedParameters(), servers(), index());
     elements_ = static_cast<std::size_t>(end - begin);
+    statistics_ = RunningStatistics(shared.model).within({begin, end});
     if (shared.spec.weights.modelled) return;
     // The same weights as every worker has at the beginning; none is sent.
     const std::vector<float> drawn =
@@ -183,7 +184,8 @@ void TorchServer::noteWaitStart() {
     if (waitStarts_.size() > kMost) waitStarts_.erase(waitStarts_.begin());
 }
 
-void TorchServer::update(std::span<const float> gradient, std::int64_t step, double factor) {
+void TorchServer::update(std::span<const float> gradient, std::span<const float> statistics,
+                         std::int64_t step, double factor) {
     const auto guarded = guard();
     ++updates_;
     const bool computes = weights_.defined() && !replays();
@@ -194,6 +196,7 @@ void TorchServer::update(std::span<const float> gradient, std::int64_t step, dou
                                                     {static_cast<std::int64_t>(gradient.size())});
         const std::lock_guard lock(weightsMutex_);
         optimizer_->update(weights_, view, factor * shared_.rates.factor(step));
+        statistics_.scatter(statistics, weights().floats());
     };
     const Picoseconds begin = shared_.runtime.now(), modelled = shared_.costs.update(rank_) / servers();
     const auto charge = [&] {

@@ -10,6 +10,7 @@
 
 #include "engine/algorithms/ports/server.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/model/running_statistics.h"
 #include "engine/results/rank_figures.h"
 #include "engine/training/ranks/client_registry.h"
 #include "engine/training/ranks/held_out_loss.h"
@@ -43,7 +44,8 @@ class TorchServer final : public Server {
     std::int64_t startsWith(Rank worker) const override { return startsWith_[worker.index()]; }
     void await(FunctionRef<void(Communicator&)> receive) override;
     void answer(FunctionRef<void(Communicator&)> send) override;
-    void update(std::span<const float> gradient, std::int64_t step, double factor) override;
+    void update(std::span<const float> gradient, std::span<const float> statistics, std::int64_t step,
+                double factor) override;
     void decompress(double flops) override;
     double learningRate(std::int64_t step) const override { return shared_.rates.at(step); }
     void noteStaleness(Rank worker, std::int64_t updates) override;
@@ -97,6 +99,7 @@ class TorchServer final : public Server {
     std::unique_ptr<Optimizer> optimizer_;
     torch::Tensor weights_;  ///< undefined with modelled weights
     std::size_t elements_ = 0;
+    RunningStatistics statistics_;
     std::unique_ptr<ClientRegistry> clients_;
     const ServerClock* clock_ = nullptr;
     RankState savedGradients_;  ///< those that were pending at the checkpoint

@@ -12,6 +12,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/base/random.h"
+#include "engine/model/running_statistics.h"
 #include "engine/training/tensors/accumulating_linear.h"
 
 namespace rondo {
@@ -71,11 +72,12 @@ torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tenso
                     const TrainingPass& pass) {
     switch (fixed.kind) {
         case Fixed::Pool:
-            return fixed.average ? torch::avg_pool2d(x, fixed.size, fixed.stride, fixed.padding)
-                                 : torch::max_pool2d(x, fixed.size, fixed.stride, fixed.padding);
+            return fixed.average
+                       ? torch::avg_pool2d(x, fixed.size.list(), fixed.stride.list(), fixed.padding.list())
+                       : torch::max_pool2d(x, fixed.size.list(), fixed.stride.list(), fixed.padding.list());
         case Fixed::AdaptivePool:
-            return fixed.average ? torch::adaptive_avg_pool2d(x, {fixed.size, fixed.size})
-                                 : std::get<0>(torch::adaptive_max_pool2d(x, {fixed.size, fixed.size}));
+            return fixed.average ? torch::adaptive_avg_pool2d(x, fixed.size.list())
+                                 : std::get<0>(torch::adaptive_max_pool2d(x, fixed.size.list()));
         case Fixed::Normalise:
             return (x - byChannel(fixed.normalisation.mean)) / byChannel(fixed.normalisation.std);
         case Fixed::Dropout:
@@ -88,6 +90,14 @@ torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tenso
             return torch::relu(x);
         case Fixed::Gelu:
             return geluInAnyLayout(x);
+        case Fixed::LeakyRelu:
+            return torch::leaky_relu(x, fixed.slope);
+        case Fixed::Relu6:
+            return torch::hardtanh(x, 0, 6);
+        case Fixed::Silu:
+            return torch::silu(x);
+        case Fixed::TwoLogits:
+            return torch::constant_pad_nd(x, {1, 0});
         case Fixed::Attention:
             return attention(x, op.heads);
         case Fixed::Mean:
@@ -108,8 +118,9 @@ torch::Tensor batchNorm(const OpPlan& op, const torch::Tensor& x, std::span<cons
     const bool learns = pass.keys.empty() ? torch::GradMode::is_enabled() && !frozen : p[0].requires_grad();
     const bool training = learns && x.numel() > x.size(1);
     if (learns && (pass.recomputes || !training))  // copies keep this pass apart from other micro-batches
-        return torch::batch_norm(x, p[0], p[1], p[2].clone(), p[3].clone(), training, 0.1, 1e-5, false);
-    return torch::batch_norm(x, p[0], p[1], p[2], p[3], training, 0.1, 1e-5, false);
+        return torch::batch_norm(x, p[0], p[1], p[2].clone(), p[3].clone(), training, kBatchNormMomentum,
+                                 1e-5, false);
+    return torch::batch_norm(x, p[0], p[1], p[2], p[3], training, kBatchNormMomentum, 1e-5, false);
 }
 
 /// Convolutions run channels-last, and pooling inherits that layout. oneDNN then needs no reordering, and max
@@ -130,7 +141,8 @@ torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const to
                 return torch::linear(x, p[0], bias(plan.bias));
             },
             [&](const ConvPlan& plan) {
-                return torch::conv2d(channelsLast(x), p[0], bias(plan.bias), plan.stride, plan.padding);
+                return torch::conv2d(channelsLast(x), p[0], bias(plan.bias), plan.stride.list(),
+                                     plan.padding.list(), 1, plan.groups);
             },
             [&](const LayerNormPlan& plan) { return torch::layer_norm(x, {plan.width}, p[0], p[1]); },
             [&](const GroupNormPlan& plan) {
@@ -190,11 +202,10 @@ std::vector<torch::Tensor> initialTensors(const OpPlan& op) {
                 return withBias(torch::nn::Linear(torch::nn::LinearOptions(p.in, p.out).bias(p.bias)));
             },
             [&](const ConvPlan& p) {
-                return withBias(
-                    torch::nn::Conv2d(torch::nn::Conv2dOptions(p.inChannels, p.outChannels, p.kernel)
-                                          .stride(p.stride)
-                                          .padding(p.padding)
-                                          .bias(p.bias)));
+                return withBias(torch::nn::Conv2d(
+                    torch::nn::Conv2dOptions(p.inChannels, p.outChannels, {p.kernel.height, p.kernel.width})
+                        .groups(p.groups)
+                        .bias(p.bias)));
             },
             [](const LayerNormPlan& p) {
                 return Tensors{torch::ones({p.width}), torch::zeros({p.width})};

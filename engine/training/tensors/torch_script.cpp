@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "engine/base/functions.h"
+#include "engine/base/plain_number.h"
 
 namespace rondo {
 
@@ -14,22 +15,22 @@ namespace {
 const std::string kFloat = std::to_string(static_cast<int>(torch::kFloat)),
                   kLong = std::to_string(static_cast<int>(torch::kLong));
 
-std::string listOf(std::initializer_list<std::int64_t> numbers) {
-    std::string all;
-    for (const std::int64_t number : numbers) all += (all.empty() ? "[" : ", ") + std::to_string(number);
-    return all + "]";
+std::string listOf(std::int64_t length) {
+    return "[" + std::to_string(length) + "]";
+}
+std::string listOf(Sides sides) {
+    return "[" + std::to_string(sides.height) + ", " + std::to_string(sides.width) + "]";
 }
 
 std::string fixedLine(const FixedPlan& fixed, const OpPlan& op) {
     switch (fixed.kind) {
         case Fixed::Pool:
             return (fixed.average ? "x = torch.avg_pool2d(x, " : "x = torch.max_pool2d(x, ") +
-                   listOf({fixed.size, fixed.size}) + ", " + listOf({fixed.stride, fixed.stride}) + ", " +
-                   listOf({fixed.padding, fixed.padding}) + ")";
+                   listOf(fixed.size) + ", " + listOf(fixed.stride) + ", " + listOf(fixed.padding) + ")";
         case Fixed::AdaptivePool:
             return (fixed.average ? "x = torch.adaptive_avg_pool2d(x, "
                                   : "x, _ = torch.adaptive_max_pool2d(x, ") +
-                   listOf({fixed.size, fixed.size}) + ")";
+                   listOf(fixed.size) + ")";
         case Fixed::Normalise:  // part of the preprocessing
         case Fixed::Dropout:
             return {};
@@ -41,6 +42,14 @@ std::string fixedLine(const FixedPlan& fixed, const OpPlan& op) {
             return "x = torch.relu(x)";
         case Fixed::Gelu:
             return "x = torch.gelu(x)";
+        case Fixed::LeakyRelu:
+            return "x = torch.leaky_relu(x, " + plainNumber(fixed.slope) + ")";
+        case Fixed::Relu6:
+            return "x = torch.clamp(x, 0.0, 6.0)";
+        case Fixed::Silu:
+            return "x = torch.silu(x)";
+        case Fixed::TwoLogits:
+            return "x = torch.constant_pad_nd(x, [1, 0])";
         case Fixed::Attention:
             return "x = self.attention(x, " + std::to_string(op.heads) + ")";
         case Fixed::Mean:
@@ -63,11 +72,11 @@ std::string kindLine(const OpPlan& op) {
                 return "x = torch.linear(x, " + p[0] + ", " + bias(plan.bias) + ")";
             },
             [&](const ConvPlan& plan) {
-                return "x = torch.conv2d(x, " + p[0] + ", " + bias(plan.bias) + ", " +
-                       listOf({plan.stride, plan.stride}) + ", " + listOf({plan.padding, plan.padding}) + ")";
+                return "x = torch.conv2d(x, " + p[0] + ", " + bias(plan.bias) + ", " + listOf(plan.stride) +
+                       ", " + listOf(plan.padding) + ", [1, 1], " + std::to_string(plan.groups) + ")";
             },
             [&](const LayerNormPlan& plan) {
-                return "x = torch.layer_norm(x, " + listOf({plan.width}) + ", " + p[0] + ", " + p[1] + ")";
+                return "x = torch.layer_norm(x, " + listOf(plan.width) + ", " + p[0] + ", " + p[1] + ")";
             },
             [&](const GroupNormPlan& plan) {
                 return "x = torch.group_norm(x, " + std::to_string(plan.groups) + ", " + p[0] + ", " + p[1] +

@@ -55,7 +55,7 @@ std::vector<float> noiseOf(const RunSpec& spec, std::int64_t round) {
 void transform(const RunSpec& spec, std::int64_t client, const RoundTerms& round,
                std::vector<float>& change) {
     OutgoingUpdate update{.sender = client, .round = round, .values = change};
-    UpdatePipeline(spec).apply(update);
+    UpdatePipeline(spec, {}).apply(update);
 }
 
 }  // namespace

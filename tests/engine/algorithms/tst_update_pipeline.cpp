@@ -46,7 +46,7 @@ Aggregator::Result roundOf(const RunSpec& spec, std::int64_t responses, double n
     const auto aggregator = beforeServerNoise
                                 ? makeSecureAggregator(spec, kElements, 0, cohort)
                                 : makeAggregator(spec, kElements, terms, {}, masks ? &cohort : nullptr);
-    const UpdatePipeline pipeline(spec);
+    const UpdatePipeline pipeline(spec, {});
     for (std::int64_t client = 0; client < responses; ++client) {
         std::vector<float> values(kElements, static_cast<float>(norm / std::sqrt(double{kElements})));
         OutgoingUpdate update{.sender = client,
@@ -73,15 +73,15 @@ class TestUpdatePipeline : public QObject {
   private Q_SLOTS:
     void transforms_runInTheDocumentedOrder() {
         using Names = std::vector<std::string_view>;
-        QVERIFY(UpdatePipeline(federated(NoPrivacy{})).names().empty());
+        QVERIFY(UpdatePipeline(federated(NoPrivacy{}), {}).names().empty());
         RunSpec spec = federated(maskedNoise(NoiseAddedBy::Clients, 1));
         spec.attack = SignFlipAttack{};
-        QVERIFY(UpdatePipeline(spec).names() == (Names{"attack", "clipping", "noise", "masking"}));
+        QVERIFY(UpdatePipeline(spec, {}).names() == (Names{"attack", "clipping", "noise", "masking"}));
         spec.privacy = maskedNoise(NoiseAddedBy::Server, 1);
-        QVERIFY(UpdatePipeline(spec).names() == (Names{"attack", "clipping", "masking"}));
+        QVERIFY(UpdatePipeline(spec, {}).names() == (Names{"attack", "clipping", "masking"}));
         spec.privacy = DifferentialPrivacySpec{};
         spec.compression = TopKCompression{};
-        QVERIFY(UpdatePipeline(spec).names() == (Names{"attack", "compression"}));
+        QVERIFY(UpdatePipeline(spec, {}).names() == (Names{"attack", "compression"}));
     }
 
     void everyVariant_clipsAndAddsTheFullNoise_data() {

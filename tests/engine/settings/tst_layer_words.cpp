@@ -35,10 +35,11 @@ QString textOf(const ModelPlan& plan) {
         for (const OpPlan& op : layer.ops) {
             text += "\n  ";
             for (const FixedPlan& fixed : op.before)
-                add(static_cast<int>(fixed.kind), fixed.size, fixed.stride);
+                add(static_cast<int>(fixed.kind), fixed.size.area(), fixed.stride.area());
             add(op.kind.index(), op.forwardFlops, op.backwardInputFlops, op.backwardWeightFlops,
                 op.outputElements, op.keptElements);
-            if (const auto* conv = std::get_if<ConvPlan>(&op.kind)) add(conv->padding, conv->stride);
+            if (const auto* conv = std::get_if<ConvPlan>(&op.kind))
+                add(conv->padding.area(), conv->stride.area());
             if (const auto* norm = std::get_if<GroupNormPlan>(&op.kind)) add(norm->groups);
             for (const TensorPlan& tensor : op.tensors) {
                 text += QString::fromStdString(tensor.name) + ' ';
@@ -143,7 +144,7 @@ class TestLayerWords final : public QObject {
     void badLayers_areNamedWithWhatIsAllowed_data() {
         QTest::addColumn<QString>("layer");
         QTest::addColumn<QString>("expected");
-        const QString conv = "channels (1 to 65536)…kernel (1 to 255)…conv 16 5x5…same…stride 2…";
+        const QString conv = "channels (1 to 65536)…kernel size (1 to 255)…conv 16 5x5…same…stride 2…";
         const QString pool = "…1 to 255…pool 2…stride 2…";
         const QString linear = "…1 to 65536…linear 64";
         const QString any =
@@ -156,7 +157,7 @@ class TestLayerWords final : public QObject {
         row("Conv2d(1, 16, 5)", "…output channels…: conv 16 5x5");
         row("conv 16 5x5 activation relu", "…activation…separate layer…");
         row("Linear(784, 64)", "…output width…: linear 64");
-        row("conv 16 5x3", conv);
+        row("conv 16 5x3x2", conv);
         row("conv 65537 5x5", conv);
         row("conv 16 256x256", conv);
         row("conv 16 5x5 stride 0", conv);
@@ -168,7 +169,7 @@ class TestLayerWords final : public QObject {
         row("linear 0", linear);
         row("linear -5", linear);
         row("linear 99999999999999999999", linear);
-        row("relu 6", "relu without arguments");
+        row("relu 7", "relu without arguments");
         row("norm group", "norm layer…1 to 65536 groups…norm group 8");
         row("BatchNorm2d(16, momentum=0.15)", "norm batch…default momentum…");
         row("dropout 1", "a probability…");
@@ -180,7 +181,7 @@ class TestLayerWords final : public QObject {
         row("add", "branch and a layer…");
         row("branch", "add at the end…");
         row("softmax", "no softmax…loss…");
-        row("elu", "relu, gelu, tanh or sigmoid");
+        row("elu", "relu, relu6, leaky relu, gelu, silu, tanh or sigmoid");
         row("lstm 64", any);
         row("", any);
     }

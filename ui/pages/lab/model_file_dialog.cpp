@@ -7,6 +7,7 @@
 #include <QLabel>
 #include <QLineEdit>
 #include <QRegularExpression>
+#include <algorithm>
 
 #include "engine/base/shape_words.h"
 #include "engine/base/text_file.h"
@@ -22,16 +23,48 @@ namespace rondo::ui {
 
 namespace {
 
-/// Variables with a model's usual names, and then the classes from the last, since blocks come before their
-/// model.
+/// False if a parameter other than `self`, `*args` or `**kwargs` has no default value.
+bool needsNoArguments(QString parameters) {
+    static const QRegularExpression kBrackets(QStringLiteral(R"([[(][^][()]*[])]|#.*)"));
+    while (parameters.contains(kBrackets)) parameters.remove(kBrackets);
+    return std::ranges::all_of(parameters.split(u','), [](const QString& parameter) {
+        const QString name = parameter.trimmed();
+        return name.isEmpty() || name == u"self" || name == u"/" || name.startsWith(u'*') ||
+               name.contains(u'=');
+    });
+}
+
+/// The models that a file defines, the most likely first: variables with a model's usual names, functions
+/// that return a model, and classes from the last, since blocks come before their model. Whatever needs
+/// arguments comes at the end.
 QStringList modelsIn(const QString& code) {
     static const QRegularExpression kDefinition(
-        QStringLiteral(R"(^(?:class (\w+)\(.*(?:Module|Sequential)|(model|net) *=))"),
+        QStringLiteral(R"(^(?:(class|def) (\w+)(.*(?:\n(?:[ \t)#].*)?)*+)|(model|net) *=))"),
         QRegularExpression::MultilineOption);
-    QStringList found;
-    for (const QRegularExpressionMatch& match : kDefinition.globalMatch(code))
-        found.prepend(match.captured(1).isEmpty() ? match.captured(2)
-                                                  : match.captured(1) + QStringLiteral("()"));
+    static const QRegularExpression kBase(QStringLiteral(R"(\A\(.*(?:Module|Sequential))")),
+        kParameters(QStringLiteral(R"((?:\A|def __init__)\(((?:[^()]++|\((?1)\))*)\))")),
+        kCall(QStringLiteral(R"((?:return|=) +(?:[\w.]+\.)?(\w+)\()"));
+    QStringList variables, functions, classes, withArguments, makers{QStringLiteral("Sequential")};
+    for (const QRegularExpressionMatch& match : kDefinition.globalMatch(code)) {
+        if (!match.captured(4).isEmpty()) {
+            variables.prepend(match.captured(4));
+            continue;
+        }
+        const QString name = match.captured(2), body = match.captured(3), call = name + QStringLiteral("()");
+        const bool isClass = match.captured(1) == u"class";
+        bool makesModel = isClass && body.contains(kBase);
+        for (const QRegularExpressionMatch& called : kCall.globalMatch(body))
+            makesModel =
+                makesModel || (!isClass && body.contains(u"return") && makers.contains(called.captured(1)));
+        if (!makesModel) continue;
+        makers << name;
+        const bool isCallable = needsNoArguments(kParameters.match(isClass ? body.mid(1) : body).captured(1));
+        if (isClass)
+            (isCallable ? classes : withArguments).prepend(call);
+        else if (isCallable && name != u"main")
+            functions << call;
+    }
+    QStringList found = variables + functions + classes + withArguments;
     found.removeDuplicates();
     return found;
 }

@@ -47,6 +47,11 @@ boost::json::array protectedValues(const RunSpec& spec, const std::string& path)
     return values;
 }
 
+bool replacesOwnModel(const RunSpec& before, const RunSpec& after) {
+    return hasOwnModel(before) && !languageModelOf(before.model) &&
+           (after.model != before.model || after.weights.startFrom != before.weights.startFrom);
+}
+
 std::optional<CheckedSpec> withProblemSolved(const CheckedSpec& now, const Problem& problem,
                                              const std::string& path) {
     const boost::json::array kept = protectedValues(now.run.spec(), path);
@@ -54,6 +59,7 @@ std::optional<CheckedSpec> withProblemSolved(const CheckedSpec& now, const Probl
         RunSpec candidate = now.run.spec();
         remedy(candidate, now.run.data());
         if (candidate == now.run.spec() || protectedValues(candidate, path) != kept) continue;
+        if (replacesOwnModel(now.run.spec(), candidate)) continue;
         if (CheckedSpec next(candidate); std::ranges::count(next.problems, problem) == 0) return next;
     }
     return std::nullopt;
@@ -93,7 +99,7 @@ void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     if (stages->schedule == ScheduleChoice::Interleaved && old->schedule != stages->schedule)
         stages->chunks = std::max<std::int64_t>(2, stages->chunks);
     const SampleShape& input = checked.run.data().shape;
-    if (next.model == ModelSpec(balancedMlp(meshOf(before).pipeline, input)))
+    if (!hasOwnModel(next) && next.model == ModelSpec(balancedMlp(meshOf(before).pipeline, input)))
         replaceModel(next, balancedMlp(meshOf(next).pipeline, input));
 
     const bool needsOrder = stages->schedule == ScheduleChoice::Hand && stages->order.empty() &&

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/user_path.h"
 #include "engine/model/language_model.h"
 #include "engine/model/named_models.h"
+#include "engine/training/checkpoint/tensor_file.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/option_labels.h"
@@ -67,8 +69,18 @@ QStringList dataSummary(const RunSpec& spec) {
     return wordings;
 }
 
+/// A converted model has the name of its PyTorch module, which the file of its initial weights records.
+QString modelName(const RunSpec& spec) {
+    constexpr qsizetype kMaxLength = 40;
+    if (std::holds_alternative<LayersModel>(spec.model) && !spec.weights.startFrom.empty())
+        if (const auto file = TensorFile::open(resolvedPath(spec.weights.startFrom));
+            file && file->metadata().contains("rondo_module"))
+            return QString::fromStdString(file->metadata().at("rondo_module")).simplified().left(kMaxLength);
+    return optionLabel("model.kind", nameOf(spec.model));
+}
+
 QStringList modelSummary(const ResolvedRun& run) {
-    const QString kind = optionLabel("model.kind", nameOf(run.spec().model));
+    const QString kind = modelName(run.spec());
     if (const auto language = languageModelOf(run.spec().model)) {
         const QString title = QString::fromUtf8(titleOf(*language));
         return shorterAndShorter({title, title == kind ? shortCountText(language->parameters()) : QString()});

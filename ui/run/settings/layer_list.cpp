@@ -261,6 +261,7 @@ void LayerList::present(const SettingsDocument& document) {
         texts_ = texts;
     }
     input_ = document.readable().data().shape;
+    head_ = {{}, model->outputBias, model->output};
     problems_ = document.problems();
     outline();
     refresh();
@@ -269,7 +270,7 @@ void LayerList::present(const SettingsDocument& document) {
 /// The settings' own problems say more, for example that a layer can't be shared; but as long as some other
 /// setting can't be read, they say nothing of layers.
 void LayerList::outline() {
-    LayersModel model{{}};
+    LayersModel model = head_;
     for (const QString& text : texts_) model.layers.push_back(text.toStdString());
     const LayerOutline outline = outlineOf(model, input_);
     rows_.assign(1, {tr("Input"), shapeText(input_.dims), tr("Params"), {}, false});
@@ -280,10 +281,11 @@ void LayerList::outline() {
         const bool last = i + 1 == outline.layers.size();
         known = known && layer.parameters;
         all += layer.parameters.value_or(0);
-        rows_.push_back({last ? tr("linear %1 (head)").arg(input_.classes) : texts_[static_cast<int>(i)],
-                         shapeText(layer.shape),
-                         layer.parameters.value_or(0) > 0 ? countText(*layer.parameters) : QString(),
-                         QString::fromStdString(layer.hint), false});
+        rows_.push_back(
+            {last ? tr("linear %1 (head)").arg(outputsOf(model, input_)) : texts_[static_cast<int>(i)],
+             shapeText(layer.shape),
+             layer.parameters.value_or(0) > 0 ? countText(*layer.parameters) : QString(),
+             QString::fromStdString(layer.hint), false});
     }
     rows_.push_back({tr("Total"), {}, known ? countText(all) : tr("unknown"), {}, false});
     // While a layer is still empty, the settings count without it.

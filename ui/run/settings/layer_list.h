@@ -74,11 +74,12 @@ class LayerList final : public Themed<QWidget> {
     void showMenu(const QPoint& at);
     void bringIntoSight();
 
-    QStringList texts_;   ///< as they are shown: one that is being typed may still be empty
-    int chosen_ = -1;     ///< −1: there are none
-    int typed_ = -1;      ///< the layer that is being typed; −1: none
-    bool fresh_ = false;  ///< it is a new one
-    QString before_;      ///< its text before
+    QStringList texts_;     ///< as they are shown: one that is being typed may still be empty
+    int chosen_ = -1;       ///< −1: there are none
+    int typed_ = -1;        ///< the layer that is being typed; −1: none
+    bool fresh_ = false;    ///< it is a new one
+    QString before_;        ///< its text before
+    LayersModel head_{{}};  ///< the settings of the output layer
     SampleShape input_;
     Problems problems_;  ///< of the settings
     std::vector<Row> rows_;

@@ -4,8 +4,6 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/result.h"
-#include "engine/model/model_part.h"
-#include "engine/spec/layer_words.h"
 
 namespace rondo::ui {
 
@@ -16,22 +14,6 @@ constexpr std::int64_t kMaxHiddenLayers = 64, kAddedLayerWidth = 64;
 std::int64_t tensorRanks(const RunSpec& spec) {
     if (!serves(spec)) return meshOf(spec).tensor;
     return std::holds_alternative<TensorServing>(spec.serving) ? spec.workers : 1;
-}
-
-/// False if the layers can't be sharded at any width.
-bool fitListedWidths(LayersModel& model, const SampleShape& input, std::int64_t ranks) {
-    try {
-        const std::vector<ListedLayer> listed = listedLayers(model.layers);
-        for (std::size_t i = 0; i < listed.size(); ++i) {
-            const auto* linear = listed[i].words ? std::get_if<LinearWords>(&*listed[i].words) : nullptr;
-            if (linear) model.layers[i] = textOf(LinearWords{nextMultiple(linear->width, ranks)});
-        }
-        const ModelPlan plan = planModel(ModelSpec(model), input);
-        partOf(plan, 0, static_cast<int>(plan.layers.size()), static_cast<int>(ranks), 0);
-        return true;
-    } catch (const BadInput&) {
-        return false;
-    }
 }
 
 bool suitsSchedule(std::int64_t microBatches, std::int64_t stages, ScheduleChoice schedule) {
@@ -54,6 +36,10 @@ std::int64_t layerCount(const RunSpec& spec, const SampleShape& input) {
     }
 }
 
+bool hasOwnModel(const RunSpec& spec) {
+    return std::holds_alternative<LayersModel>(spec.model) || !spec.weights.startFrom.empty();
+}
+
 void replaceModel(RunSpec& spec, const ModelSpec& model) {
     if (spec.model == model) return;
     spec.model = model;
@@ -73,21 +59,17 @@ void fitDepth(RunSpec& spec, const SampleShape& input) {
         mlp->hidden.resize(static_cast<std::size_t>(parts - 1), last);
     } else if (auto* transformer = std::get_if<TransformerModel>(&model)) {
         transformer->layers += missing;
-    } else if (auto* listed = std::get_if<LayersModel>(&model)) {
-        for (std::int64_t i = 0; i < missing; ++i)
-            listed->layers.insert(listed->layers.end(), {textOf(LinearWords{width}), "relu"});
     }
     replaceModel(spec, model);
 }
 
-void fitWidths(RunSpec& spec, const SampleShape& input) {
+void fitWidths(RunSpec& spec) {
     const std::int64_t ranks = tensorRanks(spec);
     ModelSpec model = spec.model;
-    auto* listed = std::get_if<LayersModel>(&model);
     if (auto* transformer = std::get_if<TransformerModel>(&model)) {
         transformer->heads = nextMultiple(transformer->heads, ranks);
         transformer->width = nextMultiple(transformer->width, transformer->heads);
-    } else if (ranks > 1 && !(listed && fitListedWidths(*listed, input, ranks))) {
+    } else if (ranks > 1) {
         auto* mlp = std::get_if<MlpModel>(&model);
         if (!mlp) mlp = &model.emplace<MlpModel>();
         if (mlp->hidden.empty()) mlp->hidden = {kAddedLayerWidth};

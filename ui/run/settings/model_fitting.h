@@ -13,13 +13,15 @@ std::int64_t modelParts(const RunSpec& spec);
 /// 0 if the model doesn't fit the data.
 std::int64_t layerCount(const RunSpec& spec, const SampleShape& input);
 
+/// True for a model that the user wrote or trained. No adjustment changes it, or drops its weights.
+bool hasOwnModel(const RunSpec& spec);
 /// Replaces the model, and drops the initial weights and per-layer times that belonged to the old one.
 void replaceModel(RunSpec& spec, const ModelSpec& model);
 /// Adds layers until each part can have one. A model of fixed depth stays as it is.
 void fitDepth(RunSpec& spec, const SampleShape& input);
 /// Rounds widths and attention heads up so that the tensor ranks can divide them. A model that can't be
 /// sharded becomes an MLP.
-void fitWidths(RunSpec& spec, const SampleShape& input);
+void fitWidths(RunSpec& spec);
 
 /// An MLP whose `stages` pipeline stages take nearly the same time, with two equal layers on each.
 MlpModel balancedMlp(std::int64_t stages, const SampleShape& input);

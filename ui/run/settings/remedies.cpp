@@ -12,7 +12,6 @@
 #include "engine/model/language_model.h"
 #include "engine/model/large/plan_rules.h"
 #include "engine/settings/validate.h"
-#include "engine/spec/layer_words.h"
 #include "engine/spec/spec_visitor.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/large_models.h"
@@ -211,29 +210,12 @@ void dataFromModel(RunSpec& spec, Facts) {
     spec.data =
         std::holds_alternative<TransformerModel>(spec.model) ? DataSpec(SequencesData{}) : DigitsData{};
 }
-void dropConvolutions(RunSpec& spec, Facts) {
-    if (!std::holds_alternative<LayersModel>(spec.model)) return;
-    LayersModel model = std::get<LayersModel>(spec.model);
-    const std::vector<ListedLayer> listed = listedLayers(model.layers);
-    const auto firstLinear = std::ranges::find_if(listed, [](const ListedLayer& one) {
-        return one.words && std::holds_alternative<LinearWords>(*one.words);
-    });
-    model.layers.erase(model.layers.begin(), model.layers.begin() + (firstLinear - listed.begin()));
-    replaceModel(spec, model);
-}
-void divisibleWidths(RunSpec& spec, Facts data) {
-    fitWidths(spec, data.shape);
+void divisibleWidths(RunSpec& spec, Facts) {
+    fitWidths(spec);
 }
 void headsFromWidth(RunSpec& spec, Facts) {
     if (auto* model = std::get_if<TransformerModel>(&spec.model))
         model->heads = std::gcd(model->heads, model->width);
-}
-void groupNorm(RunSpec& spec, Facts) {
-    if (auto* lenet = std::get_if<LenetModel>(&spec.model)) lenet->norm = Norm::Group;
-    if (!std::holds_alternative<LayersModel>(spec.model)) return;
-    LayersModel model = std::get<LayersModel>(spec.model);
-    std::ranges::replace(model.layers, textOf(LayerName::BatchNorm), textOf(NormWords{}));
-    replaceModel(spec, model);
 }
 void onePartPerOwner(RunSpec& spec, Facts data) {
     if (auto* labels = std::get_if<LabelsSplit>(&spec.split)) labels->perWorker = data.shape.classes;
@@ -358,8 +340,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"algorithm.context", {choose<&LargeModelAlgorithm::context, 1>}},
         {"algorithm.expert", {expertsFromModel}},
         {"algorithm.shard_group", {shardGroupFromWorkers, workersFromShardGroup}},
-        {"accumulation",
-         {accumulationFromBatch, batchFromAccumulation, reset<&RunSpec::accumulation>, groupNorm}},
+        {"accumulation", {accumulationFromBatch, batchFromAccumulation, reset<&RunSpec::accumulation>}},
         {"algorithm.order", {plainSchedule}},
         {"algorithm.split_points", {automaticPartition}},
         {"algorithm.freeze_layers", {choose<&StagesSpec::freezeLayers, 0>}},
@@ -370,7 +351,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"algorithm.correction",
          {choose<&FederatedAlgorithm::correction, ClientCorrection::None>, sgd, noDefence, noPrivacy}},
         {"algorithm.buffer", {noBuffer, simulate, noPrivacy}},
-        {"batch_split", {reset<&RunSpec::batchSplit>, iid, noAttack, noDefence, groupNorm, dataParallel}},
+        {"batch_split", {reset<&RunSpec::batchSplit>, iid, noAttack, noDefence, dataParallel}},
         {"algorithm.baselines", {choose<&FederatedAlgorithm::baselines, false>, noPrivacy}},
         {"data.normalise", {clear<&RunSpec::images, &ImageTransforms::normalise>}},
         {"data.mean", {clear<&RunSpec::images, &ImageTransforms::given>}},
@@ -386,19 +367,20 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"model.width", {divisibleWidths}},
         {"model.heads", {divisibleWidths, headsFromWidth, tensorFromHeads}},
         {"model.kv_heads", {tensorFromHeads}},
-        {"model.layers", {divisibleWidths, groupNorm, dropConvolutions, modelFromData}},
-        {"model.norm", {groupNorm}},
+        {"model.layers", {noPrivacy, noDefence}},
+        {"model.norm", {noPrivacy, noDefence}},
         {"model.frozen", {clear<weights, &WeightsSpec::frozen>}},
         {"model.weights",
          {clear<weights, &WeightsSpec::modelled>, simulate, noAttack, noDefence, smallModel}},
         {"model.megabytes",
          {clear<weights, &WeightsSpec::megabytes>, assign<weights, &WeightsSpec::modelled, true>}},
-        {"model.start_from", {clear<weights, &WeightsSpec::startFrom>}},
         {"distill.teacher", {reset<&RunSpec::distill>}},
         {"optimizer.kind", {sgd, noCompression, adam, smallModel}},
         {"optimizer.warmup_steps", {clear<schedule, &RateScheduleSpec::warmupSteps>}},
         {"optimizer.schedule", {reset<&RunSpec::rateSchedule>}},
-        {"optimizer.decay_steps", {usualDecaySteps, clear<schedule, &RateScheduleSpec::decaySteps>}},
+        {"optimizer.decay_steps",
+         {usualDecaySteps, clear<schedule, &RateScheduleSpec::decaySteps>,
+          clear<schedule, &RateScheduleSpec::milestones>}},
         {"optimizer.clip_norm", {reset<&RunSpec::clipNorm>, noCompression, smallModel}},
         {"stop", {stopAfterSteps}},
         {"stop.accuracy", {noTargetAccuracy}},

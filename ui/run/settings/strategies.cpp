@@ -42,11 +42,8 @@ bool hasBalancedStages(const ResolvedRun& run) {
     }
 }
 
-/// A model that the user wrote or trained is kept, however it balances.
 void chooseBalancedModel(const ResolvedRun& before, RunSpec& next) {
-    if (std::holds_alternative<LayersModel>(next.model) || !next.weights.startFrom.empty() ||
-        hasBalancedStages(before.with(next)))
-        return;
+    if (hasOwnModel(next) || hasBalancedStages(before.with(next))) return;
     if (const auto* transformer = std::get_if<TransformerModel>(&next.model)) {
         TransformerModel deeper = *transformer;
         deeper.layers = nextMultiple(deeper.layers, modelParts(next));

@@ -8,6 +8,7 @@
 #include <QTableView>
 #include <cmath>
 
+#include "engine/results/client_scores.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/widgets.h"
@@ -321,12 +322,17 @@ void ClientPanel::sayAll() {
         if (byWriter || !theme().sparse)
             labels << (byWriter ? tr("Feature skew: by writer") : tr("(0 = IID, 1 = disjoint)"));
     }
-    say(labels_, theme().sparse && !trust_->isHidden() ? QString() : labels.join(QLatin1Char('\n')));
+    const QString gains =
+        store_.result() ? QString::fromStdString(describeGains(*store_.result())) : QString();
+    if (!gains.isEmpty()) say(trust_, (trustSentence(store_, focus_.liarsHidden()) + u' ' + gains).trimmed());
+    const bool isCrowded = !gains.isEmpty() || (theme().sparse && !trust_->isHidden());
+    say(labels_, isCrowded ? QString() : labels.join(QLatin1Char('\n')));
     const auto& rounds = store_.steps();
     const double traffic =
         rounds.empty() ? 0 : static_cast<double>(rounds.back().payloadBytes) / (rounds.back().step + 1);
-    say(traffic_,
-        traffic > 0 && !theme().sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());
+    say(traffic_, traffic > 0 && !theme().sparse && gains.isEmpty()
+                      ? tr("Traffic per round: %1").arg(bytesText(traffic))
+                      : QString());
     // The button takes the place of the least important lines.
     for (QLabel* line : {traffic_, labels_})
         if (!baselines_->isHidden() &&

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import torch
 
-from . import UnsupportedModelError, _layers_for_samples, _write
+from . import UnsupportedModelError, _trace_for_samples, _write
 from .graph import InputError, line_of
 
 
@@ -26,7 +26,7 @@ def convert_file(file: str, expression: str, folder: str, shape: list[int]) -> s
             model = model()
         if not isinstance(model, torch.nn.Module):
             return f"{expression} is of type {type(model).__name__}, not an nn.Module."
-        _write(model, _layers_for_samples(model, shape), Path(folder))
+        _write(model, _trace_for_samples(model, shape), Path(folder))
     except InputError as error:
         return f"{error}. Choose the model's dataset under Data first."
     except UnsupportedModelError as error:

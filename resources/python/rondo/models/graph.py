@@ -8,7 +8,7 @@ import operator
 import os
 import traceback
 from types import FrameType
-from typing import Any, Iterable
+from typing import Any, Iterable, NamedTuple
 
 import torch
 from torch import fx, nn
@@ -16,7 +16,7 @@ from torch import fx, nn
 from .layers import LOG_SOFTMAX, MODULE_OF, Layer, NoLayerError, UnsupportedModelError, text_of
 
 LIBRARIES = tuple(os.path.dirname(file) + os.sep for file in (torch.__file__, __file__))
-RESHAPES = ("view", "reshape", "flatten", "squeeze")
+RESHAPES = ("view", "reshape", "flatten", "squeeze", "unsqueeze")
 
 
 class InputError(UnsupportedModelError):
@@ -47,19 +47,46 @@ class LineTracer(fx.Tracer):  # type: ignore[misc]
         return node
 
 
+def set_mode(model: nn.Module, training: bool, evaluating: list[nn.Module]) -> None:
+    model.train(training)
+    for part in evaluating:
+        part.eval()
+
+
+class Traced(NamedTuple):
+    layers: list[Layer]  # their sources are paths in `model`
+    model: nn.Module  # a copy of the module in an nn.Sequential
+    example: torch.Tensor
+    input_shape: torch.Size  # of the example when it reaches the first layer
+    evaluating: list[nn.Module]  # frozen parts that the user has put in evaluation mode
+
+    def set_mode(self, training: bool) -> None:
+        set_mode(self.model, training, self.evaluating)
+
+    def up_to_logits(self) -> list[Layer]:
+        """Without a final log_softmax, or the sigmoid of a single output. The loss includes these."""
+        last = [layer.text for layer in self.layers[-1:]]
+        is_binary = last == ["sigmoid"] and len(self.layers) > 1 and self.layers[-2].has_one_output()
+        return self.layers[:-1] if is_binary or last == [LOG_SOFTMAX] else self.layers
+
+
 class Graph:
     """A model's operations in training or evaluation mode, with their results for an example."""
 
-    def __init__(self, model: nn.Module, example: torch.Tensor, training: bool) -> None:
-        self.model, self.training = model, training
+    def __init__(self, model: nn.Module, example: torch.Tensor, training: bool, evaluating: list[nn.Module]) -> None:
+        set_mode(model, training, evaluating)
+        self.model, self.training, self.input_shape = model, training, example.shape
+        self.idle = {part for part in model.modules() if not part.training}
         try:
-            graph = LineTracer().trace(model.train(training))
+            graph = LineTracer().trace(model)
             interpreter = fx.Interpreter(fx.GraphModule(model.eval(), graph), garbage_collect_values=False)
-            self.output = interpreter.run(example.clone())
+            interpreter.run(example.clone())
         except Exception as error:
             raise refusal("the code" + line_of(error), f"torch.fx cannot trace it ({str(error).splitlines()[0]})") from error
         self.nodes, self.values = list(graph.nodes), interpreter.env
-        self.own_layers = {node: self.layers_at(node) for node in self.nodes[1:-1] if self.is_operation(node)}
+        self.own_layers: dict[fx.Node, list[Layer]] = {}
+        for node in filter(self.is_operation, self.nodes[1:-1]):
+            self.own_layers[node] = self.layers_at(node)
 
     def is_tensor(self, node: object) -> bool:
         return isinstance(node, fx.Node) and isinstance(self.values[node], torch.Tensor)
@@ -100,10 +127,11 @@ class Graph:
         arguments: Any = fx.node.map_arg((node.args[1:], dict(node.kwargs)), self.values.__getitem__)
         name = str(getattr(node.target, "__name__", node.target))
         module = self.model.get_submodule(name) if node.op == "call_module" else None
-        if type(module) is nn.Flatten or (module is None and name in RESHAPES):
-            if after.shape not in (before.shape, before.flatten(1).shape):
-                raise NoLayerError("a change of shape can only flatten each sample")
-            return ["flatten"] if after.shape != before.shape else []
+        if after.dtype != torch.float32 and after.dtype != before.dtype:
+            raise NoLayerError("Rondo computes in float32")
+        keeps_all = name == "getitem" and after.numel() == before.numel()
+        if type(module) in (nn.Flatten, nn.Unflatten) or (module is None and (name in RESHAPES or keeps_all)):
+            return self.reshape(before.shape, after.shape)
         if module is None and name == "mean" and before.dim() == 4:
             axes = arguments[0][0] if arguments[0] else arguments[1].get("dim")
             if isinstance(axes, (tuple, list)) and {axis % 4 for axis in axes} == {2, 3}:
@@ -112,12 +140,25 @@ class Graph:
             raise NoLayerError("Rondo has no such layer")
         layer = MODULE_OF[name.rstrip("_")](*arguments[0], **arguments[1]) if module is None else module
         text = text_of(layer, before.dim())
+        if module in self.idle and text.startswith("dropout"):
+            return []
         if module is None and text.startswith("dropout") and not self.training:
             raise NoLayerError("it also drops values in evaluation; pass training=self.training")
         in_place = getattr(layer, "inplace", False) or (module is None and name.endswith("_"))
         if in_place and sum(map(self.is_tensor, inputs[0].users)) > 1:
             raise NoLayerError("it changes a tensor in place that is used again")
         return [text]
+
+    def reshape(self, before: torch.Size, after: torch.Size) -> list[str]:
+        if after == before:
+            return []
+        if after[:1] == before[:1] and len(after) == 4 != len(before) and not any(self.own_layers.values()):
+            self.input_shape = after  # Rondo's images have this shape already.
+            return []
+        only_ones = [size for size in before if size > 1] == [size for size in after if size > 1] and len(before) != len(after)
+        if after[:1] != before[:1] or not (len(after) == 2 or only_ones):
+            raise NoLayerError("a change of shape can only flatten each sample")
+        return ["flatten"] if len(before) > 2 else []
 
     def ancestors(self, node: fx.Node) -> list[fx.Node]:
         chain = [node]
@@ -178,34 +219,37 @@ def check_modules(module: nn.Module) -> None:
         seen |= own
 
 
-def layers_of(module: nn.Module, example: torch.Tensor) -> list[Layer]:
-    """The layers up to the logits. Their sources are paths in nn.Sequential(module)."""
+def is_frozen(part: nn.Module) -> bool:
+    return {parameter.requires_grad for parameter in part.parameters()} == {False}
+
+
+def trace(module: nn.Module, example: torch.Tensor) -> Traced:
     if not isinstance(module, nn.Module) or not isinstance(example, torch.Tensor):
         raise TypeError(f"expected an nn.Module and a tensor, not {type(module).__name__} and {type(example).__name__}")
     check_modules(module)
     # Inside a container, forward() keeps the defaults of further arguments, and a bare layer stays a layer.
-    model = nn.Sequential(copy.deepcopy(module)).cpu().float().eval()
+    model = nn.Sequential(copy.deepcopy(module)).cpu().float()
+    evaluating = [part for part in model.modules() if not part.training and is_frozen(part)]
+    model.eval()
     example = example.cpu().float() if example.is_floating_point() else example.cpu()
     with torch.no_grad(), torch.random.fork_rng(devices=[]):
         try:
-            expected = model(example.clone())
+            model(example.clone())
         except Exception as error:
             raise InputError(f"The model fails{line_of(error)} on a batch of shape {tuple(example.shape)}: {error}") from error
         # With one sample, squeezing away the batch would look like flattening.
         if len(example) == 1:
             with contextlib.suppress(RuntimeError):
-                expected, example = model(torch.cat([example] * 2)), torch.cat([example] * 2)
-        evaluated = Graph(model, example, training=False)
-        in_evaluation, layers = evaluated.layers(), Graph(model, example, training=True).layers()
-    if example.dim() not in (2, 4) and layers and layers[0].text != "flatten":
+                model(torch.cat([example] * 2))
+                example = torch.cat([example] * 2)
+        evaluated = Graph(model, example, False, evaluating)
+        in_evaluation, layers = evaluated.layers(), Graph(model, example, True, evaluating).layers()
+    if len(evaluated.input_shape) not in (2, 4) and layers and layers[0].text != "flatten":
         raise refusal(f"an input of shape {tuple(example.shape)}", "it must be (batch, features) or (batch, channels, height, width)")
     lasting = ([layer for layer in some if not layer.text.startswith("dropout")] for some in (layers, in_evaluation))
     for one, other in itertools.zip_longest(*lasting, fillvalue=Layer("")):
         if (one.text, one.source) != (other.text, other.source):
             raise refusal(one.place or other.place, "only dropout and batch normalisation may differ between training and evaluation")
-    if not torch.allclose(evaluated.output, expected, rtol=1e-4, atol=1e-6):
-        raise refusal("this model", "its traced graph gives another output, perhaps because += changes a tensor that is used again")
-    if layers and layers[-1].text == LOG_SOFTMAX:
-        layers.pop()  # The cross-entropy loss includes it.
-    check_classifier(layers)
-    return layers
+    traced = Traced(layers, model, example, evaluated.input_shape, evaluating)
+    check_classifier(traced.up_to_logits())
+    return traced

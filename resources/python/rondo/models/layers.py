@@ -21,6 +21,34 @@ class Layer(NamedTuple):
     place: str = ""  # the operation's name and line
     source: str | None = None  # the path of the submodule that holds its weights
 
+    def has_one_output(self) -> bool:
+        return self.text.split()[:2] == ["linear", "1"]
+
+
+class Owner(NamedTuple):
+    name: str  # "conv1.norm", as in a weights file
+    layer: int  # as model.frozen counts: a residual block is one layer, and a normalisation belongs to the one before it
+
+
+def tensor_owners(layers: list[Layer]) -> dict[str, Owner]:
+    """How the engine's planner names and groups the layers with weights, by their sources."""
+    owners: dict[str, Owner] = {}
+    counts: dict[str, int] = {}
+    latest, index, in_block = "input", -1, False
+    for layer in layers:
+        kind = layer.text.split()[0]
+        if not in_block and (kind in ("conv", "linear", "branch") or (kind == "norm" and index < 0)):
+            index += 1
+        in_block = kind == "branch" or (in_block and kind != "add")
+        if layer.source is None:
+            continue
+        stem = {"conv": "conv", "linear": "fc", "norm": f"{latest}.norm"}[kind]
+        counts[stem] = counts.get(stem, 0) + 1
+        name = stem if kind == "norm" and counts[stem] == 1 else f"{stem}{counts[stem]}"
+        latest = latest if kind == "norm" else name
+        owners[layer.source] = Owner(name, index)
+    return owners
+
 
 def require(module: nn.Module, **defaults: object) -> None:
     for name, default in defaults.items():
@@ -28,25 +56,31 @@ def require(module: nn.Module, **defaults: object) -> None:
             raise NoLayerError(f"Rondo supports only {name}={default!r}")
 
 
-def side(module: nn.Module, name: str) -> int:
+def pair(module: nn.Module, name: str) -> tuple[int, int]:
     value = getattr(module, name)
-    values = set(value) if isinstance(value, (tuple, list)) else {value}
-    if len(values) != 1 or None in values:
-        raise NoLayerError(f"its {name} must be the same number for height and width")
-    return int(values.pop())
+    values = list(value) if isinstance(value, (tuple, list)) else [value]
+    if None in values:
+        raise NoLayerError(f"its {name} must have a number for both height and width")
+    return int(values[0]), int(values[-1])
+
+
+def brief(sides: tuple[int, int]) -> str:
+    return str(sides[0]) if sides[0] == sides[1] else f"{sides[0]}x{sides[1]}"
 
 
 def convolution(module: nn.Conv2d) -> str:
-    require(module, groups=1, dilation=1, padding_mode="zeros")
-    kernel, stride = side(module, "kernel_size"), side(module, "stride")
-    if module.padding == "same" and kernel % 2 == 0:
+    require(module, dilation=1, padding_mode="zeros")
+    (height, width), stride = pair(module, "kernel_size"), pair(module, "stride")
+    if module.padding == "same" and height * width % 2 == 0:
         raise NoLayerError("same padding needs an odd kernel size")
-    padding = 0 if module.padding == "valid" else kernel // 2 if module.padding == "same" else side(module, "padding")
-    words = [f"conv {module.out_channels} {kernel}x{kernel}"]
-    if padding:
-        words.append("same" if 2 * padding + 1 == kernel else f"padding {padding}")
-    if stride > 1:
-        words.append(f"stride {stride}")
+    padding = {"valid": (0, 0), "same": (height // 2, width // 2)}.get(module.padding) or pair(module, "padding")
+    words = [f"conv {module.out_channels} {height}x{width}"]
+    if any(padding):
+        words.append("same" if (2 * padding[0] + 1, 2 * padding[1] + 1) == (height, width) else f"padding {brief(padding)}")
+    if stride != (1, 1):
+        words.append(f"stride {brief(stride)}")
+    if module.groups > 1:
+        words.append(f"groups {module.groups}")
     return " ".join(words) + (" no bias" if module.bias is None else "")
 
 
@@ -54,11 +88,11 @@ def pooling(module: nn.Module) -> str:
     require(module, ceil_mode=False, dilation=1, return_indices=False, divisor_override=None)
     name = "avgpool" if isinstance(module, (nn.AvgPool2d, nn.AdaptiveAvgPool2d)) else "pool"
     if hasattr(module, "output_size"):
-        return f"adaptive {name} {side(module, 'output_size')}"
-    size, stride, padding = (side(module, key) for key in ("kernel_size", "stride", "padding"))
-    if padding:
+        return f"adaptive {name} {brief(pair(module, 'output_size'))}"
+    size, stride, padding = (brief(pair(module, key)) for key in ("kernel_size", "stride", "padding"))
+    if padding != "0":
         require(module, count_include_pad=True)
-    return f"{name} {size}" + (f" stride {stride}" if stride != size else "") + (f" padding {padding}" if padding else "")
+    return f"{name} {size}" + (f" stride {stride}" if stride != size else "") + (f" padding {padding}" if padding != "0" else "")
 
 
 def normalisation(module: nn.Module) -> str:
@@ -79,6 +113,12 @@ def activation(module: nn.Module) -> str:
     return type(module).__name__.lower()
 
 
+def leaky_relu(module: nn.LeakyReLU) -> str:
+    if not 0 <= module.negative_slope <= 1:
+        raise NoLayerError("its negative_slope must be from 0 to 1")
+    return "leaky relu " + f"{module.negative_slope:.12f}".rstrip("0").rstrip(".")
+
+
 def log_softmax(module: nn.LogSoftmax) -> str:
     if module.dim not in (None, 1, -1):
         raise NoLayerError("it must apply to the classes")
@@ -90,11 +130,12 @@ TEXT_OF: dict[type, Callable[[Any], str]] = {
     nn.Linear: lambda module: f"linear {module.out_features}" + (" no bias" if module.bias is None else ""),
     nn.Conv2d: convolution,
     nn.Identity: lambda _: "",
+    nn.LeakyReLU: leaky_relu,
     nn.LogSoftmax: log_softmax,
     **dict.fromkeys((nn.MaxPool2d, nn.AvgPool2d, nn.AdaptiveMaxPool2d, nn.AdaptiveAvgPool2d), pooling),
     **dict.fromkeys((nn.BatchNorm1d, nn.BatchNorm2d, nn.GroupNorm, nn.LayerNorm), normalisation),
     **dict.fromkeys((nn.Dropout, nn.Dropout2d), dropout),
-    **dict.fromkeys((nn.ReLU, nn.GELU, nn.Tanh, nn.Sigmoid), activation),
+    **dict.fromkeys((nn.ReLU, nn.ReLU6, nn.GELU, nn.SiLU, nn.Tanh, nn.Sigmoid), activation),
 }
 
 
@@ -107,7 +148,8 @@ def max_pool(kernel_size: int, stride: int | None = None, padding: int = 0, dila
 # The module that does the same as a function or method, from the arguments after its input.
 MODULE_OF: dict[str, Callable[..., nn.Module]] = {
     "relu": nn.ReLU, "gelu": nn.GELU, "tanh": nn.Tanh, "sigmoid": nn.Sigmoid,
-    "contiguous": nn.Identity, "float": nn.Identity,
+    "relu6": nn.ReLU6, "leaky_relu": nn.LeakyReLU, "silu": nn.SiLU,
+    **dict.fromkeys(("contiguous", "float", "to", "cpu", "clone", "detach"), nn.Identity),
     "max_pool2d": max_pool, "avg_pool2d": nn.AvgPool2d,
     "adaptive_max_pool2d": nn.AdaptiveMaxPool2d, "adaptive_avg_pool2d": nn.AdaptiveAvgPool2d,
     "dropout": lambda p=0.5, training=True, inplace=False: nn.Dropout(p * training, inplace),
@@ -125,6 +167,4 @@ def text_of(module: nn.Module, dimensions: int) -> str:
         raise NoLayerError("Rondo has no such layer")
     if isinstance(module, (nn.Linear, nn.LayerNorm)) and dimensions != 2:
         raise NoLayerError("its input must be flattened first")
-    if not all(parameter.requires_grad for parameter in module.parameters()):
-        raise NoLayerError("it is frozen; call requires_grad_() on the model, and freeze layers with the setting model.frozen")
     return TEXT_OF[type(module)](module)

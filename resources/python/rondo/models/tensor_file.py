@@ -8,8 +8,9 @@ from pathlib import Path
 import torch
 
 
-def write(file: Path, tensors: dict[str, torch.Tensor]) -> None:
-    header, offset = {}, 0
+def write(file: Path, tensors: dict[str, torch.Tensor], metadata: dict[str, str] | None = None) -> None:
+    header: dict[str, object] = {"__metadata__": metadata} if metadata else {}
+    offset = 0
     for name, tensor in tensors.items():
         header[name] = {"dtype": "F32", "shape": list(tensor.shape), "data_offsets": [offset, offset + 4 * tensor.numel()]}
         offset += 4 * tensor.numel()

@@ -74,9 +74,8 @@ class TestLayerList final : public QObject {
         QCOMPARE(rows[5].text, QString("linear 10 (head)"));
         QCOMPARE(rows[6].parameters, QString("148,586"));
         document_->change("data.kind", "moons", false);
-        QCOMPARE(layers(), Texts{"linear 64"});  // points need no convolutions
-        document_->change("model.layers", boost::json::array{"conv 16 5x5", "relu", "pool 2", "linear 64"},
-                          false);
+        // Convolutions do not suit points, but only the user removes layers.
+        QCOMPARE(layers(), (Texts{"conv 16 5x5", "relu", "pool 2", "linear 64"}));
         QVERIFY(list().rows()[1].wrong && list().rows()[3].wrong && !list().rows()[4].wrong);
         QCOMPARE(list().rows()[5].text, QString("linear 2 (head)"));
     }
@@ -168,7 +167,7 @@ class TestLayerList final : public QObject {
         type("elu");
         const LayerList::Row& wrong = list().rows()[2];
         QVERIFY(wrong.wrong);
-        QVERIFY2(wrong.note.contains("Expected relu, gelu, tanh or sigmoid"), qPrintable(wrong.note));
+        QVERIFY2(wrong.note.contains("Expected relu, relu6, leaky relu, gelu"), qPrintable(wrong.note));
         QCOMPARE(wrong.text, QString("elu"));
         QCOMPARE(list().rows()[3].shape, QString("16×12×12"));
         QVERIFY(form_->editor("model.layers")->problem().isEmpty());  // not said twice

@@ -76,10 +76,11 @@ class TestTopologies final : public QObject {
         json["stop"] = {{"steps", 10}};
         const auto start = runSpecFrom(json);
         QVERIFY2(start.ok(), start ? "" : start.error().c_str());
+        const bool isOwn = std::holds_alternative<LayersModel>(start->model);
         int inParts = 0;
         for (const Topology& first : topologiesFor(*start)) {
             if (!whyNot(resolveRun(*start), first.algorithm).isEmpty()) {
-                QVERIFY2(first.family != "Model parallelism",
+                QVERIFY2(isOwn || first.family != "Model parallelism",
                          qPrintable(first.name + ": " + whyNot(resolveRun(*start), first.algorithm)));
                 continue;
             }
@@ -91,6 +92,8 @@ class TestTopologies final : public QObject {
             // From each topology to any other, and back.
             for (const Topology& second : topologiesFor(there)) {
                 const RunSpec on = settingsWith(resolveRun(there), second.algorithm);
+                if (isOwn && !traitsOf(on).represented) QVERIFY(on.model == start->model);
+                if (isOwn && !whyNot(resolveRun(there), second.algorithm).isEmpty()) continue;
                 QVERIFY2(validate(on).empty(), qPrintable(first.name + " to " + second.name + ": " +
                                                           QString::fromStdString(textOf(validate(on)))));
                 for (const Topology& third : topologiesFor(on))
@@ -98,7 +101,8 @@ class TestTopologies final : public QObject {
                         QVERIFY(whyNot(resolveRun(on), third.algorithm).isEmpty());
             }
         }
-        QCOMPARE(inParts, 7);
+        // Tensor parallelism and the hybrid cannot split these lists of layers.
+        QCOMPARE(inParts, isOwn ? 5 : 7);
     }
 
     void newPipeline_hasFourStages_andAnotherScheduleChangesNothingElse() {

@@ -1,0 +1,16 @@
+#pragma once
+
+#include "engine/data/dataset.h"
+
+namespace rondo {
+
+// Samples that occur twice make the test accuracy too optimistic. Data with a few categorical features
+// repeats by chance, so both checks compare with how often the samples repeat anyway.
+
+/// Warns if many test samples are also training samples.
+void warnOfTestOverlap(Dataset& data);
+
+/// Warns of a client that has the samples of other clients, such as the table that theirs were cut from.
+void warnOfCopiedClients(Dataset& data);
+
+}  // namespace rondo
