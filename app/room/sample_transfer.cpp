@@ -16,6 +16,18 @@ constexpr std::size_t kPiece = std::size_t{128} << 10;
 /// How much goes into an outbox at once: enough that the connection is never idle, and little enough that
 /// commands behind it don't wait long.
 constexpr std::size_t kAtATime = 4 * kPiece;
+constexpr std::size_t kBlockBytes = std::size_t{1} << 20;
+
+/// Frees each block once it is copied.
+std::vector<std::byte> joinBlocks(std::vector<std::vector<std::byte>> blocks, std::int64_t size) {
+    std::vector<std::byte> bytes;
+    bytes.reserve(static_cast<std::size_t>(size));
+    for (std::vector<std::byte>& stored : blocks) {
+        const std::vector<std::byte> block = std::move(stored);
+        bytes.insert(bytes.end(), block.begin(), block.end());
+    }
+    return bytes;
+}
 
 }  // namespace
 
@@ -114,23 +126,26 @@ bool SampleReceiver::expect(const std::string& sha256) {
 }
 
 std::optional<Samples> SampleReceiver::await(const std::stop_token& stop) {
-    std::vector<std::byte> bytes;
+    std::vector<std::vector<std::byte>> blocks;
+    std::int64_t size = 0;
     std::string wanted;
     {
         std::unique_lock lock(mutex_);
         const bool came = changed_.wait(lock, stop, [&] {
-            return refused_ || (coming_ && (coming_->bytes > kMost || std::ssize(bytes_) == coming_->bytes));
+            return refused_ || (coming_ && (coming_->bytes > kMost || receivedBytes_ == coming_->bytes));
         });
         if (!came)
             throw CommError(CommError::Kind::Cancelled, "the host cancelled the run before the data arrived");
         if (refused_) throw BadInput(Problem{"data", *refused_});
         const bool tooLarge = coming_->bytes > kMost;
-        bytes = std::exchange(bytes_, {});
+        blocks = std::exchange(blocks_, {});
+        size = receivedBytes_;
         wanted = sha256_;
         forget();
         if (tooLarge) return std::nullopt;
     }
     // Without the lock, since it takes a second a gigabyte.
+    const std::vector<std::byte> bytes = joinBlocks(std::move(blocks), size);
     if (sha256(bytes) != wanted)
         throw BadInput(
             Problem{"data", "the dataset from the host does not match the SHA-256 that the host announced"});
@@ -143,8 +158,8 @@ std::optional<int> SampleReceiver::percent() {
     const std::lock_guard lock(mutex_);
     if (!asked_) return std::nullopt;
     if (!coming_) return 0;
-    if (coming_->bytes > kMost || std::ssize(bytes_) == coming_->bytes) return std::nullopt;
-    return static_cast<int>(100 * std::ssize(bytes_) / coming_->bytes);
+    if (coming_->bytes > kMost || receivedBytes_ == coming_->bytes) return std::nullopt;
+    return static_cast<int>(100 * receivedBytes_ / coming_->bytes);
 }
 
 void SampleReceiver::refuse(const std::string& why) {
@@ -156,7 +171,8 @@ void SampleReceiver::refuse(const std::string& why) {
 void SampleReceiver::forget() {
     asked_ = false;
     coming_.reset();
-    bytes_ = {};
+    blocks_.clear();
+    receivedBytes_ = 0;
 }
 
 void SampleReceiver::received(const net::ControlMessage& message) {
@@ -167,20 +183,20 @@ void SampleReceiver::received(const net::ControlMessage& message) {
     const auto* comes = std::get_if<net::BlobComes>(&message);
     if (!comes || comes->sha256 != sha256_) return;
     coming_ = *comes;
-    bytes_.clear();
+    blocks_.clear();
+    receivedBytes_ = 0;
     changed_.notify_all();
 }
 
 void SampleReceiver::received(const net::FrameHeader& header, std::span<const std::byte> piece) {
     const std::lock_guard lock(mutex_);
     if (!coming_ || header.tag != coming_->id || coming_->bytes > kMost) return;
-    const auto whole = static_cast<std::size_t>(coming_->bytes);
-    const std::size_t size = bytes_.size() + piece.size();
-    if (size > whole) return refuse("the host sent more data than it announced");
+    receivedBytes_ += std::ssize(piece);
+    if (receivedBytes_ > coming_->bytes) return refuse("the host sent more data than it announced");
     // Memory grows with the pieces that have come, not at once to the size that the host has announced.
-    if (size > bytes_.capacity()) bytes_.reserve(std::min(whole, std::max(size, 2 * bytes_.capacity())));
-    bytes_.insert(bytes_.end(), piece.begin(), piece.end());
-    if (size == whole) changed_.notify_all();
+    if (blocks_.empty() || blocks_.back().size() >= kBlockBytes) blocks_.emplace_back();
+    blocks_.back().insert(blocks_.back().end(), piece.begin(), piece.end());
+    if (receivedBytes_ == coming_->bytes) changed_.notify_all();
 }
 
 std::shared_ptr<const Dataset> readOwnCopy(const RunSpec& spec, const std::string& sha256,

@@ -101,7 +101,9 @@ class SampleReceiver {
     std::string sha256_;
     bool asked_ = false;
     std::optional<net::BlobComes> coming_;
-    std::vector<std::byte> bytes_;
+    /// Growing a single buffer would copy gigabytes on the connection's thread, which would miss heartbeats.
+    std::vector<std::vector<std::byte>> blocks_;
+    std::int64_t receivedBytes_ = 0;
     std::optional<std::string> refused_;
 };
 

@@ -48,6 +48,10 @@ class MetricClause {
             {Metric::Steps, "the run completes", ' ' + step + 's'},
             {Metric::StepTraffic, "a " + step + " sends"},
             {Metric::Messages, "the run sends", " messages"},
+            {Metric::AloneAccuracy, "training alone reaches"},
+            {Metric::FederatedAccuracy, "federated training reaches"},
+            {Metric::PooledAccuracy, "training on the pooled data reaches"},
+            {Metric::ClientsThatGain, "the fraction of clients that gain is"},
             {Metric::ClientEnergy, "a client uses"}};
         const auto found = std::ranges::find(special, metric, &MetricClause::metric_);
         *this = found == special.end() ? MetricClause(metric, infoOf(metric).lowerLabel() + " is") : *found;

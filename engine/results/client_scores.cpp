@@ -80,6 +80,8 @@ std::string describeGains(const Report& report) {
     std::ranges::stable_sort(clear, std::greater(), [](const auto& one) { return std::abs(one.first); });
     std::vector<std::string> winners, losers;
     for (const auto& [gain, name] : clear) (gain > 0 ? winners : losers).push_back(name);
+    if (winners.size() > 1 && winners.size() == report.clientScores.size())
+        return "Federating beats training alone for all " + std::to_string(winners.size()) + " clients.";
     std::string text;
     if (!winners.empty())
         text += "Federating beats training alone for " + listOfNames(winners, kMaxNamed) + ". ";

@@ -148,7 +148,8 @@ def main(cli, python, *names):
         for change, source in mutants(right.read_text()):
             with tempfile.NamedTemporaryFile("w", suffix=".py") as file:
                 print(source, file=file, flush=True)
-                checked = subprocess.run([cli, "exercise", "check", exercise, file.name, "--json", "--time-limit", "10"], capture_output=True)
+                command = [cli, "exercise", "check", exercise, file.name, "--json", "--time-limit", "10"]
+                checked = subprocess.run(command, capture_output=True)
                 passed = json.loads(checked.stdout)["passed"]
                 failure = passed and failure_on_gloo(python, exercise, file.name)
             outcomes.append((passed, bool(failure)))

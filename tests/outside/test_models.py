@@ -218,10 +218,12 @@ class Models(CommandLineTest):
                 "output would differ": lambda m, x: m.b(m.a(x.contiguous().relu_()) + x),
                 "nested": lambda m, x: m.b(m.a(x) + x + x.relu())}.items():
             with self.subTest(words), self.assertRaisesRegex(UnsupportedModelError, rf"(?=.*{words}).* at test_models.py:\d+: .*launch"):
-                convert(Custom(function, a=nn.Linear(4, 4), b=nn.Linear(4, 4), c=nn.Linear(4, 4)), torch.randn(3, 4), self.folder / "refused")
+                layers = {name: nn.Linear(4, 4) for name in "abc"}
+                convert(Custom(function, **layers), torch.randn(3, 4), self.folder / "refused")
         for words, layer in {"dilation=1": nn.Conv2d(3, 3, 1, dilation=2), "momentum": nn.BatchNorm2d(3, momentum=0.01),
                              "ceil_mode": nn.MaxPool2d(1, ceil_mode=True), "ELU (0)": nn.ELU(),
-                             "still updates its running statistics": nn.BatchNorm2d(3).requires_grad_(False), "evaluation mode": KeptInEvaluation(3),
+                             "still updates its running statistics": nn.BatchNorm2d(3).requires_grad_(False),
+                             "evaluation mode": KeptInEvaluation(3),
                              "whole layers": nn.Sequential(nn.Conv2d(3, 3, 1), nn.Conv2d(3, 3, 1).requires_grad_(False)),
                              "hook": nn.utils.spectral_norm(nn.Conv2d(3, 3, 1))}.items():
             with self.subTest(words), self.assertRaisesRegex(UnsupportedModelError, re.escape(words)):

@@ -36,7 +36,7 @@ def mean_gradients(model: torch.nn.Module, width: int) -> tuple[torch.Tensor, ..
     """Computed from detached weights, which have none of the solution's hooks."""
     weights = [parameter.detach().requires_grad_() for parameter in model.parameters()]
     outputs = functools.reduce(torch.nn.functional.linear, weights, torch.cat([samples_of(rank, width) for rank in range(n)]))
-    return torch.autograd.grad(outputs.square().sum() * REPEATS / n, weights)
+    return tuple(torch.autograd.grad(outputs.square().sum() * REPEATS / n, weights))
 
 
 torch.manual_seed(0)

@@ -167,7 +167,8 @@ class Check:
         wrong = ~((actual - expected).abs() <= tolerance * expected.abs().max()).flatten()
         if wrong.any():
             first = int(wrong.nonzero()[0])
-            cause = "" if timing.is_on and not self._case else wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
+            is_race = timing.is_on and not self._case  # The same input has passed at equal speeds.
+            cause = "" if is_race else wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
             self.fail(f"has {int(wrong.sum()):,} of {len(wrong):,} values wrong in {what}: element {first} is "
                       f"{float(actual.flatten()[first]):g} instead of {float(expected.flatten()[first]):g}. {cause}".strip())
 
