@@ -756,6 +756,9 @@ class Watcher:
             self.end_step()
         with contextlib.suppress(Exception):
             self.collect_losses(0)
+        if not error:  # The script may have caught the error of a call, and then given up.
+            with contextlib.suppress(Exception):
+                in_call = bool(self.call_error) or has_failed(self.unawaited_work)
         self.exit = ["exit", self.rank, self.start, now(), error, self.shown(site[0]), site[1], in_call, self.exit_code if site[0] else 0]
         self.is_exiting.set()
         self.has_exited.wait(2)  # The background thread writes it, because the disk may be stuck.

@@ -202,6 +202,8 @@ class Grading(CommandLineTest):
         for name, old, new, words in sample((
                 ("pipeline-1f1b", "    sends = []", "    sends, micro_batches = [], 8", r"call 2 .*micro_batches = 13.* never runs"),
                 ("ring-attention", "torch.full((*q.shape[:2], 1), -torch.inf)", "torch.full((*q.shape[:2], 1), -500.)", "very negative"),
+                ("ring-attention", "    return output", "    return output + 0 * v.mul_(2)", "v, which must not change"),
+                ("pipeline-1f1b", "torch.empty(stage.shape)", "vars(stage).setdefault('buffer', torch.empty(stage.shape))", "still needs"),
                 ("ddp", *stale, r"call 3 .*step 2 of a model"),
                 ("broadcast", "rank, size =", "src = dist.get_world_size() // 2; rank, size =", r"src = 2"),
                 ("all-to-all", "outputs[rank].copy_(inputs[rank])", "outputs[rank] = inputs[rank]", r"outputs\[0\]")), 2):

@@ -213,6 +213,13 @@ class Explained(WatchTest):
                          "^At train.py:7, rank 0 exits with code 3")
 
     @exhaustive_only
+    def test_an_exit_before_the_first_step_is_blamed_but_not_one_after_a_failed_call(self):
+        self.assertRegex(self.real("if rank == 0: sys.exit(3)\ntime.sleep(60)", code=1)["error"], "rank 0 exits with code 3")
+        error = self.real("import os\ntrain(2)\nif rank == 1: os.kill(os.getpid(), 15)\ntry: dist.barrier()\nexcept RuntimeError: pass\n"
+                          "sys.exit(3)", code=1)["error"]
+        self.assertRegex(error, "^Rank 1 .*first to end")
+
+    @exhaustive_only
     def test_an_exit_with_an_unknown_code_blames_nobody(self):
         error = self.real("train(2)\nif rank == 1: raise SystemExit(3)\ntime.sleep(60)", code=1)["error"]
         self.assertIn("rank 1 has exited", error)

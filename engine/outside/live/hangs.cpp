@@ -162,9 +162,11 @@ class TroubleFinder {
             return process->death ? process->death->at : std::numeric_limits<Micros>::max();
         };
         const RankProcess* first = std::ranges::min(attempt_.ranks, {}, endOf);
-        if (!history_.isOver || !leftByItself(*first) || first->exit->code == 0) return std::nullopt;
+        if (!history_.isOver || !leftByItself(*first)) return std::nullopt;
+        const std::int64_t code = first->exit->code.value_or(0);
+        if (code == 0) return std::nullopt;
         RankRequest failure = requestAt(first->exit->site);
-        failure.text = "exits with code " + std::to_string(first->exit->code);
+        failure.text = "exits with code " + std::to_string(code);
         return withOtherRanks(reportedMistake(Rank{first->rank}, failure));
     }
 

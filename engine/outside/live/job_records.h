@@ -113,7 +113,7 @@ struct RankExit {
     std::string error;  ///< empty without an exception
     Site site;
     std::optional<bool> cameOutOfCall;  ///< the first watchers did not say
-    std::int64_t code = 0;              ///< of sys.exit(); 0 if it is not known
+    std::optional<std::int64_t> code;   ///< of sys.exit(), or else 0; earlier watchers did not say
 };
 
 /// The end of a rank that could not record its own exit, as its node's launcher saw it.

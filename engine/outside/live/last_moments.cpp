@@ -49,9 +49,12 @@ std::string wholeSecondsText(Micros duration) {
 }
 
 bool leftByItself(const RankProcess& process) {
+    if (!process.exit || !process.exit->error.empty() || process.exit->cameOutOfCall.value_or(false))
+        return false;
+    if (process.exit->code) return true;
+    // Earlier watchers record neither the code nor a failed call.
     const auto hasEnded = [](const RecordedCall& call) { return call.end.has_value(); };
-    return process.exit && process.exit->error.empty() &&
-           (!process.state || std::ranges::all_of(process.state->recent, hasEnded));
+    return !process.state || std::ranges::all_of(process.state->recent, hasEnded);
 }
 
 const RankProcess* firstToDie(const Attempt& attempt) {

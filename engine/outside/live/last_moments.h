@@ -10,7 +10,7 @@ std::string wholeSecondsText(Micros duration);
 
 /// The rank whose death began the failure. Null if none has died, or if all were ended alike.
 const RankProcess* firstToDie(const Attempt& attempt);
-/// True if the rank has exited without an exception, and no call of it had failed or was still open.
+/// True if the rank has exited without an exception, and no call of it is known to have failed.
 bool leftByItself(const RankProcess& process);
 /// "killed by SIGKILL"
 std::string mannerOfDeath(const RankDeath& death);

@@ -30,13 +30,15 @@ def apply_expert(index: int, rows: torch.Tensor) -> torch.Tensor:
 necessary = 0
 others = [(count, check.random.randint(3, 40), offset) for count, offset in ((check.random.randint(5, 50), -200), (1, 0), (n, 200))]
 for tokens, width, offset in check.cases("x of shape [{}, {}], logits around {}", (TOKENS, WIDTH, 0), *others):
-    y = check.function("moe")(tokens_of(check.rank), logits_of(check.rank), lambda rows: apply_expert(check.rank, rows))
+    x = tokens_of(check.rank)
+    y = check.function("moe")(x, logits_of(check.rank), lambda rows: apply_expert(check.rank, rows))
     with check.uncharged():
         top, chosen = logits_of(check.rank).topk(TOP_K)
         weights = torch.zeros(tokens, n).scatter(1, chosen, top.softmax(1))
         expected = sum(weights[:, index, None] * apply_expert(index, tokens_of(check.rank)) for index in range(n))
         necessary += 2 * 4 * width * sum(int((logits_of(rank).topk(TOP_K).indices != rank).sum()) for rank in range(n))
     check.expect("the result", y, expected, tolerance=5e-5 if offset else 2e-5)
+    check.expect("x, which must not change", x, tokens_of(check.rank))
 
 check.target("total_bytes", necessary, "Sort the tokens by expert, and send each expert only its own, without padding.", minimum=necessary)
 check.target("rounds", 3 * (n - 1), "Exchange the counts, the tokens and the outputs with one all-to-all each.")

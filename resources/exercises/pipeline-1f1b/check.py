@@ -14,7 +14,7 @@ class Stage:
 
     def __init__(self, shape: tuple[int, ...], micro_batches: int) -> None:
         self.shape, self._micro_batches = shape, micro_batches
-        self.held: set[int] = set()
+        self.held: dict[int, Optional[torch.Tensor]] = {}  # the input of each, as autograd would keep it
         self.finished: set[int] = set()
         self.peak = 0
 
@@ -29,7 +29,7 @@ class Stage:
             check.expect(f"the input of micro-batch {index}", x, expected)
         if index in self.finished:
             check.fail(f"runs micro-batch {index} again after its backward pass")
-        self.held.add(index)
+        self.held[index] = x
         self.peak = max(self.peak, len(self.held))
         check.compute(FORWARD, "forward")
         return expected + 1
@@ -40,7 +40,9 @@ class Stage:
             check.fail(f"runs the backward pass of micro-batch {index} without its forward pass")
         if own < stages - 1:
             check.expect(f"the gradient of micro-batch {index}", gradient, expected)
-        self.held.remove(index)
+        kept = self.held.pop(index)
+        if own > 0:
+            check.expect(f"the input of micro-batch {index}, which its backward pass still needs", kept, self._values(index) + own)
         self.finished.add(index)
         check.compute(BACKWARD, "backward_input")
         return expected + 1

@@ -25,6 +25,8 @@ for heads, tokens, size, kind in check.cases("q of shape [{}, {}, {}], {} scores
         scores = q[:, own].double() @ k.double().transpose(1, 2) / size**0.5
         expected = scores.masked_fill(torch.arange(n * tokens) > own[:, None], -torch.inf).softmax(2) @ v.double()
     check.expect("the output", output, expected.float(), tolerance=3e-3 if kind == "very negative" else 1e-4)
+    for name, passed, whole in zip("qkv", inputs, (q, k, v)):
+        check.expect(f"{name}, which must not change", passed, whole[:, own])
 
 block_bytes = 2 * 4 * HEADS * TOKENS * HEAD_SIZE
 check.target("bytes_per_rank", (n - 1) * block_bytes, "Only keys and values travel, and they need not return to their owner.")

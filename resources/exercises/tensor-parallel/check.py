@@ -15,7 +15,7 @@ def leaf(values: torch.Tensor) -> torch.Tensor:
     return values.detach().clone().requires_grad_()
 
 
-others = [tuple(check.random.sample(range(2, 30), 3)) for _ in range(2)]
+others = [(n * rows_per_rank, *check.random.sample(range(2, 30), 2)) for rows_per_rank in (1, 5)]
 for tokens, width, hidden in check.cases("x of shape [{0}, {1}], up of shape [{1}, {2}]", (TOKENS, WIDTH, HIDDEN_PER_RANK), *others):
     own = slice(check.rank * hidden, (check.rank + 1) * hidden)
     whole_x, a, b = leaf(matrix(0, tokens, width)), leaf(matrix(1, width, n * hidden)), leaf(matrix(2, n * hidden, width))
