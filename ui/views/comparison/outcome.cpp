@@ -18,6 +18,8 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     // With a shared budget, a step is that of the fastest worker, and has fewer samples.
     const bool otherBatch = differInBatch(a, b) || sharesBudget(a.spec) || sharesBudget(b.spec);
     const bool otherFaults = a.spec.faults != b.spec.faults;
+    // The window shortens a run when it moves to slowed processes. Their lower accuracy would only mislead.
+    const bool wasShortened = isSlowed(a.spec) != isSlowed(b.spec) && a.spec.stop != b.spec.stop;
     std::vector<Metric> metrics;
     const auto add = [&](Metric metric, bool applies) {
         if (applies && a[metric] && b[metric]) metrics.push_back(metric);
@@ -30,7 +32,8 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(StepsToTarget, reached && clientsOf(a.spec) && clientsOf(b.spec));
     add(SecondsToTarget, reached);
     // A run under attack is often stopped as soon as it has collapsed.
-    add(TestAccuracy, !reached && !serving && (complete || a.spec.defence != b.spec.defence));
+    add(TestAccuracy,
+        !reached && !serving && !wasShortened && (complete || a.spec.defence != b.spec.defence));
     add(Epsilon, complete && (a.metrics[Epsilon] || b.metrics[Epsilon]));
     add(ConsensusDistance, complete && traitsOf(a.spec).layout == RankLayout::Neighbours);
     add(SlowestStep, complete && otherFaults);
@@ -39,7 +42,7 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(Bubble, true);
     add(Activations, true);
     add(PeakMemory, a.ending.exceedsMemory == b.ending.exceedsMemory);
-    add(Traffic, complete && !serving);
+    add(Traffic, complete && !serving && !wasShortened);
     return metrics;
 }
 
