@@ -1,6 +1,7 @@
 """The real `rondo` on a display of its own, with an empty home folder and real mouse and keyboard events.
 
 window_probe.cpp says what is on the screen. Any warning or error message fails the journey.
+With RONDO_SCREENSHOTS=FOLDER, the journeys save their screenshots there.
 """
 import contextlib
 import functools
@@ -14,6 +15,8 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+
+from PIL import ImageGrab
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
@@ -90,12 +93,29 @@ class Journey(unittest.TestCase):
     def click(self, text, path=""):
         self.xdotool(*self.point(self.find(text, path)), "click", 1)
 
+    def fill(self, path, text):
+        self.click(".*", path)
+        self.xdotool("key", "ctrl+a", "type", "--", text)
+
     def choose_file(self, dialog, file):
         self.focus(dialog)
         self.xdotool("key", "ctrl+a")
         self.xdotool("type", "--delay", 2, file)
         self.xdotool("key", "Return")
         self.focus("Rondo")
+
+    def open_example(self, words, question):
+        self.xdotool("key", "ctrl+k", "ctrl+a")
+        self.xdotool("type", words)
+        self.click(re.escape(question), "/Card$")
+        self.find(re.escape(question), "exampleQuestion")
+
+    def screenshot(self, name):
+        """Waits for animations with the mouse in a corner, where it opens no tooltip."""
+        if folder := os.environ.get("RONDO_SCREENSHOTS"):
+            self.xdotool("mousemove", 1365, 767)
+            time.sleep(1)
+            ImageGrab.grab(xdisplay=self.environment["DISPLAY"]).save(Path(folder) / f"{name}.png")
 
     def recordings(self):
         return sorted(self.home.rglob("*.rondo"))

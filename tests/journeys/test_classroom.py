@@ -1,4 +1,4 @@
-"""A teacher starts a room's workers from the window. Usage: test_classroom.py BUILD"""
+"""A teacher starts a room's workers from the window, as in walkthrough-room.md. Usage: test_classroom.py BUILD"""
 import unittest
 
 from journey import Journey
@@ -6,10 +6,6 @@ from ssh_room import PASSWORD, SshRoom, free_port
 
 
 class ClassJourney(Journey):
-    def fill(self, path, text):
-        self.click(".*", path)
-        self.xdotool("key", "ctrl+a", "type", "--", text)
-
     def set_steps(self, steps):
         def field_in_sight():
             self.xdotool("mousemove", 30, 400, "click", "--repeat", 3, "--delay", 10, 5)
@@ -67,10 +63,12 @@ class Classroom(ClassJourney):
         self.assertEqual([cell["text"] for cell in self.widgets(r"\d+", "Cell")][::2], ["0", "1", "2", "3"])  # ranks and cores
         self.assertEqual(self.widgets("relayed.*"), [])
         self.find("at least .*bit/s")
+        self.screenshot("room-training")
         self.click("Lab", "TopBar")
         self.find(r".*step [1-9]\d.*", "TopBar")
         self.click("Stop", "TopBar")
         self.find("Stopped.*", "TopBar")
+        self.screenshot("room-verdict")
         self.click("Simulate this class.*")
         self.find("The settings now simulate this class.* may be faster.*")
         self.assertTrue(self.find("Simulated")["checked"])

@@ -1,4 +1,4 @@
-"""A lecturer makes a demo, and presents it on another machine. Usage: test_own_demo.py BUILD"""
+"""A lecturer makes a demo, and presents it on another machine, as in walkthrough-demo.md. Usage: test_own_demo.py BUILD"""
 import json
 import re
 import subprocess
@@ -27,6 +27,7 @@ class OwnDemo(Journey):
         self.click(".*", "DemoEditor/QPlainTextEdit")
         self.xdotool("type", QUESTION)
         self.find("1, 2, 4", "DemoEditor")
+        self.screenshot("demo-editor")
         self.click("Done")
         self.find("With 1 server, a step takes.*", "PresetHint")
         self.xdotool("key", "ctrl+s")
@@ -53,6 +54,7 @@ class OwnDemo(Journey):
         for shown, alternative in zip((one, two), json.loads(printed)["alternatives"], strict=False):
             self.assertAlmostEqual(shown / alternative["values"][0], 1, delta=0.006)
         self.find(path="/TimelineView$")
+        self.screenshot("demo-answer")
 
         self.xdotool("key", "F5")
         self.find(re.escape(QUESTION), "slideQuestion")
@@ -66,6 +68,8 @@ class OwnDemo(Journey):
             self.xdotool("key", ("Next", "Right", "space", "Down")[len(said) % 4])
             said.append(self.find(".+", "#narration$")["text"])
             self.assertLess(len(said), 20, said)
+            if said[-1].startswith("Push") and not said[-2].startswith("Push"):
+                self.screenshot("demo-slide")
         self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said[:-1])),
                          ["Forward pass", "Backward pass", "Push", "Update", "Pull"])
         self.xdotool("key", "Next")

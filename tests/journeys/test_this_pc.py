@@ -1,7 +1,4 @@
-"""From Home to real workers on this PC. Usage: test_this_pc.py BUILD
-
-With RONDO_SCREENSHOTS=FOLDER, it saves a picture of each run there.
-"""
+"""From Home to real workers on this PC. Usage: test_this_pc.py BUILD"""
 import os
 import re
 import signal
@@ -10,7 +7,6 @@ import unittest
 from pathlib import Path
 
 from journey import Journey
-from PIL import ImageGrab
 
 
 def is_running(process):
@@ -21,10 +17,6 @@ def is_running(process):
 
 
 class ThisPc(Journey):
-    def screenshot(self, name):
-        if folder := os.environ.get("RONDO_SCREENSHOTS"):
-            ImageGrab.grab(xdisplay=self.environment["DISPLAY"]).save(Path(folder) / f"{name}.png")
-
     def step(self):
         found = self.widgets(r".*[Ss]lowed.*(step|round) \d+.*", "TopBar")
         return int(re.search(r"(?:step|round) (\d+)", found[0]["text"] + found[0]["accessibleDescription"])[1]) if found else 0

@@ -1,0 +1,106 @@
+"""The steps of the manual, with its pictures. Usage: test_walkthroughs.py BUILD [CLASS]"""
+import os
+import re
+import unittest
+
+from journey import Journey
+from ssh_room import free_port
+
+
+class Walkthrough(Journey):
+    def await_run(self, count):
+        """Waits until the window has finished this many runs, and returns the report of the last."""
+        self.until(lambda: len(self.recordings()) == count, f"run {count}")
+        self.find("Finished.*", "TopBar")
+        return self.replay(max(self.recordings(), key=os.path.getmtime))
+
+
+class OwnRun(Walkthrough):
+    """walkthrough-own-run.md"""
+
+    def test_from_a_new_experiment_to_real_workers_and_a_comparison(self):
+        self.start()
+        self.click("New experiment.*")
+        self.find("Until you press Run, all numbers are predictions.*")
+        self.screenshot("own-run-prediction")
+        self.click("Run", "TopBar")
+        self.await_run(1)
+
+        self.click("This PC")
+        self.click("Run", "TopBar")
+        ring = self.await_run(2)
+        self.assertEqual(ring["spec"]["run_on"], "processes")
+        answer = self.find(".*with slowed processes.*", "PresetHint")["text"]
+        self.assertNotIn("accuracy", answer, "the real run is shorter")
+
+        self.click(r"Param\. server", "StrategyTiles")
+        self.click("Run", "TopBar")
+        self.find(r".*[Ss]lowed.*step [3-9]\d.*", "TopBar")
+        self.screenshot("own-run-real")
+        server = self.await_run(3)
+        self.assertAlmostEqual(server["test_loss"], ring["test_loss"], places=3)
+        self.find("A step takes .* with the parameter server, and .* with the ring.*", "PresetHint")
+        self.click(r"Compare \(3\)", "Tab$")
+        self.find("Ring on slowed processes.*")
+        self.click("Side by side")
+        self.find(path="/SideBySide$")
+        self.screenshot("own-run-comparison")
+        self.xdotool("key", "Escape")
+        self.find("Run", "TopBar")
+        self.xdotool("key", "ctrl+s")
+        self.choose_file("Save settings", self.home / "mine.json")
+        self.until((self.home / "mine.json").exists, "saving")
+
+
+class Pipelines(Walkthrough):
+    """walkthrough-pipelines.md"""
+
+    def run_all(self):
+        self.click("Run all")
+        self.find("Repeat with 3 seeds")
+        return self.find(".+", "answerSentence")["text"]
+
+    def test_from_the_bubble_to_stale_weights(self):
+        self.start()
+        self.open_example("1F1B", "Does 1F1B shrink the pipeline bubble?")
+        self.find("With GPipe, the bubble is 27%.*", "PresetHint")
+        self.find("Finished.*", "TopBar")
+        self.screenshot("pipelines-gpipe")
+        self.click("1F1B", "questionPage")
+        self.find(r"No\. The bubble is 27% with both.* 4 micro-batches instead of 8.*", "PresetHint")
+        self.assertIn("for 8 micro-batches", self.run_all())
+        self.screenshot("pipelines-bubble")
+
+        self.open_example("PipeDream", "What if a pipeline never flushes?")
+        self.find("With PipeDream, the bubble is.*", "PresetHint")
+        self.assertRegex(self.run_all(), r"^The bubble almost vanishes, from 43% to 0\.\d%")
+        self.screenshot("pipelines-stale")
+        self.click("Network")
+        self.find(path="/CurveCanvas")
+
+
+class PhoneRehearsal(Walkthrough):
+    """training-on-phones.md"""
+
+    def choose(self, menu, *keys):
+        self.click(".*", f"#{menu}$")
+        self.xdotool("key", *keys, "Return")
+
+    def test_clipping_defeats_two_attackers(self):
+        self.expected_problems = [re.compile(".*(generated digits|empty seats|sign-flipped|diverged).*", re.DOTALL)]
+        self.start()
+        self.click("Class", "TopBar")
+        self.fill("listenAt", f"127.0.0.1:{free_port()}")
+        self.click("Train on phones.*")
+        self.click("Fill seats")
+        self.choose("phonesPace", "End")
+        self.choose("phoneAttackers", "Down", "Down")
+        self.click("Start training")
+        self.assertLess(self.await_run(1)["test_accuracy"], 0.5)
+        self.click("Defence")
+        self.assertGreater(self.await_run(2)["test_accuracy"], 0.7)
+        self.screenshot("phones")
+
+
+if __name__ == "__main__":
+    unittest.main()
