@@ -1,10 +1,20 @@
 #include "engine/model/running_statistics.h"
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "engine/base/scope_exit.h"
 
 namespace rondo {
+
+namespace {
+
+void requireSlots(std::span<const FloatRange> ranges, std::span<const float> trained) {
+    if (!ranges.empty() && ranges.back().end > std::ssize(trained))
+        throw std::logic_error("the running statistics lie outside these parameters");
+}
+
+}  // namespace
 
 RunningStatistics::RunningStatistics(const ModelPlan& model) {
     append(std::span(model.layers).subspan(static_cast<std::size_t>(model.frozenLayers)), 0);
@@ -43,6 +53,7 @@ RunningStatistics RunningStatistics::within(const FloatRange& shard) const {
 std::vector<float> RunningStatistics::gather(std::span<const float> trained) const {
     std::vector<float> statistics;
     if (trained.empty()) return statistics;
+    requireSlots(ranges_, trained);
     for (const FloatRange& range : ranges_)
         statistics.insert(statistics.end(), trained.begin() + range.begin, trained.begin() + range.end);
     return statistics;
@@ -56,6 +67,7 @@ std::vector<float> RunningStatistics::extract(std::span<float> trained) const {
 
 void RunningStatistics::scatter(std::span<const float> statistics, std::span<float> trained) const {
     if (trained.empty() || statistics.empty()) return;
+    requireSlots(ranges_, trained);
     auto next = statistics.begin();
     for (const FloatRange& range : ranges_) {
         std::copy_n(next, range.size(), trained.begin() + range.begin);

@@ -46,7 +46,7 @@ class TestExampleAnswers final : public QObject {
                 return !window_->controller().busy() && !window_->findChild<ExampleAnswers*>()->isRunning() &&
                        window_->store().ended();
             },
-            60'000);
+            300'000);  // Run all may train a dozen alternatives.
     }
     bool choose(const QString& name) const { return clickInForm(window_->setup(), name) && settles(); }
     AnswerView& chart() const { return window_->panels().get<AnswerView>(); }

@@ -350,6 +350,18 @@ class TestRandomSettings final : public QObject {
         QCOMPARE(problems_, QStringList());
     }
 
+    void batchNorm_underAlie_doesNotDependOnTheNumberOfServers() {
+        RunSpec whole = smallSpec(RunOn::Virtual, 4, 8);
+        whole.model = LayersModel{{"linear 8", "norm batch", "tanh"}};
+        whole.stop = {.steps = 4};
+        whole.algorithm = ParameterServerAlgorithm{};
+        whole = valueOrThrow(runSpecFrom(valueOrThrow(
+            withAssignment(toJson(whole), R"(attack={"kind":"alie","fraction":0.5,"deviations":1})"))));
+        RunSpec sharded = whole;
+        std::get<ParameterServerAlgorithm>(sharded.algorithm).servers = 2;
+        QCOMPARE(train(sharded).report.weightsSha256, train(whole).report.weightsSha256);
+    }
+
     void batchNorm_withClipping_inAPipeline() {
         RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::OneFOneB, 2);
         spec.model = LayersModel{{"linear 8", "norm batch", "tanh", "linear 8", "norm batch", "tanh"}};

@@ -162,8 +162,10 @@ void UpdatePipeline::collude(std::span<std::vector<float>* const> attackers, std
     honest.reserve(attackers.size());
     for (const std::vector<float>* update : attackers) honest.emplace_back(*update);
     const std::vector<float> common = alieUpdate(std::get<AlieAttack>(attack_), honest, total);
+    // One of several servers has only a shard, from which it has already taken the statistics.
+    const RunningStatistics kept = servers_ > 1 ? RunningStatistics() : statistics_;
     for (std::vector<float>* update : attackers)
-        statistics_.setAside(*update, [&] { std::ranges::copy(common, update->begin()); });
+        kept.setAside(*update, [&] { std::ranges::copy(common, update->begin()); });
 }
 
 Values shardOf(Values whole, int servers, int index) {
