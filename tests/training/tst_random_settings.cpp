@@ -269,6 +269,10 @@ class TestRandomSettings final : public QObject {
             beginning.stop.steps ? beginning.stop.steps : beginning.stop.rounds;
         length = 1 + random.below(length.value_or(2) - 1);
         QCOMPARE(trainWith(beginning, saving).status, RunState::Finished);
+        // Local SGD can end before it misses a killed worker. No step then has the state of every rank.
+        const bool mayLackRank =
+            std::holds_alternative<LocalSgdAlgorithm>(beginning.algorithm) && mayFail(beginning);
+        if (mayLackRank && !std::filesystem::exists(saving.checkpoints.file)) return;
         resuming.resume =
             std::make_shared<const Checkpoint>(valueOrThrow(readCheckpoint(saving.checkpoints.file)));
         const Report resumed = trainWith(whole.spec, resuming);
