@@ -55,7 +55,7 @@ class SearchIndex {
     struct Score {
         bool isComplete = false;
         double points = 0;
-        auto operator<=>(const Score&) const = default;
+        auto operator<=>(const Score&) const = default;  // NOLINT(modernize-use-nullptr): there is no pointer
     };
     static Item itemOf(const QString& title, const QStringList& keywords, const QString& text);
     /// Partial matches stand in for complete ones, or fill their list up to `filledTo`.
