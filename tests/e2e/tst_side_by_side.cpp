@@ -1,4 +1,5 @@
 // Comparing in the window: the table, two runs side by side, a remedy and a sweep.
+#include <QLabel>
 #include <QPushButton>
 #include <QSlider>
 #include <QTableView>
@@ -90,6 +91,8 @@ class TestSideBySide final : public QObject {
         runs->selectAll();
         QVERIFY(clickOn(*window_, "Co&mpare"));
         QVERIFY(comesToShow(*window_, "faster per step"));
+        for (const QLabel* label : pair().findChildren<QLabel*>())
+            QVERIFY2(!label->text().contains("Settings: "), "the headline has already named them");
     }
 
     void aRemedy_runsBesideThePresentRun() {

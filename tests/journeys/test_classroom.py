@@ -22,7 +22,7 @@ class ClassJourney(Journey):
         self.focus("Rondo")
 
     def train_until_stopped(self):
-        self.click("Lab", "TopBar")
+        self.xdotool("key", "ctrl+n")
         self.click("Optimiser", "SummaryRow")
         self.set_steps(1_000_000)  # Only Stop can end this run.
         self.click(".*", "formBack")

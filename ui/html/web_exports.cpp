@@ -78,7 +78,7 @@ std::optional<QStringList> WebExports::askForRunOptions() {
         if (const auto cursor = parts_.focus.cursor())
             step->setValue(steps[*stepIndexAt(steps, *cursor)].step + 1);
     }
-    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Save | QDialogButtonBox::Cancel);
+    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Save | QDialogButtonBox::Cancel, &dialog);
     buttons->button(QDialogButtonBox::Save)->setText(tr("&Export…"));
     form->addRow(buttons);
     connect(buttons, &QDialogButtonBox::accepted, &dialog, &QDialog::accept);

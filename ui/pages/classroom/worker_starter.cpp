@@ -133,7 +133,7 @@ void WorkerStarter::ask(const LaunchStatus& question) {
     question_->setObjectName(QStringLiteral("sshQuestion"));
     question_->setWindowTitle(tr("SSH login"));
     auto* column = new QVBoxLayout(question_);
-    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel);
+    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel, question_);
     QStringList lines = QString::fromStdString(question.text).split('\n');
     column->addWidget(wrappingLabel(lines.takeFirst(), TextStyle::Body));
     QLineEdit* secret = nullptr;

@@ -105,7 +105,7 @@ ModelFileDialog::ModelFileDialog(const QString& file, SettingsDocument& document
     expression_->lineEdit()->setPlaceholderText(tr("such as Net() or resnet18(num_classes=10)"));
     status_->setTextFormat(Qt::PlainText);
     status_->setWordWrap(true);
-    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel);
+    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel, this);
     buttons->addButton(convert_, QDialogButtonBox::AcceptRole);
     connect(buttons, &QDialogButtonBox::accepted, this, &ModelFileDialog::convert);
     connect(buttons, &QDialogButtonBox::rejected, this, &QDialog::reject);

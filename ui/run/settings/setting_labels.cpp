@@ -204,6 +204,7 @@ QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted) {
         if (old == before.end() || old->second.value == row.value || row.path == "name") continue;
         if (!covered.empty() && isWithin(row.path, covered)) continue;
         if (!serves(adjusted) && (isWithin(row.path, "requests") || isWithin(row.path, "serving"))) continue;
+        if (row.path == "cluster.compression_cost" && adjusted.compression == CompressionSpec{}) continue;
         const QString label = QString::fromStdString(row.label);
         if (row.editor == FormRow::Editor::List) {
             covered = row.path;

@@ -31,6 +31,13 @@ UpdateView::UpdateView(const RunStore& store, Focus& focus, QWidget* parent)
     connect(&focus_, &Focus::liarsHiddenChanged, this, [this] { update(); });
 }
 
+/// Without a defence, only clients' updates are compared. An attacked run has the tab so that it can say
+/// this.
+bool UpdateView::concerns(const RunSpec& spec) {
+    return sendsUpdates(spec) &&
+           (traitsOf(spec).hasClients() || spec.defence != DefenceSpec{} || spec.attack != AttackSpec{});
+}
+
 TrustMark UpdateView::markOf(const TrustHistory::Update& update) const {
     return trustMark(!focus_.liarsHidden() && store_.trust().lies(update.from), update.leftOut);
 }

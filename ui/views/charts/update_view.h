@@ -18,7 +18,7 @@ class UpdateView final : public Themed<QWidget> {
     Q_OBJECT
   public:
     UpdateView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
-    static bool concerns(const RunSpec& spec) { return sendsUpdates(spec); }
+    static bool concerns(const RunSpec& spec);
     QSize sizeHint() const override { return {380, 150}; }
     QSize minimumSizeHint() const override { return {260, 110}; }
     /// A row for each update of all rounds.

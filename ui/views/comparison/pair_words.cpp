@@ -97,15 +97,16 @@ ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQue
     return chart;
 }
 
-QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
+QString pairSettingsText(const RunSpec& a, const RunSpec& b, const QString& headline) {
     if (isRealJob(a.origin) || a.origin != b.origin) return {};  // they share no settings
     const QString ofA = differenceWords(a, b), ofB = differenceWords(b, a);
     if (ofA.isEmpty() && ofB.isEmpty()) return tr("The settings are the same.");
     if (ofA.isEmpty() || ofB.isEmpty())
         return tr("Only %1 has %2.").arg(ofA.isEmpty() ? tr("B") : tr("A"), ofA + ofB);
-    return tr("Settings: %1 vs. %2. %3")
-        .arg(ofA, ofB, QString::fromStdString(sideEffectSentence(a, b)))
-        .trimmed();
+    QString sideEffect = QString::fromStdString(sideEffectSentence(a, b));
+    if (headline.contains(ofA, Qt::CaseInsensitive) && headline.contains(ofB, Qt::CaseInsensitive))
+        return sideEffect;
+    return tr("Settings: %1 vs. %2. %3").arg(ofA, ofB, sideEffect).trimmed();
 }
 
 QString pairWeightsText(const RunStore& a, const RunStore& b) {

@@ -16,8 +16,8 @@ QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuest
 /// Test accuracy over time, with a series for each run. It has none unless both runs were evaluated.
 ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
                             bool hideAttack);
-/// The settings that differ, as a sentence.
-QString pairSettingsText(const RunSpec& a, const RunSpec& b);
+/// The settings that differ, as a sentence, unless the headline already names them.
+QString pairSettingsText(const RunSpec& a, const RunSpec& b, const QString& headline);
 /// The results that differ, and the names of those that do not; the longest wording first.
 QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString& weights);
 /// Whether the trained weights are identical, or else how far each run moved them. Empty if that is unknown.

@@ -1,6 +1,7 @@
 #include "ui/views/comparison/run_column.h"
 
 #include <QBoxLayout>
+#include <QRegularExpression>
 
 #include "ui/kit/number_text.h"
 #include "ui/kit/run_style.h"
@@ -74,7 +75,11 @@ void RunColumn::take(const Recording& recording) {
     QStringList parts{recording.cut ? tr("%1 (incomplete)").arg(letter_) : letter_, name};
     if (const auto seconds = run_->metrics[Metric::StepSeconds])
         parts << (clientsOf(run_->spec) ? tr("%1 per round") : tr("%1 per step")).arg(durationText(*seconds));
-    name_->setWordings(leadingParts(parts.join(QStringLiteral(" · "))));
+    const QString whole = parts.join(QStringLiteral(" · "));
+    // The step time matters more than a remark such as "(this run)".
+    static const QRegularExpression kRemark(QStringLiteral(R"( \([^()]*\)$)"));
+    parts[1].remove(kRemark);
+    name_->setWordings(QStringList{whole} + leadingParts(parts.join(QStringLiteral(" · "))));
     Q_EMIT loaded();
 }
 

@@ -145,9 +145,9 @@ void SideBySide::onLoaded() {
     if (estimated) headlines = QStringList{tr("By this estimate: %1").arg(headlines.first())};
     showAccuracy(pairAccuracyChart(*a, *b, question_, hideAttack));
     const bool secret = hideAttack && (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
-    if (!secret && question_.phraseFor(a->spec, b->spec).empty())
-        headlines.prepend(headlines.first() + u' ' +
-                          pairSettingsText(a->settingsAsRun(), b->settingsAsRun()));
+    const QString settings = pairSettingsText(a->settingsAsRun(), b->settingsAsRun(), headlines.first());
+    if (!secret && !settings.isEmpty() && question_.phraseFor(a->spec, b->spec).empty())
+        headlines.prepend(headlines.first() + u' ' + settings);
     headline_->setWordings(headlines);
     QStringList results =
         pairResultWordings(*a, *b, pairWeightsText(columns_[0]->store(), columns_[1]->store()));

@@ -171,6 +171,16 @@ class TestSetupAdjustment final : public QObject {
         QCOMPARE(document_->adjustment(), QString("Rondo also cleared After step."));
     }
 
+    void compressionCost_isMentioned_onlyWithCompression() {
+        document_->change("run_on", "class", false);
+        document_->change("run_on", "simulated", false);
+        QCOMPARE(document_->adjustment(), QString());
+        document_->change("compression.kind", "top_k", false);
+        document_->change("run_on", "class", false);
+        document_->change("run_on", "simulated", false);
+        QCOMPARE(document_->adjustment(), QString("Rondo also set Compression cost to 1."));
+    }
+
     void newPipeline_isBalanced_andStaysSo() {
         document_->chooseStrategy(Strategy::Pipeline);
         QCOMPARE(document_->name(), QString("1F1B pipeline · 4 stages · 8 micro-batches"));
