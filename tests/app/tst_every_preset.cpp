@@ -120,7 +120,7 @@ class TestEveryPreset : public QObject {
         for (const Way& way : kWays) {
             const RunSpec spec = elsewhere(small, way.runOn);
             if (!validate(spec).empty() || (way.runOn == RunOn::Lab && spec.workers > kMachines)) continue;
-            if (!isNew(spec)) continue;
+            if (!isNew(spec) && way.runOn != preset->runOn) continue;  // some presets have only their own way
             const RunEnded end = engine_->run(spec);
             const QJsonObject report = reportOf(end);
             const QString what =
