@@ -17,6 +17,7 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/topology/topology_view.h"
+#include "ui/window/settings_files.h"
 
 namespace tst_window_place {
 
@@ -152,7 +153,10 @@ class tst_window_place final : public QObject {
         for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
             if (preset.field.isEmpty()) continue;
             ++named;
-            test::chooseExample(*window, preset.title);
+            if (preset.partOf.isEmpty())
+                test::chooseExample(*window, preset.title);
+            else  // The menu lists only the example that covers it.
+                window->findChild<SettingsFiles*>()->openTemplate(preset.file);
             QVERIFY2(window->setup().editor(preset.field.toStdString()), qPrintable(preset.title));
             QVERIFY2(window->setup().showsQuestion(), qPrintable(preset.title));
         }

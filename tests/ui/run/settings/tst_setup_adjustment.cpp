@@ -40,6 +40,16 @@ bool isValidButForFiles(const SettingsDocument& document) {
                                [](const Problem& one) { return one.where == "data.path"; });
 }
 
+/// A layer list is the user's own. If it does not fit, the form keeps it and says why.
+bool keepsUnfitLayers(const SettingsDocument& document, const json::value& before) {
+    const auto isExpected = [](const Problem& one) {
+        return one.where.starts_with("model") || one.where == "data.path";
+    };
+    return valueAt(before, "model.kind") == json::value("layers") &&
+           valueAt(document.json(), "model") == valueAt(before, "model") &&
+           std::ranges::all_of(document.problems(), isExpected);
+}
+
 class TestSetupAdjustment final : public QObject {
     Q_OBJECT
     std::unique_ptr<SettingsDocument> document_;
@@ -63,7 +73,7 @@ class TestSetupAdjustment final : public QObject {
             for (const Choice& second : mainChoices()) {
                 if (second.path == first.path && first.path != "algorithm.kind") continue;
                 document_->change(second.path, json::value(second.value), false);
-                if (!isValidButForFiles(*document_) ||
+                if (!(isValidButForFiles(*document_) || keepsUnfitLayers(*document_, start)) ||
                     valueAt(document_->json(), second.path) != json::value(second.value))
                     wrong << QString::fromStdString(first.value + ", then " + second.value + ": ") +
                                  document_->problemText();
@@ -80,8 +90,9 @@ class TestSetupAdjustment final : public QObject {
             const RunSpec start = *loadRunSpec(preset.file.toStdString());
             const auto attempt = [&](const QString& what, const auto& edit) {
                 document_->replace(start, {});
+                const json::value before = document_->json();
                 edit();
-                if (!document_->problems().empty())
+                if (!document_->problems().empty() && !keepsUnfitLayers(*document_, before))
                     wrong << preset.title + ", " + what + ": " + document_->problemText();
             };
             for (int i = 0; i <= static_cast<int>(Strategy::Serving); ++i)
