@@ -9,6 +9,7 @@
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/on_screen.h"
 #include "ui/pages/lab/panel_table.h"
 #include "ui/run/settings/class_names.h"
 #include "ui/run/store/focus.h"
@@ -93,7 +94,7 @@ struct Shown {
         }
     }
     std::vector<QImage> pictures() const {
-        QCoreApplication::processEvents();
+        test::settleLayouts();
         for (const auto& panel : panels)
             if (const auto* data = qobject_cast<BoundaryView*>(panel.get()))
                 (void)QTest::qWaitFor([data] { return !data->isReading(); }, 30'000);
