@@ -112,7 +112,9 @@ HostWorkerPool::Verdict HostWorkerPool::judge(MemberId member, const Event& even
     const auto ranks = present_->ranksInRun.find(member);
     if (stamp.run != present_->run || ranks == present_->ranksInRun.end()) return Verdict::Drop;
     if (!factsOf(event).ranksSendIt || !ranks->second.count(stamp.rank)) return Verdict::NotItsOwn;
-    if (!isPlausible(event, present_->mostRanks, steadyNow() - present_->began)) return Verdict::Drop;
+    const Nanoseconds latest =
+        runTimeOf(steadyNow() - present_->began, std::min(1.0, slowMotionOf(expected_)));
+    if (!isPlausible(event, present_->mostRanks, latest)) return Verdict::Drop;
     if (classOf(event) == EventClass::Transition && ++present_->transitions[member] > kMostTransitions)
         return Verdict::Drop;
     return Verdict::Take;

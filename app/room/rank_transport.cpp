@@ -66,6 +66,7 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     plan.now = std::move(now);
     plan.seed = static_cast<std::uint64_t>(spec->seed);
     if (spec->cluster.shaped) plan.shaped = shapedClusterOf(*spec);
+    plan.slowMotion = slowMotionOf(*spec);
     plan.stop = std::move(stop);
     plan.relay = std::move(place.relay);
     plan.progress = std::move(place.progress);

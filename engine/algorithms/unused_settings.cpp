@@ -86,6 +86,8 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
                " with run_on " + std::string(nameOf(spec.runOn)) +
                    ": workers compute at their real speed. Set run_on to simulated, " +
                    (canPace ? "turn on cluster.paced, " : "") + "or add a slow fault");
+    unused.add(!cluster.paced || !cluster.shaped, {"cluster.slow_motion"},
+               " unless processes are slowed down by both cluster.paced and cluster.shaped");
     const TimesSpec& times = cluster.times;
     const AlgorithmTraits traits = traitsOf(spec);
     const bool givesPasses = times.ofStages() || !times.layers.empty();
@@ -258,7 +260,12 @@ UnusedList findUnused(const RunSpec& spec, std::vector<ChangedSetting> settings)
 }  // namespace
 
 Problems unusedSettings(const RunSpec& spec) {
-    return findUnused(spec, changedSettings(spec)).problems;
+    std::vector<ChangedSetting> changed = changedSettings(spec);
+    // auto suits every run, also one without simulated links.
+    std::erase_if(changed, [&](const ChangedSetting& setting) {
+        return setting.path == "cluster.link.sharing" && spec.cluster.link.autoSharing;
+    });
+    return findUnused(spec, std::move(changed)).problems;
 }
 
 std::map<std::string, std::string> reasonsForNoEffect(const RunSpec& spec,

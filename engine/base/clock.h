@@ -33,6 +33,17 @@ inline Picoseconds picosecondsOf(double seconds) {
     const double exact = std::clamp(seconds * 1e12, -limit, limit);
     return Picoseconds{static_cast<std::int64_t>(exact + (exact < 0 ? -0.5 : 0.5))};
 }
+/// The real time that `runTime` lasts in slow motion.
+inline Nanoseconds realTimeOf(Nanoseconds runTime, double slowMotion) {
+    const double limit = static_cast<double>(Nanoseconds::max().count()) / 4;
+    const double real = std::clamp(static_cast<double>(runTime.count()) * slowMotion, -limit, limit);
+    return slowMotion == 1 ? runTime : Nanoseconds{static_cast<std::int64_t>(real)};
+}
+/// The run time that passes during `realTime` in slow motion; at most kLongestRun.
+inline Nanoseconds runTimeOf(Nanoseconds realTime, double slowMotion) {
+    return std::min(realTimeOf(realTime, 1 / slowMotion),
+                    std::chrono::duration_cast<Nanoseconds>(kLongestRun));
+}
 inline Nanoseconds nanosecondsOf(Picoseconds t) {
     return std::chrono::duration_cast<Nanoseconds>(t);
 }

@@ -92,6 +92,8 @@ ClusterSpec shapedClusterOf(const RunSpec& spec) {
     constexpr double kUnlimitedGbitPerS = 1e6;
     if (!clientsOf(spec)) return spec.cluster;
     const LinkSpec& link = spec.cluster.link;
+    if (link.sharing == LinkSharing::Fair)
+        return {.link = {.latencyUs = link.latencyUs, .gbitPerS = link.gbitPerS, .sharing = link.sharing}};
     return {.link = {link.latencyUs, link.gbitPerS}, .serverLink = {0, kUnlimitedGbitPerS}};
 }
 

@@ -83,7 +83,7 @@ bool hasUnequalNics(const ClusterSpec& cluster);
 /// True if federated clients compete for their server's link. Otherwise it is unlimited.
 bool limitsFederatedServer(const ClusterSpec& cluster);
 /// The cluster that real links are slowed down to. As in a simulation, a federated server's link is
-/// unlimited.
+/// unlimited with fifo.
 ClusterSpec shapedClusterOf(const RunSpec& spec);
 
 }  // namespace rondo

@@ -462,7 +462,7 @@ std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model,
         return runDryRepresentatives(spec, std::get<ModelParallel>(algorithm), steps, maxCost);
     if (isLargeRingThatSharesNoLink(spec)) {
         RunSpec unshared = spec;
-        unshared.cluster.link.sharing = LinkSharing::Fifo;
+        unshared.cluster.link.setSharing(LinkSharing::Fifo);
         return runDryRanks(unshared, model, algorithm, steps, maxCost);
     }
     const int workers = static_cast<int>(spec.workers);

@@ -159,7 +159,7 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
 
     RunSpec unlimited = spec;
     unlimited.cluster.serverLink = {};
-    unlimited.cluster.link.sharing = LinkSharing::Fifo;
+    unlimited.cluster.link.setSharing(LinkSharing::Fifo);
     if (const auto alone = predictRounds(unlimited, model, trainSamples, amounts, simulated, titles)) {
         LongestDelay longest(estimate.roundSeconds);
         longest.consider(alone->delay);

@@ -56,6 +56,10 @@ class MetricClause {
         const auto found = std::ranges::find(special, metric, &MetricClause::metric_);
         *this = found == special.end() ? MetricClause(metric, infoOf(metric).lowerLabel() + " is") : *found;
     }
+    MetricClause(Metric metric, const RunOutcome& outcome) : MetricClause(metric, outcome.spec) {
+        if (metric == Metric::TestAccuracy && !outcome.accuracyBasis.empty())
+            lead_ = "test accuracy " + outcome.accuracyBasis + " is";
+    }
     MetricClause(Metric metric, std::string lead, std::string noun = {})
         : metric_(metric), lead_(std::move(lead)), noun_(std::move(noun)) {}
 
@@ -119,8 +123,7 @@ struct MetricPair {
     Metric metric;
     const NamedOutcome &first, &second;
     const double a = first.outcome[metric].value_or(0), b = second.outcome[metric].value_or(0);
-    const std::string clause = MetricClause(metric, first.outcome.spec).with(a),
-                      other = measureText(metric, b);
+    const std::string clause = MetricClause(metric, first.outcome).with(a), other = measureText(metric, b);
     const bool isEqual = measureText(metric, a) == other, isApart = !isEqual && differsNotably(metric, a, b);
 
     std::string naming(bool withFactor) const {

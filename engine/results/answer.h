@@ -30,6 +30,7 @@ struct RunOutcome {
     RunEnding ending = {};
     std::vector<RunOutcome> repeats = {};  ///< the same settings with other seeds
     MetricValues theory = {};
+    std::string accuracyBasis = {};  ///< at which point its test accuracy is compared: "at equal samples"
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.

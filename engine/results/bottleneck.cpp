@@ -261,7 +261,8 @@ class TrainingDiagnosis {
                 std::min(1.0, lag / step_),
                 "This PC cannot keep up with the chosen speeds.",
                 "That costs " + percentOfTime(std::min(1.0, lag / step_)) + '.',
-                "Lower the device speed or the bandwidth, or use fewer workers."};
+                spec_.cluster.shaped ? "Raise the slow-motion factor, or use fewer workers."
+                                     : "Lower the device speed, or use fewer workers."};
     }
 
     /// Very short transfers do not show a link that has changed, and the simulation leaves out the CPU time

@@ -83,6 +83,7 @@ std::vector<std::string> presetTexts(const boost::json::value& entry, std::strin
 
 bool isSameRun(RunSpec a, const RunSpec& b) {
     a.name = b.name;
+    a.cluster.slowMotion = b.cluster.slowMotion;
     return a == b;
 }
 

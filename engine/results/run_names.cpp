@@ -6,23 +6,26 @@
 #include <map>
 #include <set>
 
+#include "engine/algorithms/run_size.h"
+#include "engine/algorithms/unused_settings.h"
 #include "engine/base/functions.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/data/data_files.h"
 #include "engine/model/named_models.h"
 #include "engine/settings/setting_differences.h"
 #include "engine/settings/setting_words.h"
 #include "engine/spec/origin_traits.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 
 namespace {
 
 struct RunDifference {
-    std::string path;        ///< of the setting
-    std::string phrase;      ///< follows "with"
-    std::string topic = {};  ///< what the runs differ in, if it is a side effect
+    std::string path;    ///< of the setting
+    std::string phrase;  ///< follows "with"
 };
 
 constexpr const char *kStrategyPath = "algorithm", *kPlacePath = "run_on";
@@ -52,16 +55,34 @@ std::string placePhrase(const RunSpec& spec, const RunSpec& other) {
 }
 
 std::string overridePhrase(const WorkerOverride& one) {
-    const std::string worker = "worker " + std::to_string(one.worker);
-    if (one.gbitPerS) return worker + " at " + formatBandwidth(*one.gbitPerS);
+    std::vector<std::string> parts;
+    if (one.speed < 1) parts.push_back("slowed " + roundedNumber(1 / one.speed, 3) + "×");
+    if (one.speed > 1) parts.push_back("at " + roundedNumber(one.speed, 3) + "× speed");
+    if (one.gbitPerS) parts.push_back("at " + formatBandwidth(*one.gbitPerS));
+    if (one.downGbitPerS) parts.push_back("downloading at " + formatBandwidth(*one.downGbitPerS));
     if (one.latencyUs)
-        return worker + " with " + quantityText(*one.latencyUs * 1e-6, Quantity::Time) + " latency";
-    if (one.speed < 1) return worker + " slowed " + roundedNumber(1 / one.speed, 3) + "×";
-    return worker + " at " + roundedNumber(one.speed, 3) + "× speed";
+        parts.push_back("with " + quantityText(*one.latencyUs * 1e-6, Quantity::Time) + " latency");
+    if (one.memoryGb)
+        parts.push_back("with " + quantityText(*one.memoryGb * 1e9, Quantity::Bytes) + " of memory");
+    if (one.relayed) parts.emplace_back("relayed");
+    return "worker " + std::to_string(one.worker) + ' ' + joinedWithAnd(parts);
+}
+
+/// The cluster with only those overrides that have an effect where `run` runs.
+ClusterSpec withOverridesInEffect(ClusterSpec cluster, const RunSpec& run) {
+    for (WorkerOverride& one : cluster.overrides) {
+        if (!hasModelledCompute(run)) one.speed = 1;
+        if (!hasModelledLinks(run))
+            one = {.worker = one.worker, .speed = one.speed, .memoryGb = one.memoryGb};
+    }
+    std::erase_if(cluster.overrides,
+                  [](const auto& one) { return one == WorkerOverride{.worker = one.worker}; });
+    return cluster;
 }
 
 /// The workers that `cluster` sets apart and `other` doesn't, or else what it lacks.
 std::vector<std::string> overridePhrases(const ClusterSpec& cluster, const ClusterSpec& other) {
+    if (std::ranges::is_permutation(cluster.overrides, other.overrides)) return {};
     std::vector<std::string> phrases;
     for (const WorkerOverride& one : cluster.overrides)
         if (std::ranges::count(other.overrides, one) == 0) phrases.push_back(overridePhrase(one));
@@ -106,91 +127,122 @@ std::string faultsPhrase(const RunSpec& spec, const RunSpec& other) {
     return phrase + " after " + quantityText(fault.atSecond.value_or(0), Quantity::Time);
 }
 
-/// The groups of settings that the window adjusts when the user turns one of these runs into the other.
-std::vector<std::string_view> adjustedGroups(const RunSpec& a, const RunSpec& b) {
-    std::vector<std::string_view> groups;
-    const auto add = [&](bool applies, std::initializer_list<std::string_view> some) {
-        if (applies) groups.insert(groups.end(), some);
+/// True if runs of two strategies have the same global batch, if the clients have the batch of one worker, or
+/// if only the number of workers sets the global batches apart.
+bool haveSameBatch(const RunSpec& a, const RunSpec& b) {
+    const auto matchesWorker = [](const RunSpec& federated, const RunSpec& other) {
+        return clientsOf(federated) && federated.batch * other.workers == globalBatchOf(other);
     };
-    const auto either = [&](auto holds) { return holds(a) || holds(b); };
-    const AlgorithmTraits ofA = traitsOf(a), ofB = traitsOf(b);
-    const bool otherStrategy = !haveSameStrategy(a, b), otherPlace = placeName(a) != placeName(b);
-    if (otherStrategy) {
-        add(true, {"stop", "evaluate_every", "requests", "serving"});
-        add(either([](const RunSpec& spec) { return spec.workers == 1; }), {"workers"});
-        add(ofA.hasClients() != ofB.hasClients(), {"workers", "split", "cluster.devices"});
-        add(ofA.sharding || ofB.sharding, {"optimizer"});
-        add(ofA.shardsModel() || ofB.shardsModel(), {"workers", "batch", "split", "model", "optimizer",
-                                                     "cluster.device_gflops", "cluster.pass_overhead_ms"});
-        add(ofA.represented || ofB.represented, {"data", "cluster"});
-    }
-    add((otherStrategy || otherPlace) && either([](const RunSpec& spec) { return spec.cluster.paced; }),
-        {"cluster", "stop", "evaluate_every"});
-    add(otherPlace && either([](const RunSpec& spec) { return spec.runOn == RunOn::Lab; }), {"cluster"});
-    add(ofA.hasClients() && either(isSlowed) && a.algorithm != b.algorithm, {"workers"});
-    add(a.cluster.times.ofStages() != b.cluster.times.ofStages() ||
-            a.cluster.times.layers != b.cluster.times.layers,
-        {"cluster.times.samples"});
-    add(a.data.index() != b.data.index(), {"model", "split"});
-    add(ofA.synchrony != ofB.synchrony, {"algorithm.shared_budget"});
-    add(a.cluster.groups != b.cluster.groups || a.cluster.overrides != b.cluster.overrides,
-        {"cluster.link.sharing"});
-    if (const StagesSpec* stagesA = stagesOf(a), *stagesB = stagesOf(b);
-        stagesA && stagesB && !otherStrategy) {
-        add(a.workers != b.workers && !ofA.represented, {"model"});
-        add(stagesA->schedule != stagesB->schedule, {"algorithm.chunks", "algorithm.order"});
-        add(a.batch % std::max<std::int64_t>(1, stagesB->microBatches) != 0 ||
-                b.batch % std::max<std::int64_t>(1, stagesA->microBatches) != 0,
-            {"batch"});
-    }
-    return groups;
+    const auto hasBatchPerWorker = [](const RunSpec& run) {
+        return !clientsOf(run) && traitsOf(run).layout != RankLayout::Alone &&
+               batchesPerStep(run) == run.workers;
+    };
+    if (clientsOf(a) && clientsOf(b)) return a.batch == b.batch;
+    if (a.batch == b.batch && hasBatchPerWorker(a) && hasBatchPerWorker(b)) return true;
+    return globalBatchOf(a) == globalBatchOf(b) || matchesWorker(a, b) || matchesWorker(b, a);
 }
 
-/// Empty for a side effect that belongs to the change itself, or has no bearing on the results.
-std::string topicOfSideEffect(std::string_view path) {
-    constexpr std::array<std::pair<std::string_view, const char*>, 9> kTopics{{
-        {"model", "model"},
-        {"data", "data"},
-        {"split", "data split"},
-        {"batch", "batch size"},
-        {"optimizer", "optimiser"},
-        {"cluster.device_gflops", "device speed"},
-        {"cluster.link", "network"},
-        {"stop", "length"},
-        {"workers", "number of workers"},
-    }};
-    const auto found =
-        std::ranges::find_if(kTopics, [&](const auto& one) { return isPartOf(path, one.first); });
-    return found == kTopics.end() ? "" : found->second;
+/// True if runs of two strategies may train on equally many samples, apart from the rounding to whole steps.
+bool haveSameLength(const RunSpec& a, const RunSpec& b) {
+    const auto ofA = stepLimitOf(a), ofB = stepLimitOf(b);
+    if (!ofA || !ofB) return ofA == ofB;
+    if (ofA == ofB && !clientsOf(a) && !clientsOf(b)) return true;
+    const auto samples = inspectData(a.data).trainSamples;
+    const double stepOfA = samplesPerStep(a, samples), stepOfB = samplesPerStep(b, samples);
+    const double gap = std::abs(static_cast<double>(*ofA) * stepOfA - static_cast<double>(*ofB) * stepOfB);
+    return gap <= 0.501 * std::max(stepOfA, stepOfB);
 }
 
-/// With the same strategy and place, both runs have the same rows in the form.
-RunSpec withStrategyAndPlaceOf(const RunSpec& spec, RunSpec other) {
+/// How the batch and the length differ between training runs of two strategies.
+std::vector<RunDifference> sizeDifferences(const RunSpec& spec, const RunSpec& other) {
+    std::vector<RunDifference> all;
+    if (serves(spec) || serves(other)) return all;
+    if (!haveSameBatch(spec, other))
+        all.push_back({"batch", clientsOf(spec)
+                                    ? "a batch size of " + std::to_string(spec.batch)
+                                    : "a global batch of " + std::to_string(globalBatchOf(spec))});
+    if (const auto steps = stepLimitOf(spec); steps && !haveSameLength(spec, other))
+        all.push_back({"stop.steps", counted(*steps, clientsOf(spec) ? "round" : "step")});
+    return all;
+}
+
+/// The options of a run's strategy that have neither the default of a settings file nor that of the window.
+std::vector<SettingDifference> unusualOptions(const RunSpec& spec) {
+    if (serves(spec)) return {};
+    const auto differencesTo = [&](const AlgorithmSpec& algorithm) {
+        RunSpec usual = spec;
+        usual.algorithm = algorithm;
+        return settingDifferences(usual, spec);
+    };
+    const auto fromFile = differencesTo(alternativeAt<AlgorithmSpec>(spec.algorithm.index()));
+    auto options = differencesTo(usualAlgorithm(spec.algorithm.index(), spec.workers));
+    const std::string inTitle = "algorithm." + std::string(traitsOf(spec).variantKey);
+    std::erase_if(options, [&](const SettingDifference& one) {
+        const auto isSame = [&](const SettingDifference& other) { return other.row.path == one.row.path; };
+        return !isPartOf(one.row.path, kStrategyPath) || one.row.path == inTitle ||
+               std::ranges::none_of(fromFile, isSame);
+    });
+    return options;
+}
+
+/// `other` without the differences that are named separately, so that both runs have the same rows.
+RunSpec alignedWith(const RunSpec& spec, RunSpec other) {
     if (!haveSameStrategy(spec, other)) {
+        if (clientsOf(spec) || clientsOf(other) || !haveSameBatch(spec, other) || spec.stop != other.stop)
+            other.evaluateEvery = spec.evaluateEvery;
         other.task = spec.task;
         other.algorithm = spec.algorithm;
+        other.batch = spec.batch;
+        other.stop.steps = spec.stop.steps;
+        other.stop.rounds = spec.stop.rounds;
+        other.requests.perSecond = spec.requests.perSecond;
     }
     if (placeName(spec) != placeName(other)) {
         other.runOn = spec.runOn;
         other.cluster.paced = spec.cluster.paced;
         other.cluster.shaped = spec.cluster.shaped;
     }
+    other.cluster.overrides = spec.cluster.overrides;
+    other.faults = spec.faults;
     return other;
 }
 
-/// Whether another difference already says it.
-bool isImplied(const SettingDifference& one, const RunSpec& spec, const RunSpec& other) {
-    const std::string& path = one.row.path;
-    // A round is no step, and the processes of a federated run are not its clients.
-    if ((clientsOf(spec) || clientsOf(other)) && !haveSameStrategy(spec, other) &&
-        (isPartOf(path, "stop") || path == "workers"))
-        return true;
-    if (traitsOf(spec).synchrony != traitsOf(other).synchrony && path == "algorithm.divide_by")
-        return one.b == "nothing";
-    return isPartOf(path, "cluster.overrides") || isPartOf(path, "faults");
+/// True if the number of workers follows from the strategies, or makes no difference to the run.
+bool impliesWorkers(const RunSpec& spec, const RunSpec& other) {
+    if (clientsOf(spec)) return hasModelledTimes(spec) && !spec.cluster.clientsOnWorkers;
+    if (clientsOf(other) && spec.workers == batchesPerStep(other)) return true;
+    const auto isAlone = [](const RunSpec& run) { return traitsOf(run).layout == RankLayout::Alone; };
+    return isAlone(spec) || isAlone(other);
 }
 
-/// The strategy comes first, then the place, and then the settings in the order of the form.
+/// True for a value that is part of another difference, as two chunks are part of the interleaved schedule.
+bool isImplied(const SettingDifference& one, const RunSpec& spec, const RunSpec& other) {
+    const std::string& path = one.row.path;
+    const bool isOtherMode =
+        !haveSameStrategy(spec, other) || traitsOf(spec).variant != traitsOf(other).variant;
+    if (path == "workers") return impliesWorkers(spec, other);
+    if (path == "algorithm.divide_by") return isOtherMode && one.b == "nothing";
+    if (path == "algorithm.chunks") return isOtherMode && one.b == 2;
+    if (path == "algorithm.shared_budget" || path == "algorithm.order") return isOtherMode;
+    if (path == "cluster.link.sharing") return spec.cluster.link.sharing == other.cluster.link.sharing;
+    const TimesSpec& times = other.cluster.times;
+    return path == "cluster.times.samples" && !times.ofStages() && times.layers.empty();
+}
+
+/// The rows of the form that set `spec` apart from `other` and have an effect on it.
+std::vector<SettingDifference> differencesInEffect(const RunSpec& spec, const RunSpec& other) {
+    std::vector<SettingDifference> all = settingDifferences(alignedWith(spec, other), spec);
+    if (!haveSameStrategy(spec, other)) std::ranges::move(unusualOptions(spec), std::back_inserter(all));
+    std::vector<std::string> paths(all.size());
+    std::ranges::transform(all, paths.begin(), [](const SettingDifference& one) { return one.row.path; });
+    const auto unused = reasonsForNoEffect(spec, paths);
+    std::erase_if(all, [&](const SettingDifference& one) {
+        return !one.b || unused.contains(one.row.path) || isImplied(one, spec, other);
+    });
+    return all;
+}
+
+/// The strategy comes first, then the place, then unequal workers and faults, and then the other settings.
 std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& other,
                                           const ExampleQuestion& question = {}) {
     std::vector<RunDifference> all;
@@ -205,38 +257,31 @@ std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& ot
         all.back().path = kStrategyPath;
     }
     if (placeName(spec) != placeName(other)) add(kPlacePath, placePhrase(spec, other));
-    std::vector<std::string_view> adjusted = adjustedGroups(spec, other);
+    for (const std::string& phrase : overridePhrases(withOverridesInEffect(spec.cluster, spec),
+                                                     withOverridesInEffect(other.cluster, spec)))
+        add("cluster.overrides", phrase);
+    if (spec.faults != other.faults) add("faults", faultsPhrase(spec, other));
     const std::string variantPath = "algorithm." + std::string(traitsOf(spec).variantKey);
     std::string replaced;  // a group of another kind, which its kind describes
-    for (const SettingDifference& one : settingDifferences(withStrategyAndPlaceOf(spec, other), spec)) {
+    for (const SettingDifference& one : differencesInEffect(spec, other)) {
         const std::string& path = one.row.path;
-        if (!one.b || isImplied(one, spec, other) || (!replaced.empty() && isPartOf(path, replaced)))
-            continue;
+        if (!replaced.empty() && isPartOf(path, replaced)) continue;
         if (one.row.editor == FormRow::Editor::Kind) replaced = path.substr(0, path.rfind('.'));
-        if (std::ranges::any_of(adjusted, [&](std::string_view group) { return isPartOf(path, group); })) {
-            all.push_back({path, {}, topicOfSideEffect(path)});
-            continue;
-        }
-        add(path, settingPhrase(spec, one.row, *one.b));
+        add(path, settingPhrase(spec, one.row, one.b.value_or(nullptr)));
         if (path == variantPath) std::rotate(all.begin(), all.end() - 1, all.end());
     }
-    const bool clusterIsAdjusted = std::ranges::count(adjusted, "cluster") > 0;
-    if (spec.cluster.overrides != other.cluster.overrides && !clusterIsAdjusted)
-        for (const std::string& phrase : overridePhrases(spec.cluster, other.cluster))
-            add("cluster.overrides", phrase);
-    // Slowing a run down also moves the times of its faults.
-    if (clusterIsAdjusted ? spec.faults.size() != other.faults.size() : spec.faults != other.faults)
-        add("faults", faultsPhrase(spec, other));
+    if (!haveSameStrategy(spec, other))
+        std::ranges::move(sizeDifferences(spec, other), std::back_inserter(all));
     return all;
 }
 
-/// Leaves out the side effects, and joins the place to the strategy.
+/// Joins the place to the strategy.
 std::vector<std::string> phrasesOf(const std::vector<RunDifference>& differences) {
     std::vector<std::string> phrases;
     for (const RunDifference& one : differences) {
         if (one.path == kPlacePath && !phrases.empty())
             phrases.back() += " on " + one.phrase;
-        else if (!one.phrase.empty())
+        else
             phrases.push_back(one.phrase);
     }
     return phrases;
@@ -265,9 +310,14 @@ std::vector<RunDifference> differencesFromAll(const RunSpec& run, std::span<cons
     std::vector<RunDifference> own;
     for (const RunSpec* other : others) {
         if (isRealJob(run.origin) || run.origin != other->origin) continue;  // they share no settings
-        for (RunDifference& one : runDifferences(run, *other, question))
-            if (!one.phrase.empty() && std::ranges::count(own, one.path, &RunDifference::path) == 0)
-                own.push_back(std::move(one));
+        for (RunDifference& one : runDifferences(run, *other, question)) {
+            const auto isNamed = [&](const RunDifference& named) {
+                // Each unequal worker has a phrase of its own.
+                return named.phrase == one.phrase ||
+                       (named.path == one.path && !one.phrase.starts_with("worker "));
+            };
+            if (std::ranges::none_of(own, isNamed)) own.push_back(std::move(one));
+        }
     }
     const bool hasTunedRates = !question.controls.empty() && !question.controls.front().learningRates.empty();
     const bool namesStrategy = std::ranges::count(own, kStrategyPath, &RunDifference::path) > 0;
@@ -332,13 +382,6 @@ RunSpec withLiveFaults(RunSpec spec, std::span<const FaultHappened> happened) {
 
 std::vector<std::string> changesFrom(const RunSpec& other, const RunSpec& spec) {
     return phrasesOf(runDifferences(spec, other));
-}
-
-std::string sideEffectSentence(const RunSpec& a, const RunSpec& b) {
-    std::vector<std::string> topics;
-    for (const RunDifference& one : runDifferences(a, b))
-        if (!one.topic.empty() && std::ranges::count(topics, one.topic) == 0) topics.push_back(one.topic);
-    return topics.empty() ? "" : "The runs also differ in " + joinedWithAnd(topics) + '.';
 }
 
 std::vector<std::string> namesOfRuns(std::span<const RunSpec> runs, const ExampleQuestion& question) {

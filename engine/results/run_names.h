@@ -9,8 +9,8 @@
 
 namespace rondo {
 
-// A run is named by what the user changed: its strategy first, then where it ran, then other settings. A
-// setting that Rondo adjusts along with one of these is a side effect, and is never part of a name.
+// A run is named by all settings that set it apart and have an effect on it: its strategy first, then where
+// it ran, then the rest. Between strategies, batches are compared as global batches and lengths as samples.
 
 /// "Ring all-reduce", "Async parameter server", "1F1B pipeline".
 std::string strategyTitle(const RunSpec& spec);
@@ -20,9 +20,6 @@ RunSpec withLiveFaults(RunSpec spec, std::span<const FaultHappened> happened);
 
 /// What sets `spec` apart from `other`, each to follow "with": "the ring on threads", "8 workers".
 std::vector<std::string> changesFrom(const RunSpec& other, const RunSpec& spec);
-
-/// "The runs also differ in model and batch size." Empty if the changes had no side effects.
-std::string sideEffectSentence(const RunSpec& a, const RunSpec& b);
 
 /// A name for each run, made of what distinguishes it from the others: "Ring, 8 workers". Empty where nothing
 /// does. The words of the question's controls take precedence.

@@ -75,10 +75,8 @@ MeasuredInterval intervalOf(const Report& report) {
                               .coreWait = report.coreWait};
     for (const auto& phases : report.phases) {
         double& computing = measured.computing.emplace_back();
-        for (const auto& [phase, seconds] : phases) {
+        for (const auto& [phase, seconds] : phases)
             if (computesIn(phase)) computing += seconds;
-            if (phase == Phase::Preprocess) measured.begin = std::max(measured.begin, seconds);
-        }
     }
     return measured;
 }

@@ -220,6 +220,10 @@ constexpr std::array kCapabilities{
                               return one.memoryGb.has_value();
                           });
                }},
+    Capability{"fair_shaping", "traffic shaping with fair link sharing", "cluster.link.sharing",
+               [](const RunSpec& run) {
+                   return run.cluster.shaped && run.cluster.link.sharing == LinkSharing::Fair;
+               }},
     Capability{"server_link", "server links and download bandwidths", "cluster",
                [](const RunSpec& run) {
                    return run.cluster.serverLink.given() ||

@@ -3,6 +3,7 @@
 
 #include "engine/settings/rules.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -51,7 +52,10 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
                       where, "a shared medium or a relayed worker needs fair instead of fifo");
         return;
     }
-    check.require(spec.runOn == RunOn::Virtual, where, "fair needs run_on simulated");
+    check.require(hasModelledLinks(spec), where, "fair needs run_on simulated or cluster.shaped");
+    check.require(!spec.cluster.shaped || !sharesLinksBetweenRanks(spec), where,
+                  "traffic shaping cannot share a rack's uplink, a medium or a relay; fair then needs run_on "
+                  "simulated");
     check.require(traitsOf(spec).trains, where, "fair does not apply to serving; use fifo");
     check.require(
         !times.messageMs, where,

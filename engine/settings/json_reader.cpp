@@ -8,6 +8,7 @@
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/usual_names.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -376,6 +377,7 @@ void readInto(RunSpec& spec, const json::object& object, Problems& problems) {
     }
     Reader::read([&](SpecVisitor& v) { spec.describe(v); }, object, problems, aliasOf);
     spec.data = dataOf(spec);
+    resolveSharing(spec);
 }
 
 void readInto(FaultSpec& fault, const json::object& object, Problems& problems) {

@@ -13,7 +13,7 @@ namespace {
 
 bool isCompared(const FormRow& row) {
     return row.editor != FormRow::Editor::Heading && row.editor != FormRow::Editor::Item &&
-           row.path != "name";
+           row.path != "name" && row.path != "cluster.slow_motion";
 }
 
 /// No attack, defence or compression is the same as a form that has no row for it.

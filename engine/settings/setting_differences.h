@@ -16,9 +16,9 @@ struct SettingDifference {
     std::optional<boost::json::value> a, b;  ///< null: not set; empty: these settings have no such row
 };
 
-/// The settings in which `b` differs from `a`, in the order of the form; the name isn't compared. Where the
-/// kind differs, of an algorithm say, its row comes first, then what only one kind has or both have
-/// differently.
+/// The settings in which `b` differs from `a`, in the order of the form, apart from the name and the
+/// slow-motion factor. Where the kind differs, of an algorithm say, its row comes first, then what only one
+/// kind has or both have differently.
 std::vector<SettingDifference> settingDifferences(const RunSpec& a, const RunSpec& b);
 
 /// A value as the form shows it: "parameter-server", "0.05", "none".

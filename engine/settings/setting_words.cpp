@@ -301,6 +301,9 @@ std::string placeName(const RunSpec& spec) {
 std::string slowdownLabel(const RunSpec& spec) {
     if (spec.runOn != RunOn::Processes || !isSlowed(spec)) return {};
     const ClusterSpec& cluster = spec.cluster;
+    if (const double factor = slowMotionOf(spec); factor != 1)
+        return factor > 1 ? "Real processes in " + roundedNumber(factor, 3) + "× slow motion"
+                          : "Real processes, sped up " + roundedNumber(1 / factor, 3) + "×";
     std::string limits;
     if (cluster.paced) {
         const bool fixed = cluster.times.ofStages() || !cluster.times.layers.empty();

@@ -6,6 +6,7 @@
 #include "engine/serving/serving_costs.h"
 #include "engine/settings/large_model_rules.h"
 #include "engine/settings/rules.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -81,7 +82,8 @@ Problems savingProblems(const RunSpec& spec) {
 }
 
 bool dropSharedNetwork(ClusterSpec& cluster) {
-    if (cluster.link.sharing != LinkSharing::Fair && !cluster.clientsOnWorkers) return false;
+    const bool isChosenFair = cluster.link.sharing == LinkSharing::Fair && !cluster.link.autoSharing;
+    if (!isChosenFair && !cluster.clientsOnWorkers && !cluster.mediumGbitPerS) return false;
     ClusterSpec kept{.memoryGb = cluster.memoryGb,
                      .shaped = cluster.shaped,
                      .groups = {.size = cluster.groups.size},
@@ -97,7 +99,9 @@ bool dropSharedNetwork(ClusterSpec& cluster) {
 
 OnMachines onMachines(RunSpec spec) {
     std::vector<std::string> leftOut;
-    if (dropSharedNetwork(spec.cluster)) leftOut.emplace_back("the cluster's network");
+    // A class can shape fair links, unless they stand for a simulated cluster.
+    const bool keepsShaping = spec.cluster.shaped && !spec.cluster.paced;
+    if (!keepsShaping && dropSharedNetwork(spec.cluster)) leftOut.emplace_back("the cluster's network");
     const auto leaveOut = [&](bool given, auto& setting, const char* path) {
         if (!given) return;
         setting = {};
@@ -114,7 +118,9 @@ OnMachines onMachines(RunSpec spec) {
         leaveOut(clients->deadline.has_value(), clients->deadline, "algorithm.deadline_seconds");
         clients->late = LateUpdates::Drop;
     }
+    spec.cluster.slowMotion = 1;
     spec.runOn = RunOn::Lab;
+    resolveSharing(spec);
     if (Problems problems = validate(spec); !problems.empty()) throw BadInput(std::move(problems));
     return {std::move(spec), std::move(leftOut)};
 }

@@ -109,6 +109,7 @@ class RunPlanner {
         clear("cluster.medium_gbit_per_s", nullptr);
         clear("cluster.shaped", false);
         clear("cluster.paced", false);
+        clear("cluster.slow_motion", 1);
         clear("cluster.overrides", json::array());
         clear("cluster.times.message_ms", nullptr);
         clear("faults", json::array());

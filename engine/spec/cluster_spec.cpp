@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <tuple>
 
 #include "engine/spec/spec_visitor.h"
 
@@ -33,7 +34,7 @@ void describeUnequalWorkers(ClusterSpec& cluster, SpecVisitor& v) {
 }
 
 void describeTiming(LinkSpec& link, SpecVisitor& v) {
-    auto& [latencyUs, gbitPerS, jitterUs, secondGbitPerS, sharing] = link;
+    auto& [latencyUs, gbitPerS, jitterUs, secondGbitPerS, sharing, autoSharing] = link;
     v.real({"latency_us", "Latency", "Time until the first byte arrives (α)", "µs"}, latencyUs,
            kMicroseconds);
     v.real({"gbit_per_s", "Bandwidth", "Bandwidth in each direction (β)", "Gbit/s"}, gbitPerS, kGbitPerS);
@@ -46,19 +47,40 @@ void describeTiming(LinkSpec& link, SpecVisitor& v) {
            jitterUs, kMicroseconds);
 }
 
+enum class SharingChoice { Fifo, Fair, Auto };
+constexpr auto namesOf(SharingChoice) {
+    return nameList("fifo", "fair", "auto");
+}
+
+SharingChoice choiceOf(const LinkSpec& link) {
+    if (link.autoSharing) return SharingChoice::Auto;
+    return link.sharing == LinkSharing::Fair ? SharingChoice::Fair : SharingChoice::Fifo;
+}
+
 }  // namespace
+
+bool LinkSpec::operator==(const LinkSpec& other) const {
+    const auto compared = [](const LinkSpec& link) {
+        return std::tuple(link.latencyUs, link.gbitPerS, link.jitterUs, link.secondGbitPerS, choiceOf(link));
+    };
+    return compared(*this) == compared(other);
+}
 
 void LinkSpec::describe(SpecVisitor& v) {
     describeTiming(*this, v);
-    choose(v,
-           {.key = "sharing",
-            .label = "Link sharing",
-            .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
-                    "bandwidth "
-                    "max-min fairly, and gives each rack one uplink for all of its workers",
-            .newer = true,
-            .unset = sharing == LinkSharing::Fifo},
-           sharing);
+    SharingChoice choice = choiceOf(*this);
+    choose(
+        v,
+        {.key = "sharing",
+         .label = "Link sharing",
+         .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
+                 "bandwidth max-min fairly, and gives each rack one uplink for all of its workers. auto is "
+                 "fair if the workers' links differ, and fifo otherwise",
+         .newer = true,
+         .unset = choice == SharingChoice::Fifo},
+        choice);
+    autoSharing = choice == SharingChoice::Auto;
+    if (!autoSharing) sharing = choice == SharingChoice::Fair ? LinkSharing::Fair : LinkSharing::Fifo;
 }
 
 void ServerLinkSpec::describe(SpecVisitor& v) {
@@ -178,6 +200,14 @@ void ClusterSpec::describe(SpecVisitor& v) {
          .newer = true,
          .unset = !paced},
         paced);
+    v.real({.key = "slow_motion",
+            .label = "Slow motion",
+            .help = "Paced and shaped processes take this many times as long, and the run's clock goes as "
+                    "much more slowly, so all times are those of the cluster. Below 1, they run faster",
+            .unit = "×",
+            .newer = true,
+            .unset = slowMotion == 1},
+           slowMotion, {.low = 1e-3, .high = 1e6});
     describeUnequalWorkers(*this, v);
     describeList(
         v, {"devices", "Client devices", "The simulated devices on which federated clients train", "Device"},

@@ -19,10 +19,16 @@ constexpr auto namesOf(LinkSharing) {
 
 struct LinkSpec {
     double latencyUs = 50.0, gbitPerS = 1.0, jitterUs = 0.0;
-    std::optional<double> secondGbitPerS;  ///< of a second card beside the first, used together with it
-    LinkSharing sharing = LinkSharing::Fifo;
+    std::optional<double> secondGbitPerS;     ///< of a second card beside the first, used together with it
+    LinkSharing sharing = LinkSharing::Fifo;  ///< the one in effect
+    /// `sharing: auto`. `sharing` then follows from the other settings (link_sharing.h), and is not compared.
+    bool autoSharing = false;
+    void setSharing(LinkSharing chosen) {
+        sharing = chosen;
+        autoSharing = false;
+    }
     void describe(SpecVisitor&);
-    bool operator==(const LinkSpec&) const = default;
+    bool operator==(const LinkSpec&) const;
 };
 /// The link of each server. Empty values are those of the cluster's link.
 struct ServerLinkSpec {
@@ -133,6 +139,7 @@ struct ClusterSpec {
     bool paced = false;  ///< a real worker sleeps for what remains of its modelled compute time
     std::optional<double> passOverheadMs = {};   ///< added to each pass of a pipeline stage
     std::optional<double> compressionCost = {};  ///< factor on the work of encoding and decoding; empty is 0
+    double slowMotion = 1;                       ///< see slowMotionOf()
     void describe(SpecVisitor&);
     /// Visits only the settings that apply to a script.
     void describeForScript(SpecVisitor&);

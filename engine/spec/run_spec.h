@@ -120,10 +120,15 @@ inline bool hasModelledTimes(const RunSpec& spec) {
 inline bool isSlowed(const RunSpec& spec) {
     return spec.cluster.paced || spec.cluster.shaped;
 }
+/// The real seconds that one second of the run's clock lasts. It is 1 unless the run is paced and shaped.
+inline double slowMotionOf(const RunSpec& spec) {
+    return spec.cluster.paced && spec.cluster.shaped ? spec.cluster.slowMotion : 1;
+}
 /// The same run on the simulated cluster that its settings describe.
 inline RunSpec asSimulation(RunSpec spec) {
     spec.runOn = RunOn::Virtual;
     spec.cluster.paced = spec.cluster.shaped = false;
+    spec.cluster.slowMotion = 1;
     return spec;
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "net/data/fair_nic.h"
 #include "net/data/inbox.h"
 #include "net/data/ws_network.h"
 #include "net/websocket/websocket.h"
@@ -24,6 +25,9 @@ struct PendingSend {
     std::uint64_t id = 0;
     Rank to;
     Nanoseconds freed{0};  ///< when the sender's network card is free again, by the model
+    /// With fair sharing: its times, which `freed` follows, and its number among the messages to `to`.
+    std::shared_ptr<const TransferTimes> shared;
+    std::uint32_t number = 0;
     bool abandoned =
         false;  ///< its sender has given up: can be reused as soon as it isn't being written any more
 };

@@ -26,10 +26,42 @@ Shaper::Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64
       sending_(cluster.value_or(withoutLimits()), ranks, seed, &faults_, servers),
       // Each rank needs a sequence of random jitter of its own.
       receiving_(cluster.value_or(withoutLimits()), ranks,
-                 seedFor(seed, "shaper " + std::to_string(self.value)), &faults_, servers) {}
+                 seedFor(seed, "shaper " + std::to_string(self.value)), &faults_, servers) {
+    if (!cluster || cluster->link.sharing != LinkSharing::Fair) return;
+    const ClusterLinks links(*cluster, ranks - servers);
+    const auto nic = [&](bool outgoing) {
+        return FairNic(links.terms({{.index = self.value}, outgoing}).bytesPerSecond);
+    };
+    fair_.emplace(FairCard{links, nic(true), nic(false), cluster->link.jitterUs * 1e-6,
+                           Random(seedFor(seed, "shaper " + std::to_string(self.value)))});
+}
+
+Shaper::Departure Shaper::departFairly(FairCard& card, Rank to, std::int64_t bytes, Nanoseconds now) const {
+    const Picoseconds open = faults_.openFrom(self_, to, now);
+    if (open == LinkState::kNeverOpen) return {now, now, true};
+    const auto size = static_cast<double>(bytes);
+    const double rate =
+        card.links.between(self_.value, to.value).bytesPerSecond / faults_.slowness(self_, to, open);
+    const Nanoseconds begin = nanosecondsOf(open);
+    return {begin, nanosecondsOf(open + picosecondsOf(size / rate)), false,
+            card.out.add(to, size, rate, begin)};
+}
+
+Shaper::Reception Shaper::receiveFairly(Rank from, std::int64_t bytes, Nanoseconds begin) {
+    const std::lock_guard lock(mutex_);
+    const Picoseconds open = faults_.openFrom(from, self_, begin);
+    if (!fair_ || open == LinkState::kNeverOpen) return {};
+    const double slowness = faults_.slowness(from, self_, open);
+    const LinkTerms path = fair_->links.between(from.value, self_.value);
+    const double latency = path.latency * slowness + fair_->jitterSeconds * fair_->random.uniform();
+    return {
+        fair_->in.add(from, static_cast<double>(bytes), path.bytesPerSecond / slowness, nanosecondsOf(open)),
+        nanosecondsOf(picosecondsOf(latency))};
+}
 
 Shaper::Departure Shaper::depart(Rank to, std::int64_t bytes, Nanoseconds now) {
     const std::lock_guard lock(mutex_);
+    if (fair_) return departFairly(*fair_, to, bytes, now);
     const NetworkModel::Departure departure = sending_.depart(self_, to, bytes, now);
     if (departure.lost()) return {now, now, true};
     return {nanosecondsOf(departure.begin), nanosecondsOf(departure.freed)};
@@ -46,7 +78,40 @@ Nanoseconds Shaper::arrive(const Approach& approach) {
     return nanosecondsOf(receiving_.arrive(self_, approach.model));
 }
 
+namespace {
+
+/// A peer's clock cannot be trusted to stay within the longest run.
+Nanoseconds withinRun(Nanoseconds time) {
+    return std::clamp(time, Nanoseconds{0}, nanosecondsOf(kLongestRun));
+}
+
+}  // namespace
+
+bool ShapedArrivals::addShared(ReceivedMessage message) {
+    const FrameHeader header = message.header;
+    const std::uint32_t number = received_[header.from]++;
+    Shaper::Reception reception =
+        shaper_->receiveFairly(Rank{header.from}, static_cast<std::int64_t>(header.payloadBytes),
+                               withinRun(Nanoseconds(header.begin)));
+    if (!reception.times) return false;
+    shared_[header.from].push_back({std::move(message), number, std::move(reception)});
+    return true;
+}
+
+void ShapedArrivals::postpone(Rank from, std::uint32_t number, Nanoseconds end) {
+    const auto queue = shared_.find(from.value);
+    if (queue == shared_.end()) return;
+    const auto found = std::ranges::find(queue->second, number, &Shared::number);
+    if (found != queue->second.end()) found->sent = withinRun(end);
+}
+
+std::int32_t ShapedArrivals::nextSender() const {
+    const auto arrival = [](const auto& queue) { return queue.second.front().arrival(); };
+    return std::ranges::min_element(shared_, {}, arrival)->first;
+}
+
 bool ShapedArrivals::add(ReceivedMessage message) {
+    if (shaper_->sharesFairly()) return addShared(std::move(message));
     FrameHeader& header = message.header;
     auto approach = shaper_->approach(Rank{header.from}, static_cast<std::int64_t>(header.payloadBytes),
                                       Nanoseconds(header.begin));
@@ -61,6 +126,17 @@ bool ShapedArrivals::add(ReceivedMessage message) {
 }
 
 void ShapedArrivals::release(Nanoseconds now, FunctionRef<void(ReceivedMessage)> out) {
+    while (!shared_.empty()) {
+        const auto queue = shared_.find(nextSender());
+        Shared& first = queue->second.front();
+        if (first.arrival() > now) break;
+        ReceivedMessage message = std::move(first.message);
+        message.header.begin = first.reception.times->begin.load().count();
+        message.at = std::max(first.arrival(), message.at);
+        queue->second.pop_front();
+        if (queue->second.empty()) shared_.erase(queue);
+        out(std::move(message));
+    }
     while (!coming_.empty() && coming_.begin()->first.first <= now) {
         auto [message, approach] = std::move(coming_.begin()->second);
         coming_.erase(coming_.begin());
@@ -77,6 +153,7 @@ void ShapedArrivals::release(Nanoseconds now, FunctionRef<void(ReceivedMessage)>
 }
 
 std::optional<Nanoseconds> ShapedArrivals::next() const {
+    if (!shared_.empty()) return shared_.at(nextSender()).front().arrival();
     std::optional<Nanoseconds> earliest;
     if (!coming_.empty()) earliest = coming_.begin()->first.first;
     if (!booked_.empty() && (!earliest || booked_.begin()->first.first < *earliest))

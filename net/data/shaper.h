@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -8,6 +9,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/comm/virtual_time/network_model.h"
+#include "net/data/fair_nic.h"
 #include "net/data/inbox.h"
 
 namespace rondo::net {
@@ -15,7 +17,8 @@ namespace rondo::net {
 /// Makes real links as slow as those of a `cluster`: computes when a message leaves and when it arrives, by
 /// the same model as virtual time. Each rank models its own network card only. The sender's card is busy
 /// while it sends, the receiver's, which learns from the header when the message left, while it receives.
-/// Both consider faults of the link that they know of.
+/// Both consider faults of the link that they know of. With fair sharing, a message arrives once both cards
+/// have had the bandwidth for it.
 ///
 /// Any thread; both lanes of a rank share the card. Times are run time.
 class Shaper {
@@ -29,6 +32,8 @@ class Shaper {
     /// Whether messages are delayed by the model. Once true it stays true.
     bool acts() const { return shapes_ || damaged(); }
     bool damaged() const { return faults_.damaged(); }
+    bool sharesFairly() const { return fair_.has_value(); }
+    const NetworkModel& model() const { return sending_; }
     /// Whether faults may begin at any time.
     bool watches() const { return faults_.links != nullptr; }
     /// The link is cut for good.
@@ -40,6 +45,8 @@ class Shaper {
         Nanoseconds begin;  ///< the first byte leaves
         Nanoseconds freed;  ///< the last byte has left
         bool lost = false;  ///< the link is cut for good
+        /// With fair sharing, `freed` assumes an idle card, and this has the times among the other messages.
+        std::shared_ptr<const TransferTimes> shared = {};
     };
     Departure depart(Rank to, std::int64_t bytes, Nanoseconds now);
 
@@ -55,6 +62,14 @@ class Shaper {
     /// byte has come.
     Nanoseconds arrive(const Approach& approach);
 
+    /// With fair sharing, this replaces approach() and arrive(). The message arrives `latency` after its
+    /// transfer has ended. `times` is null if the link is cut for good.
+    struct Reception {
+        std::shared_ptr<const TransferTimes> times;
+        Nanoseconds latency{0};
+    };
+    Reception receiveFairly(Rank from, std::int64_t bytes, Nanoseconds begin);
+
   private:
     /// Passes on the faults of `links`; none until they are set.
     struct KnownFaults final : LinkState {
@@ -68,11 +83,20 @@ class Shaper {
         bool damaged() const override { return links && links->damaged(); }
     };
 
+    struct FairCard {
+        ClusterLinks links;
+        FairNic out, in;
+        double jitterSeconds;
+        Random random;
+    };
+    Departure departFairly(FairCard& card, Rank to, std::int64_t bytes, Nanoseconds now) const;
+
     const Rank self_;
     const bool shapes_;
     KnownFaults faults_;
     std::mutex mutex_;
     NetworkModel sending_, receiving_;
+    std::optional<FairCard> fair_;
 };
 
 /// Messages of one lane that have really arrived, but not yet by the model. One thread.
@@ -82,21 +106,39 @@ class ShapedArrivals {
 
     /// False: the link is cut for good, so the message is dropped.
     bool add(ReceivedMessage message);
+    /// The sender's card needs until `end` for its message with this number, counted from 0.
+    void postpone(Rank from, std::uint32_t number, Nanoseconds end);
     /// Hands out the messages that have arrived by `now`, the earliest first; of several at the same time the
     /// lowest rank's first.
     void release(Nanoseconds now, FunctionRef<void(ReceivedMessage)> out);
     /// When the next message arrives; none: there is no other.
     std::optional<Nanoseconds> next() const;
-    bool empty() const { return coming_.empty() && booked_.empty(); }
+    bool empty() const { return coming_.empty() && booked_.empty() && shared_.empty(); }
 
   private:
+    /// A message on a fairly shared link.
+    struct Shared {
+        ReceivedMessage message;
+        std::uint32_t number;
+        Shaper::Reception reception;
+        Nanoseconds sent{0};  ///< when the sender's card is done with it
+        Nanoseconds arrival() const {
+            return std::max(reception.times->end.load(), sent) + reception.latency;
+        }
+    };
+    bool addShared(ReceivedMessage message);
+    /// The sender whose next message arrives first. There must be one.
+    std::int32_t nextSender() const;
+
     using Order = std::pair<Nanoseconds, std::int32_t>;  // time, sender
     std::shared_ptr<Shaper> shaper_;
     std::map<std::int32_t, Nanoseconds>
         latest_;  // arrival of each sender's latest first byte: jitter doesn't change the order
     std::multimap<Order, std::pair<ReceivedMessage, Shaper::Approach>>
-        coming_;                                    // by the arrival of the first byte
-    std::multimap<Order, ReceivedMessage> booked_;  // by the arrival of the last byte
+        coming_;                                         // by the arrival of the first byte
+    std::multimap<Order, ReceivedMessage> booked_;       // by the arrival of the last byte
+    std::map<std::int32_t, std::deque<Shared>> shared_;  // by sender; no queue is empty
+    std::map<std::int32_t, std::uint32_t> received_;     // their number, by sender
 };
 
 }  // namespace rondo::net

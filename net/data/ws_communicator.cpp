@@ -108,6 +108,12 @@ bool WsCommunicator::runUntil(FunctionRef<bool()> isDone, std::optional<Time> un
 }
 
 void WsCommunicator::takeModelled(std::optional<Nanoseconds> alsoAt) {
+    if (sharesFairly()) {
+        // Any unread frame may delay a message that is already here.
+        context_.poll();
+        while (readConnections()) {
+        }
+    }
     const Nanoseconds now = options_.now();
     std::erase_if(held_, [&](const Held& held) {
         if (held.until > now) return false;
@@ -119,10 +125,17 @@ void WsCommunicator::takeModelled(std::optional<Nanoseconds> alsoAt) {
         inbox_.put(std::move(message));
     });
     auto next = modelled_->next();
-    if (alsoAt && *alsoAt > now && (!next || *alsoAt < *next)) next = alsoAt;
+    const auto wakeAt = [&](Nanoseconds time) {
+        if (time > now && (!next || time < *next)) next = time;
+    };
+    if (alsoAt) wakeAt(*alsoAt);
+    if (sharesFairly()) {
+        announceDelays();
+        for (const PendingSend* message : sends_) wakeAt(message->freed);
+    }
     if (!next) return;
     // The timer may expire early if run time stands still meanwhile; then it is set again.
-    const Time at = std::chrono::steady_clock::now() + (*next - now);
+    const Time at = std::chrono::steady_clock::now() + realTimeOf(*next - now, options_.slowMotion);
     if (modelTimer_.expiry() <= at && modelTimer_.expiry() > std::chrono::steady_clock::now()) return;
     modelTimer_.expires_at(at);
     modelTimer_.async_wait([](const boost::system::error_code&) {});
@@ -197,6 +210,7 @@ PendingSend& WsCommunicator::newSend() {
     }
     message->abandoned = false;
     message->freed = Nanoseconds{0};
+    message->shared.reset();
     message->state = PendingSend::State::Waiting;
     return *message;
 }
@@ -230,18 +244,22 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
         throw std::invalid_argument("there is no rank " + std::to_string(to.value));
     FrameHeader header = headerFor(to, parcel);
     Nanoseconds freed{0};
+    std::shared_ptr<const TransferTimes> shared;
     bool lost = false;
     if (modelsLinks() && parcel.traffic == Traffic::Data && to != options_.rank) {
         const auto departure = options_.shaper->depart(to, static_cast<std::int64_t>(header.payloadBytes),
                                                        Nanoseconds(header.begin));
         header.begin = departure.begin.count();
         freed = departure.freed;
+        shared = departure.shared;
         lost = departure.lost;
         if (!lost) transfers_.sent(departure.begin, freed, to);
         if (lost) peer(to).why = kLinkCut;
     }
     PendingSend& message = newSend();
     message.freed = freed;
+    if (shared) message.number = peer(to).sharedSends++;
+    message.shared = std::move(shared);
     message.header = encode(header);
     message.body = parcel.bytes;
     message.to = to;
@@ -262,7 +280,42 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
     } else {
         post(message);
     }
+    if (message.shared) announceDelays();
     return {message.id};
+}
+
+void WsCommunicator::announceDelays() {
+    constexpr Nanoseconds kRounding{10};
+    for (PendingSend* message : sends_) {
+        if (!message->shared || std::ranges::count(held_, message, &Held::message) > 0) continue;
+        const Nanoseconds end = message->shared->end;
+        if (end <= message->freed + kRounding) continue;
+        message->freed = end;
+        if (peer(message->to).gone) continue;
+        PendingSend& note = postNote(message->to, kMessagePostponed, message->number, end);
+        if (note.state == PendingSend::State::Done || note.state == PendingSend::State::Failed)
+            freeSends_.push_back(&note);
+        else
+            note.abandoned = true;
+    }
+}
+
+PendingSend& WsCommunicator::postNote(Rank to, std::uint8_t carries, std::uint32_t tag, Nanoseconds time) {
+    FrameHeader header;
+    header.communicationLane = options_.lane == Lane::Communication;
+    header.control = true;
+    header.carries = carries;
+    header.generation = options_.generation;
+    header.from = options_.rank.value;
+    header.to = to.value;
+    header.tag = tag;
+    header.begin = time.count();
+    PendingSend& message = newSend();
+    message.header = encode(header);
+    message.body = {};
+    message.to = to;
+    post(message);
+    return message;
 }
 
 /// While a link is cut, messages wait here: the other end may not know of the cut.
@@ -321,18 +374,28 @@ void WsCommunicator::sendBuffered(Rank to, const Parcel& parcel) {
     std::size_t bytes = parcel.bytes.size();
     for (std::size_t i = buffered_.size(); i-- > 0;) {
         const PendingSend& earlier = *buffered_[i].message;
-        if (earlier.state == PendingSend::State::Done || earlier.state == PendingSend::State::Failed)
+        const bool hasLeft =
+            earlier.state == PendingSend::State::Done && (!earlier.shared || earlier.freed <= options_.now());
+        if (hasLeft || earlier.state == PendingSend::State::Failed)
             finishBuffered(i);
         else
             bytes += earlier.body.size();
     }
-    if (modelsLinks() || bytes > kMaxBufferedBytes) return send(*this, to, parcel);
+    if ((modelsLinks() && !sharesFairly()) || bytes > kMaxBufferedBytes) return send(*this, to, parcel);
+    if (std::exchange(hasRequest_, false) && sharesFairly()) awaitSpareBandwidth();
     MessageBuffer copy = pool_.take(parcel.bytes.size());
     std::ranges::copy(parcel.bytes, copy.bytes().begin());
     Parcel copied = parcel;
     copied.bytes = copy.bytes();
     beginSend(to, copied);
     buffered_.push_back({sends_.back(), std::move(copy)});
+}
+
+void WsCommunicator::awaitSpareBandwidth() {
+    std::vector<Rank> receivers(buffered_.size());
+    std::ranges::transform(buffered_, receivers.begin(), [](const Buffered& one) { return one.message->to; });
+    if (const auto reply = options_.shaper->model().replyToAwait(options_.rank, receivers))
+        finishBuffered(*reply);
 }
 
 void WsCommunicator::finishBuffered(std::size_t index) {
@@ -369,19 +432,7 @@ void WsCommunicator::sendEnd() {
     for (int rank = 0; rank < options_.worldSize; ++rank) {
         const Rank to{rank};
         if (to == options_.rank || !peer(to).connection || peer(to).gone) continue;
-        FrameHeader header;
-        header.communicationLane = options_.lane == Lane::Communication;
-        header.control = true;
-        header.carries = kRankHasEnded;
-        header.generation = options_.generation;
-        header.from = options_.rank.value;
-        header.to = rank;
-        PendingSend& message = newSend();
-        message.header = encode(header);
-        message.body = {};
-        message.to = to;
-        last.push_back(&message);
-        post(message);
+        last.push_back(&postNote(to, kRankHasEnded));
     }
     // A peer that doesn't read notices the end when its connection closes.
     const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(1);

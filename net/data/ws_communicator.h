@@ -42,6 +42,7 @@ class WsCommunicator final : public Communicator,
         std::function<Nanoseconds()> now;
         std::shared_ptr<Shaper> shaper;  ///< null: links are never slowed down or cut
         std::shared_ptr<LinkMonitor> monitor = std::make_shared<LinkMonitor>(rank, worldSize);
+        double slowMotion = 1;  ///< real time divided by run time
     };
     explicit WsCommunicator(Options options);
     ~WsCommunicator() override;
@@ -80,6 +81,7 @@ class WsCommunicator final : public Communicator,
         bool gone = false;
         bool settled = false;  ///< it is gone, and the sends to it have been marked as done or failed
         std::string why;
+        std::uint32_t sharedSends = 0;  ///< data messages sent to it with fair sharing
     };
 
     /// The message that a call receives in pieces or in place, during that call.
@@ -127,6 +129,11 @@ class WsCommunicator final : public Communicator,
     PendingSend& newSend();
     void finishBuffered(std::size_t index);
     void post(PendingSend& message);
+    /// Sends a header without a body, which is about the messages to `to`.
+    PendingSend& postNote(Rank to, std::uint8_t carries, std::uint32_t tag = 0, Nanoseconds time = {});
+    /// With fair sharing, tells the receivers of messages that newer ones have slowed down.
+    void announceDelays();
+    void awaitSpareBandwidth();
     bool mustWaitForLink(Rank to, Nanoseconds begin) const;
     void sendToSelf(const FrameHeader& header, ReceivedBytes body);
 
@@ -146,6 +153,7 @@ class WsCommunicator final : public Communicator,
 
     /// Messages are delayed by the model of the links.
     bool modelsLinks() const { return modelled_ && options_.shaper->acts(); }
+    bool sharesFairly() const { return options_.shaper && options_.shaper->sharesFairly(); }
     bool cutOff(Rank from, Rank to) const {
         return modelsLinks() && options_.shaper->cutOff(from, to, options_.now());
     }
@@ -183,6 +191,7 @@ class WsCommunicator final : public Communicator,
     };
     std::vector<Held> held_;  ///< those of sends_ that wait until a cut link is restored
     std::uint64_t lastTicket_ = 0;
+    bool hasRequest_ = false;  ///< receiveAny() was called after the last sendBuffered()
 
     std::atomic<bool> cancelled_ = false;
     std::mutex cancelMutex_;

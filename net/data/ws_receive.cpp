@@ -31,6 +31,10 @@ void WsCommunicator::arrived(PeerConnection& by, ReceivedMessage message) {
     message.at = options_.now();
     message.turn = turn_;
     ++link(Rank{message.header.from}).received;
+    if (const FrameHeader& header = message.header; header.carries == kMessagePostponed) {
+        if (modelled_) modelled_->postpone(Rank{header.from}, header.tag, Nanoseconds(header.begin));
+        return by.madeRoom(message.weight());
+    }
     if (modelsLinks() && !message.header.control && !message.consumed) {
         const std::int64_t weight = message.weight();
         if (!modelled_->add(std::move(message))) by.madeRoom(weight);
@@ -118,6 +122,7 @@ std::int64_t WsCommunicator::receive(Rank from, Tag tag, FunctionRef<void(Receiv
 }
 
 Rank WsCommunicator::receiveAny(Tag tag, FunctionRef<void(Rank, ReceivedBytes)> consume) {
+    hasRequest_ = true;
     ReceivedMessage message = await([&] { return inbox_.takeAny(tag); },
                                     [&] {
                                         bool others = false, allPaused = true;

@@ -43,6 +43,7 @@ struct Packing {
 
 /// Calls `add` with what viewers of the stream get for `event`.
 void translate(const Event& event, EventFeed::Stream stream, FunctionRef<void(const Event&)> add) {
+    if (const auto released = withReleasedSettings(event)) return translate(*released, stream, add);
     if (stream == EventFeed::Current) return add(event);
     std::vector<Event> translated;
     appendForLegacyViewer(event, translated);

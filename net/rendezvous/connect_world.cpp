@@ -43,7 +43,7 @@ std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan&
     for (const Lane lane : plan.lanes)
         impl->lanes[static_cast<std::size_t>(lane)] = std::make_unique<WsCommunicator>(
             WsCommunicator::Options{plan.rank, plan.worldSize, plan.generation, lane, plan.limits, plan.now,
-                                    impl->shaper, impl->monitor});
+                                    impl->shaper, impl->monitor, plan.slowMotion});
     for (Rendezvous::Connected& one : connections) {
         PeerRoute& route = impl->routes[one.peer];
         route = {one.dialled, one.address, one.relayed || route.relayed, one.sameComputer};

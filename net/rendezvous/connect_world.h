@@ -47,6 +47,7 @@ struct WorldPlan {
     std::stop_token stop;  ///< ends the call with Cancelled
     /// This computer's clock minus the host's. With it, the transfers are sampled (LinkMonitor::transfers).
     std::optional<Nanoseconds> clockOffset = {};
+    double slowMotion = 1;  ///< real time divided by run time
 };
 
 /// Connects each pair of ranks once per lane, all at the same time. One rank of a pair dials; if that fails

@@ -11,6 +11,9 @@ namespace rondo::net {
 
 /// A value of `carries`: this is no message, but says that the rank `from` has ended and sends nothing more.
 inline constexpr std::uint8_t kRankHasEnded = 255;
+/// A value of `carries` on fairly shaped links: the sender's NIC is shared, so that its data message number
+/// `tag` on this connection leaves completely only at `begin`.
+inline constexpr std::uint8_t kMessagePostponed = 254;
 
 /// The header of the protocol's binary messages (net/PROTOCOL.md): 48 bytes, little-endian.
 struct FrameHeader {

@@ -1,5 +1,6 @@
 // Real processes that are slowed down to a cluster. How close their times come is measured by `bench paced`.
 #include <QJsonObject>
+#include <QTemporaryDir>
 #include <QTest>
 
 #include "tests/support/exhaustive.h"
@@ -64,6 +65,10 @@ class TestPacedProcesses : public QObject {
         QTest::newRow("split by speed")
             << QStringList{"batch_split=speed", R"(cluster.overrides=[{"worker":1,"speed":0.5}])"};
         QTest::newRow("compression") << QStringList{R"(compression={"kind":"top_k"})", "accumulation=3"};
+        QTest::newRow("slow link") << QStringList{R"(algorithm={"kind":"parameter_server"})",
+                                                  "cluster.link.sharing=auto",
+                                                  R"(cluster.overrides=[{"worker":1,"gbit_per_s":0.01}])"};
+        QTest::newRow("FedAvg on a fair link") << QStringList{kFedAvg, "cluster.link.sharing=fair"};
         QTest::newRow("costs") << QStringList{R"(compression={"kind":"sign"})",
                                               "cluster.compression_cost=0.1"};
     }
@@ -79,6 +84,43 @@ class TestPacedProcesses : public QObject {
                  simulated.json()["predicted"].toObject()["seconds"].toDouble(-1));
         // No load can make it faster than its sleeps.
         QVERIFY(paced.json()["seconds"].toDouble() > 0.8 * simulated.json()["seconds"].toDouble());
+    }
+
+    void slowMotion_changesOnlyTheWallClock_data() {
+        QTest::addColumn<double>("factor");
+        QTest::addColumn<QString>("algorithm");
+        QTest::newRow("slower") << 10.0 << R"(algorithm={"kind":"parameter_server"})";
+        QTest::newRow("faster") << 0.01 << R"(algorithm={"kind":"all_reduce"})";
+        QTest::newRow("federated") << 2.0 << kFedAvg;
+    }
+    void slowMotion_changesOnlyTheWallClock() {
+        QFETCH(double, factor);
+        QFETCH(QString, algorithm);
+        QTemporaryDir folder;
+        const QString recording = folder.filePath("run.rondo");
+        const QStringList settings{algorithm,
+                                   QString("cluster.device_gflops=%1").arg(factor < 1 ? 0.001 : 0.05)};
+        const QJsonObject simulated = call(run(settings + QStringList{"run_on=simulated"})).json();
+        const Outcome outcome =
+            call(run(settings + kSlowed + QStringList{QString("cluster.slow_motion=%1").arg(factor)})
+                 << "--record" << recording);
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonObject report = outcome.json();
+        QCOMPARE(report["weights_sha256"], simulated["weights_sha256"]);
+        // These bounds hold under any load.
+        const double seconds = report["seconds"].toDouble();
+        QVERIFY(seconds > 0.8 * simulated["seconds"].toDouble() &&
+                report["wall_seconds"].toDouble() > factor * seconds);
+
+        const QStringList rows = call({"export", recording, "--to", "csv", "--table", "spans", "--out", "-"})
+                                     .out.trimmed()
+                                     .split('\n');
+        QVERIFY(rows.filter("forward").size() >= 9);  // no event was refused as lying in the future
+        const QStringList curve =
+            call({"export", recording, "--to", "csv", "--out", "-"}).out.trimmed().split('\n');
+        const double end = curve.last().split(',')[curve.first().split(',').indexOf("seconds")].toDouble();
+        QVERIFY(end > 0.8 * simulated["seconds"].toDouble() &&
+                factor * end < report["wall_seconds"].toDouble());
     }
 
     void speedsThatNoComputerReaches_areNotPassedOffAsKept() {
@@ -101,6 +143,10 @@ class TestPacedProcesses : public QObject {
         QTest::newRow("clients with a memory share one")
             << kSlowed + QStringList{kFedAvg, "algorithm.correction=scaffold"}
             << "workers: 3, expected at least 6";
+        QTest::newRow("no motion") << kSlowed + QStringList{"cluster.slow_motion=0"} << "cluster.slow_motion";
+        QTest::newRow("fair racks") << kSlowed +
+                                           QStringList{"cluster.link.sharing=fair", "cluster.groups.size=2"}
+                                    << "cannot share a rack's uplink";
         QTest::newRow("message time without shaping")
             << QStringList{"run_on=processes", "cluster.paced=true", "cluster.times.message_ms=1"}
             << "needs cluster.shaped";

@@ -154,7 +154,7 @@ class TestLabAgreement final : public QObject {
         QCOMPARE(axis->currentText(), "Epochs");
         QVERIFY(axis->findText("Steps") < 0 && axis->findText("Rounds") < 0);
         QCOMPARE(window_->panels().get<CurvePlot>().canvas().scene().legend.texts(),
-                 QStringList({"FedAvg (this run)", "Ring (previous run)"}));
+                 QStringList({"FedAvg, 2 rounds (this run)", "Ring, 6 steps (previous run)"}));
     }
 
     void onlySimulations_haveALowerPriority() {

@@ -30,12 +30,11 @@ class OwnRun(Walkthrough):
         self.click("Run", "TopBar")
         ring = self.await_run(2)
         self.assertEqual(ring["spec"]["run_on"], "processes")
-        answer = self.find(".*with slowed processes.*", "PresetHint")["text"]
-        self.assertNotIn("accuracy", answer, "the real run is shorter")
+        self.find(".*with slowed processes.*", "PresetHint")
 
         self.click(r"Param\. server", "StrategyTiles")
         self.click("Run", "TopBar")
-        self.find(r".*[Ss]lowed.*step [3-9]\d.*", "TopBar")
+        self.find(r".*[Ss]low(ed| motion).*step [3-9]\d.*", "TopBar")
         self.screenshot("own-run-real")
         server = self.await_run(3)
         self.assertAlmostEqual(server["test_loss"], ring["test_loss"], places=3)

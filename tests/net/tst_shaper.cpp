@@ -25,6 +25,18 @@ ClusterSpec cluster(double latencyUs, double gbitPerS, double jitterUs = 0) {
     return spec;
 }
 
+/// 1 MB takes 1 ms, and 10 ms to or from worker 1.
+ClusterSpec fairCluster() {
+    ClusterSpec spec = cluster(0, 8);
+    spec.link.sharing = LinkSharing::Fair;
+    spec.overrides.push_back({.worker = 1, .gbitPerS = 0.8});
+    return spec;
+}
+
+bool isNear(Nanoseconds time, double ms) {
+    return std::abs(secondsOf(time) * 1e3 - ms) < 1e-4;
+}
+
 constexpr Nanoseconds kMs{1'000'000};
 
 ReceivedMessage message(int from, std::int64_t bytes, Nanoseconds begin, Tag tag = 0) {
@@ -62,15 +74,18 @@ std::vector<std::pair<int, Nanoseconds>> playOut(ShapedArrivals& arrivals) {
 
 }  // namespace
 
-static std::unique_ptr<WorldUnderTest> makeWorld(const QString&, int size) {
-    return makeWsWorld(size, [](net::WorldPlan& plan) { plan.shaped = cluster(20, 50, 10); });
+static std::unique_ptr<WorldUnderTest> makeWorld(const QString& name, int size) {
+    ClusterSpec shaped = cluster(20, 50, 10);
+    if (name.contains("fair")) shaped.link.sharing = LinkSharing::Fair;
+    return makeWsWorld(size, [shaped](net::WorldPlan& plan) { plan.shaped = shaped; });
 }
 
 /// A slowed link is still a network like the others.
 class TestShaper : public CommunicatorConformance {
     Q_OBJECT
   public:
-    TestShaper() : CommunicatorConformance({{"shaped websocket"}, makeWorld, true}) {}
+    TestShaper()
+        : CommunicatorConformance({{"shaped websocket", "fairly shaped websocket"}, makeWorld, true}) {}
 
   private Q_SLOTS:
     void card_sendsOneMessageAfterTheOther() {
@@ -125,6 +140,58 @@ class TestShaper : public CommunicatorConformance {
         ShapedArrivals arrivals(std::make_shared<Shaper>(spec, 3, 1, Rank{0}));
         arrivals.add(message(1, 1'000'000, Nanoseconds{0}));
         QCOMPARE(playOut(arrivals)[0].second, Nanoseconds(100'000) + 2 * kMs);
+    }
+
+    void fairCard_givesWhatASlowPeerCannotUseToTheOthers() {
+        Shaper shaper(fairCluster(), 4, 1, Rank{0});
+        const auto slow = shaper.depart(Rank{1}, 1'000'000, {}), first = shaper.depart(Rank{2}, 900'000, {});
+        QVERIFY(isNear(first.shared->end, 1));
+        const auto second = shaper.depart(Rank{3}, 900'000, {}), queued = shaper.depart(Rank{3}, 900'000, {});
+        QVERIFY(isNear(first.shared->end, 2) && isNear(second.shared->end, 2));
+        QVERIFY(isNear(queued.shared->begin, 2) && isNear(queued.shared->end, 3) &&
+                isNear(slow.shared->end, 10));
+    }
+
+    void fairCard_neverExceedsItsBandwidth_howeverLongItIsBusy() {
+        Shaper shaper(fairCluster(), 4, 1, Rank{0});
+        Nanoseconds last{0};
+        for (int i = 0; i < 200; ++i)
+            last = shaper.depart(Rank{2 + i % 2}, 1'000'000, i * kMs / 2).shared->end;
+        QVERIFY(isNear(last, 200));
+    }
+
+    void fairArrivals_shareTheCard_inWhateverOrderTheyAreRead_andWaitForTheirSender() {
+        ShapedArrivals arrivals(std::make_shared<Shaper>(fairCluster(), 5, 1, Rank{0}));
+        arrivals.add(message(3, 1'000'000, kMs / 2));
+        arrivals.add(message(2, 1'000'000, Nanoseconds{0}));
+        arrivals.add(message(4, 1'000'000, 5 * kMs));
+        arrivals.postpone(Rank{4}, 0, 9 * kMs);
+        arrivals.postpone(Rank{3}, 7, 99 * kMs);  // there is no such message
+        const auto all = playOut(arrivals);
+        QVERIFY(all.size() == 3 && all[0].first == 2 && all[1].first == 3);
+        QVERIFY(isNear(all[0].second, 1.5) && isNear(all[1].second, 2) && isNear(all[2].second, 9));
+    }
+
+    void fairBroadcast_arrivesWhenTheSendersCardHasServedAll() {
+        ClusterSpec spec = cluster(0, 0.008);  // 100 kB take 100 ms
+        spec.link.sharing = LinkSharing::Fair;
+        const auto world = makeWsWorld(4, [&](net::WorldPlan& plan) {
+            plan.shaped = spec;
+            plan.now = sinceTheStart;
+        });
+        std::array<Nanoseconds, 4> at{};
+        onEveryRank(4, [&](int rank) {
+            Communicator& comm = world->network(rank).communicator(Lane::Compute);
+            const std::vector<float> values(25'000);
+            if (rank == 0) at[0] = sinceTheStart();
+            for (int to = 1; rank == 0 && to < 4; ++to) comm.sendBuffered(Rank{to}, parcelOf(values, 1));
+            comm.flushSends();
+            if (rank == 0) return;
+            comm.receive(Rank{0}, 1, [](ReceivedBytes) {});
+            at[static_cast<std::size_t>(rank)] = sinceTheStart();
+        });
+        // No load can make it earlier than this.
+        QVERIFY(std::ranges::max(at) - at[0] >= 299 * kMs);
     }
 
     // Faults of links, planned or injected.

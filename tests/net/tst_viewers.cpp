@@ -130,6 +130,24 @@ class TestViewers : public QObject {
         QCOMPARE(std::get<ClientReturned>(early.events.at(2)).outcome, ClientReturned::Outcome::Refused);
     }
 
+    void viewer_getsNoSettingThatAReleasedOneRefuses() {
+        TestRoom room(quickViewers());
+        Watcher watcher(room);
+        QVERIFY(watcher.untilJoined());
+        const auto spec = parseRunSpec(R"({"run_on": "processes", "stop": {"steps": 3}, "cluster": {
+            "paced": true, "shaped": true, "slow_motion": 5, "link": {"sharing": "auto"},
+            "overrides": [{"worker": 1, "gbit_per_s": 0.01}]}})");
+        QVERIFY2(spec.ok(), spec ? "" : spec.error().c_str());
+        publishAll(*room.host, {RunStarted{.spec = toText(*spec)},
+                                RunEnded{.report = R"({"spec": )" + toText(*spec) + "}"}});
+        QVERIFY(watcher.untilEndOfRun());
+        for (const std::string& text : {std::get<RunStarted>(watcher.events.front()).spec,
+                                        std::get<RunEnded>(watcher.events.back()).report}) {
+            QVERIFY2(text.find(R"("sharing":"fair")") != std::string::npos, text.c_str());
+            QVERIFY2(text.find("slow_motion") == std::string::npos, text.c_str());
+        }
+    }
+
     void viewer_getsTheRunAsItWas() {
         TestRoom room(quickViewers());
         Watcher watcher(room);

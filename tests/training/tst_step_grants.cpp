@@ -28,6 +28,21 @@ int upTo(StepGrants& grants, Rank rank) {
 class TestStepGrants : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void aSlowRank_holdsOnlyOneStepOfASharedBudget() {
+        RunControl control(2, false);
+        control.makeIndependent();
+        control.shareSteps(1000);
+        StepGrants grants(control, 2, Step{0}, 0, 0, 0, 10);
+        for (std::int32_t step = 0; step < 2; ++step)
+            for (const auto& [rank, ms] : {std::pair(Rank{0}, 1), {Rank{1}, 20}}) {
+                QCOMPARE(grants.next(rank).value().upTo.value, step);
+                grants.report(rank, Step{step}, std::chrono::milliseconds(ms * (step + 1)));
+            }
+        // In 10× slow motion, their steps last 10 ms and 200 ms.
+        QVERIFY(grants.next(Rank{0}).value().upTo.value > 2);
+        QCOMPARE(grants.next(Rank{1}).value().upTo.value, 2);
+    }
+
     void firstGrant_isOfTwoSteps() {
         RunControl control(2, false);
         StepGrants grants(control, 2, Step{0}, 0, 0);

@@ -40,7 +40,7 @@ TopologyMenu::TopologyMenu(SettingsDocument& document, const Glossary& glossary,
 
 void TopologyMenu::fill() {
     clear();
-    const RunSpec& now = document_.validSpec();
+    const RunSpec& now = document_.readable().spec();
     if (serves(now)) return fillServing(now);
     topologies_ = topologiesFor(now);
     QString family;
@@ -57,10 +57,8 @@ void TopologyMenu::fill() {
         QAction* entry = addAction(one.name);
         entry->setCheckable(true);
         entry->setChecked(sameTopology(now.algorithm, one.algorithm));
-        const QString problem = whyNot(document_.resolved(), one.algorithm);
-        entry->setEnabled(problem.isEmpty());
         const GlossaryEntry* word = glossary_.find(glossaryName(one.algorithm).toStdString());
-        entry->setToolTip(!problem.isEmpty() || !word ? problem : wordTip(*word));
+        if (word) entry->setToolTip(wordTip(*word));
         connect(entry, &QAction::triggered, this, [this, i] { choose(topologies_[i]); });
     }
 }

@@ -28,8 +28,7 @@ void FlowConnections::happen(std::uint32_t index) {
     if (route.opens > scheduler_.now())
         return scheduler_.callAt(route.opens, connection.from.value, *this, index);
     connection.latency = route.latency;
-    const double bytes = static_cast<double>(first.bytes) * route.slowness;
-    connection.flow = routes_.links().start(route.path, bytes, *this, index);
+    connection.flow = routes_.links().start(route.path, static_cast<double>(first.bytes), *this, index);
 }
 
 void FlowConnections::flowEnded(std::uint32_t index, Picoseconds begin) {

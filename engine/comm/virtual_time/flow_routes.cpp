@@ -1,6 +1,8 @@
 #include "engine/comm/virtual_time/flow_routes.h"
 
 #include <array>
+#include <map>
+#include <tuple>
 
 #include "engine/base/random.h"
 #include "engine/comm/cluster_links.h"
@@ -49,12 +51,20 @@ class FairRoutes final : public FlowRoutes {
     }
 
     Route direct(int from, int to, double slowness) {
-        const double latency = cluster_.between(from, to).latency * slowness;
-        Route route{.latency = picosecondsOf(latency + jitter_ * random_.uniform()), .slowness = slowness};
+        const LinkTerms terms = cluster_.between(from, to);
+        Route route{.latency = picosecondsOf(terms.latency * slowness + jitter_ * random_.uniform())};
         for (const auto& [link, outgoing] : cluster_.path(from, to))
             route.path.push_back(first_[static_cast<std::size_t>(link.kind)] + 2 * link.index +
                                  (outgoing ? 0 : 1));
+        if (slowness != 1) route.path.push_back(degradedLink(from, to, terms.bytesPerSecond / slowness));
         return route;
+    }
+
+    /// A link that only these two ranks use, so that the others get the bandwidth that they leave.
+    int degradedLink(int from, int to, double bytesPerSecond) {
+        const auto [link, isNew] = degraded_.try_emplace({from, to, bytesPerSecond});
+        if (isNew) link->second = links_.addLink(bytesPerSecond);
+        return link->second;
     }
 
     Scheduler& scheduler_;
@@ -62,6 +72,7 @@ class FairRoutes final : public FlowRoutes {
     const ClusterLinks cluster_;
     const LinkState* const faults_;
     std::array<int, 3> first_{};  ///< the number of the first link of each kind
+    std::map<std::tuple<int, int, double>, int> degraded_;
     const double jitter_;
     Random random_;
 };

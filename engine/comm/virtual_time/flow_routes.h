@@ -15,7 +15,6 @@ class FlowRoutes {
         SharedLinks::Path path;
         Picoseconds latency{0};
         Picoseconds opens{0};  ///< later than now if a link is cut; LinkState::kNeverOpen if it stays cut
-        double slowness = 1;   ///< of a degraded link
     };
     virtual ~FlowRoutes() = default;
     virtual SharedLinks& links() = 0;

@@ -1,6 +1,7 @@
 #include "engine/comm/virtual_time/network_model.h"
 
 #include <algorithm>
+#include <set>
 
 namespace rondo {
 
@@ -53,6 +54,22 @@ Picoseconds NetworkModel::idleTime(Rank from, Rank to, std::int64_t bytes) const
     if (pureDelay_) return *pureDelay_;
     const LinkTerms path = cluster_.between(from.value, to.value);
     return picosecondsOf(path.latency) + picosecondsOf(static_cast<double>(bytes) / path.bytesPerSecond);
+}
+
+std::optional<std::size_t> NetworkModel::replyToAwait(Rank server, std::span<const Rank> receivers) const {
+    constexpr double kFull = 0.9;
+    const auto rateTo = [&](Rank to) {
+        constexpr std::int64_t kBytes = 1 << 20;
+        return kBytes / secondsOf(idleTime(server, to, kBytes) - idleTime(server, to, 0));
+    };
+    double demand = 0;
+    std::set<Rank> seen;
+    for (const Rank to : receivers) {
+        if (!seen.insert(to).second) return std::nullopt;  // a stream, rather than replies
+        demand += rateTo(to);
+    }
+    if (!(demand > kFull * rateTo(server))) return std::nullopt;
+    return static_cast<std::size_t>(std::ranges::max_element(receivers, {}, rateTo) - receivers.begin());
 }
 
 }  // namespace rondo

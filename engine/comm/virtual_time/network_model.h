@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "engine/base/clock.h"
@@ -53,6 +54,10 @@ class NetworkModel {
     void startAt(Rank rank, const CardTimes& times) { cards_[rank.index()] = times; }
     /// Time of one message on an idle network.
     Picoseconds idleTime(Rank from, Rank to, std::int64_t bytes) const;
+    /// With fair sharing, a server's reply waits if the earlier ones to `receivers` already fill its link.
+    /// Perfectly fair shares would keep the workers of an asynchronous server in lockstep, whereas real
+    /// connections drift apart. Returns the index of the reply to wait for.
+    std::optional<std::size_t> replyToAwait(Rank server, std::span<const Rank> receivers) const;
 
   private:
     const LinkState* links_;

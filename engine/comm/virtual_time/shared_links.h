@@ -16,7 +16,7 @@ namespace rondo {
 /// instant, and only for the flows that are connected to a changed one. Thread: the scheduler's.
 class SharedLinks final : private Scheduler::Target {
   public:
-    using Path = boost::container::static_vector<int, 5>;
+    using Path = boost::container::static_vector<int, 6>;
     using FlowId = std::uint32_t;
 
     /// Its functions are called between events, never on a fiber or from inside start().
@@ -53,7 +53,7 @@ class SharedLinks final : private Scheduler::Target {
     };
     struct Flow {  // NOLINT(bugprone-exception-escape): paths have equal capacities, so moving one fits
         Path path;
-        boost::container::static_vector<std::size_t, 5> slots = {};  ///< its place in each link's flows
+        boost::container::static_vector<std::size_t, 6> slots = {};  ///< its place in each link's flows
         Sender* sender = nullptr;                                    ///< null once it has ended
         std::uint32_t label = 0;
         std::uint64_t order = 0, visit = 0;

@@ -162,23 +162,11 @@ class VirtualCommunicator final : public Communicator,
         network_.flows_->send(rank_, to, bytes, id);
         return {ticket};
     }
-    /// A reply waits if earlier ones already fill the link. Perfectly fair shares would keep the workers of
-    /// an asynchronous server in lockstep, whereas real connections drift apart.
     void awaitSpareBandwidth() {
-        constexpr double kFull = 0.9;
-        const auto rateTo = [this](Rank to) {
-            constexpr std::int64_t kBytes = 1 << 20;
-            const NetworkModel& model = network_.model_;
-            return kBytes / secondsOf(model.idleTime(rank_, to, kBytes) - model.idleTime(rank_, to, 0));
-        };
-        const auto rateOf = [&](std::uint64_t ticket) { return rateTo(flowing_.at(ticket)); };
-        double demand = 0;
-        std::set<Rank> receivers;
-        for (const std::uint64_t ticket : buffered_) {
-            if (!receivers.insert(flowing_.at(ticket)).second) return;  // a stream, rather than replies
-            demand += rateOf(ticket);
-        }
-        if (demand > kFull * rateTo(rank_)) finishFlow(*std::ranges::max_element(buffered_, {}, rateOf));
+        const std::vector<std::uint64_t> tickets(buffered_.begin(), buffered_.end());
+        std::vector<Rank> receivers(tickets.size());
+        std::ranges::transform(tickets, receivers.begin(), [&](auto ticket) { return flowing_.at(ticket); });
+        if (const auto reply = network_.model_.replyToAwait(rank_, receivers)) finishFlow(tickets[*reply]);
     }
     /// Only a cut link keeps a flow from ending, so that is what a deadlock reports.
     void finishFlow(std::uint64_t ticket) {

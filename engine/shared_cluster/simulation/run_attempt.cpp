@@ -12,7 +12,7 @@ namespace {
 
 RunSpec specOnDevices(const JobsPlan& plan, int job, const Placement& placement) {
     RunSpec spec = plan.jobs[job].run->spec();
-    spec.cluster.link.sharing = LinkSharing::Fair;  // rings must send their messages, whatever the links do
+    spec.cluster.link.setSharing(LinkSharing::Fair);  // rings must send messages, whatever the links do
     for (std::size_t worker = 0; worker < placement.size(); ++worker)
         spec.cluster.overrides.push_back(
             {.worker = static_cast<std::int64_t>(worker),

@@ -57,6 +57,7 @@ RunSpec settingsToRepeat(const Fork& fork) {
     spec.runOn = RunOn::Threads;
     spec.cluster.shaped = spec.cluster.paced = false;
     spec.cluster.times = {};
+    spec.cluster.link.setSharing(LinkSharing::Fifo);
     spec.stop.seconds.reset();
     return spec;
 }

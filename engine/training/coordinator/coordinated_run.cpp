@@ -194,7 +194,8 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     inbox_.allow(mostBytesOfRank(result_.model.parameters()) + (gathersClients ? kMaxGatheredBytes : 0));
     const std::string dataSha256 = handOutData();
     probeLinks();
-    clock_.emplace(pool_, resumed_ ? nanosecondsOf(stepTimes(resumed_->progress).ended) : Nanoseconds{0});
+    clock_.emplace(pool_, resumed_ ? nanosecondsOf(stepTimes(resumed_->progress).ended) : Nanoseconds{0},
+                   slowMotionOf(spec_));
     beginTraining(*clock_);
     if (resumed_) requireStates(*resumed_);
     InjectedFaults injected;

@@ -9,13 +9,16 @@
 
 namespace rondo {
 
-/// The clock of a run with remote ranks: the pool's clock without pauses and evaluations. A Runtime without
-/// ranks.
+/// The clock of a run with remote ranks: the pool's clock without pauses and evaluations, divided by the
+/// slow-motion factor. began() and stoodStill() are in the pool's time. A Runtime without ranks.
 class CoordinatorClock final : public Runtime {
   public:
-    /// `from`: the run time now.
-    explicit CoordinatorClock(const WorkerPool& pool, Nanoseconds from = Nanoseconds{0})
-        : pool_(pool), began_(pool.now() - from) {}
+    /// It stands at the run time `from` until resume(), so that start-up takes no run time.
+    CoordinatorClock(const WorkerPool& pool, Nanoseconds from, double slowMotion)
+        : pool_(pool),
+          slowMotion_(slowMotion),
+          pausedSince_(pool.now()),
+          began_(*pausedSince_ - realTimeOf(from, slowMotion)) {}
     Nanoseconds began() const { return began_; }
     /// Pauses and evaluations until now.
     Nanoseconds stoodStill() const {
@@ -29,7 +32,9 @@ class CoordinatorClock final : public Runtime {
     }
 
     bool virtualTime() const override { return false; }
-    Picoseconds now() const override { return pausedSince_.value_or(pool_.now()) - began_ - paused_; }
+    Picoseconds now() const override {
+        return runTimeOf(pausedSince_.value_or(pool_.now()) - began_ - paused_, slowMotion_);
+    }
     void withStoppedClock(FunctionRef<void()> work) override {
         pause();
         work();
@@ -54,9 +59,10 @@ class CoordinatorClock final : public Runtime {
         throw std::logic_error("the ranks of this run are in other processes");
     }
     const WorkerPool& pool_;
+    const double slowMotion_;
+    std::optional<Nanoseconds> pausedSince_;
     const Nanoseconds began_;
     Nanoseconds paused_{0};
-    std::optional<Nanoseconds> pausedSince_;
 };
 
 }  // namespace rondo

@@ -75,6 +75,7 @@ class LocalRun final : public TrainingFrame {
     /// Before any worker runs, since checkpoints read the servers' states.
     void makeServers(SharedRun& shared);
     void prepareWorker(SharedRun& shared, Rank rank);
+    void countPreparation(LaneRecorder& lane) const;
     void serve(Rank rank);
     void work(SharedRun& shared, Rank rank);
     /// In virtual time, waits until startOf(rank).
@@ -91,6 +92,7 @@ class LocalRun final : public TrainingFrame {
     std::atomic<bool> faultInjected_ = false;
     std::optional<ClientData> clients_;
     ModelledClock deviceClock_{control_};
+    Nanoseconds preparingSince_{0};
     std::unique_ptr<Runtime> runtime_;
     VirtualRuntime* virtualTime_ = nullptr;  ///< runtime_, if it has virtual time
     std::unique_ptr<StepTotals> totals_;
@@ -113,7 +115,8 @@ void LocalRun::makeRuntime(bool replays) {
     const auto seed = static_cast<std::uint64_t>(spec_.seed);
     const int all = ranks_ + servers_;
     if (!ranksAreFibers(spec_)) {
-        const auto from = origin_ ? std::optional(stepTimes(origin_->progress).ended) : std::nullopt;
+        preparingSince_ = steadyNow();
+        const Picoseconds from = origin_ ? stepTimes(origin_->progress).ended : Picoseconds{0};
         runtime_ = makeLocalRuntime(all, control_, clients_ ? SideLanePolicy::Inline : SideLanePolicy::Auto,
                                     ranks_, from, clients_ ? clients_->clock : nullptr);
         return;
@@ -305,18 +308,26 @@ void LocalRun::prepareWorker(SharedRun& shared, Rank rank) {
     if (timing_) timing_->prepare(*worker);
 }
 
+/// The run's clock stands still until the first step, so the preparation is measured on the real clock.
+void LocalRun::countPreparation(LaneRecorder& lane) const {
+    lane.record(Phase::Preprocess, runtime_->now(), runtime_->now());
+    if (ranksAreFibers(spec_)) return;
+    auto seconds = lane.seconds();
+    seconds[static_cast<std::size_t>(Phase::Preprocess)] += secondsOf(steadyNow() - preparingSince_);
+    lane.goOn(seconds, lane.transferSeconds());
+}
+
 void LocalRun::serve(Rank rank) {
     TorchServer& server = *localRanks_.servers[rank.index() - localRanks_.workers.size()];
-    server.lane().record(Phase::Preprocess, origin_ ? runtime_->now() : Picoseconds{0}, runtime_->now());
+    countPreparation(server.lane());
     waitForStart(rank);
     server.serve();
 }
 
 void LocalRun::work(SharedRun& shared, Rank rank) {
-    const Picoseconds from = origin_ ? runtime_->now() : Picoseconds{0};
     const auto& worker = localRanks_.workers[rank.index()];
     if (!worker) prepareWorker(shared, rank);
-    worker->computeLane().record(Phase::Preprocess, from, runtime_->now());
+    countPreparation(worker->computeLane());
     runtime_->whileOthersWait(rank, [] {});  // all ranks start the first step together
     waitForStart(rank);
     worker->train();

@@ -23,6 +23,7 @@
 #include "engine/data/dataset.h"
 #include "engine/data/image_transforms.h"
 #include "engine/data/schema_text.h"
+#include "engine/estimate/fifo_warning.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
@@ -30,6 +31,7 @@
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/results/run_names.h"
 #include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -497,6 +499,20 @@ void RunFrame::failed(std::string why) {
     result_.report.error = std::move(why);
 }
 
+std::string RunFrame::fifoWarningFor(const RunSpec& spec) const {
+    return fifoWarning({spec, {data_->train.shape, data_->train.size()}});
+}
+
+/// The sharing was resolved before the user injected any fault.
+void RunFrame::warnOfFifoAfterFaults() {
+    if (result_.report.faults.empty() || spec_.cluster.link.sharing != LinkSharing::Fifo) return;
+    RunSpec asRun = withLiveFaults(spec_, result_.report.faults);
+    if (asRun.faults.size() == spec_.faults.size() || !fifoWarningFor(spec_).empty()) return;
+    asRun.cluster.link.setSharing(LinkSharing::Fifo);
+    if (std::string fifo = fifoWarningFor(asRun); !fifo.empty())
+        noticeFromOutside(Notice::Kind::Warning, std::move(fifo));
+}
+
 TrainingResult RunFrame::end() {
     if (options_.live)
         options_.live->finish({static_cast<std::int32_t>(result_.report.steps), result_.weights});
@@ -505,6 +521,7 @@ TrainingResult RunFrame::end() {
         noticeFromOutside(Notice::Kind::Warning,
                           "No weights can be saved, because the run failed before a complete model was "
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
+    warnOfFifoAfterFaults();
     std::ranges::copy(sink_.sentences(),
                       std::inserter(result_.report.notices, result_.report.notices.begin()));
     result_.report.signs = sink_.signs();
@@ -574,6 +591,8 @@ void RunFrame::publishStart() {
         sink_.keep(tests);
     }
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
+    if (std::string fifo = fifoWarningFor(spec_); !fifo.empty())
+        notice(Notice::Kind::Warning, std::move(fifo));
     if (!prediction_.memory->fits) notice(Notice::Kind::Warning, memoryWarning(*prediction_.memory));
     if (const auto large = largeRunOf(spec_); large && passesPerSpan(large->plan) > 1)
         notice(

@@ -6,19 +6,21 @@
 namespace rondo {
 
 StepGrants::StepGrants(RunControl& control, int ranks, Step first, std::int64_t planned,
-                       std::int64_t meetEvery, std::int32_t underWay)
+                       std::int64_t meetEvery, std::int32_t underWay, double slowMotion)
     : control_(control),
       planned_(planned),
       meetEvery_(meetEvery),
       first_(first.value),
       underWay_(underWay),
+      slowMotion_(slowMotion),
       met_(meetEvery > 0 ? first.value / meetEvery * meetEvery : 0),
       ranks_(static_cast<std::size_t>(ranks), Progress{first.value - 1, first.value - 1, first.value - 1}) {}
 
 void StepGrants::report(Rank rank, Step step, Nanoseconds ended) {
     Progress& progress = ranks_[rank.index()];
     if (progress.ended.count() > 0 && ended > progress.ended) {
-        const double took = secondsOf(ended - progress.ended);
+        const double took = secondsOf(realTimeOf(ended - progress.ended, slowMotion_));
+        progress.stepSeconds = took;
         stepSeconds_ = stepSeconds_ == 0 ? took : 0.9 * stepSeconds_ + 0.1 * took;
     }
     progress.ended = ended;
@@ -52,8 +54,10 @@ void StepGrants::leaves(Rank rank) {
     ranks_[rank.index()].left = true;
 }
 
-std::int32_t StepGrants::ahead() const {
+std::int32_t StepGrants::ahead(const Progress& rank) const {
     constexpr double kSeconds = 0.05;
+    // A slow rank that held a further step of a shared budget would make it long after the others have ended.
+    if (control_.sharedStepsLeft() && (rank.stepSeconds == 0 || rank.stepSeconds > kSeconds)) return 1;
     if (stepSeconds_ <= 0) return 2;
     double steps = std::ceil(kSeconds / stepSeconds_);
     // A straggler must not hold much of a shared budget when the others run out.
@@ -65,7 +69,7 @@ std::int32_t StepGrants::ahead() const {
 std::optional<StepGrants::Grant> StepGrants::next(Rank rank) {
     Progress& progress = ranks_[rank.index()];
     if (progress.left || progress.over) return std::nullopt;
-    std::int64_t most = std::int64_t{progress.reported} + ahead() + underWay_;
+    std::int64_t most = std::int64_t{progress.reported} + ahead(progress) + underWay_;
     if (planned_ > 0) most = std::min(most, planned_ - 1);
     if (meetEvery_ > 0 && underWay_ == 0) most = std::min(most, met_ + meetEvery_ - 1);
     if (gathers_) most = std::min<std::int64_t>(most, furthest().value);
@@ -79,8 +83,8 @@ std::optional<StepGrants::Grant> StepGrants::next(Rank rank) {
         ++progress.granted;
     }
     const bool news = progress.granted > progress.sent;
-    const bool soon =
-        progress.waitsBefore.has_value() || progress.sent - progress.reported <= ahead() / 2 + underWay_;
+    const bool soon = progress.waitsBefore.has_value() ||
+                      progress.sent - progress.reported <= ahead(progress) / 2 + underWay_;
     if (!progress.over && !(news && soon)) return std::nullopt;
     if (news) progress.waitsBefore.reset();
     progress.sent = progress.granted;

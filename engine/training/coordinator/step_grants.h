@@ -22,7 +22,7 @@ class StepGrants {
     /// `underWay`: steps that a rank begins before it has ended earlier ones (pipelines). Such ranks may go
     /// that much further, and don't wait for evaluations.
     StepGrants(RunControl& control, int ranks, Step first, std::int64_t planned, std::int64_t meetEvery,
-               std::int32_t underWay = 0);
+               std::int32_t underWay = 0, double slowMotion = 1);
 
     /// An asynchronous rank resumes at a step of its own. Call it before the first grant.
     void startAt(Rank rank, Step first) {
@@ -74,12 +74,14 @@ class StepGrants {
         std::optional<std::int32_t> waitsBefore;
         Nanoseconds ended{0};
         bool left = false, over = false;
+        double stepSeconds = 0;  ///< of its last step, on the real clock; 0 if unknown
     };
-    std::int32_t ahead() const;
+    std::int32_t ahead(const Progress& rank) const;
 
     RunControl& control_;
     const std::int64_t planned_, meetEvery_;
     const std::int32_t first_, underWay_;
+    const double slowMotion_;
     std::int64_t met_;
     bool gathers_ = false;
     std::optional<std::int32_t> held_;

@@ -10,6 +10,7 @@
 #include "engine/data/private_data.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/server_restart.h"
 #include "engine/training/checkpoint/sharded_state.h"
@@ -68,7 +69,7 @@ void World::plan(const WorldStart& start) {
     totals_ = makeTotals(spec_, start.before);
     run_.control.beginWorld(workers, first_);
     grants_.emplace(run_.control, workers, first_, planned_, times_->meetEvery(),
-                    stages_ && stages_->streams() ? stages_->mesh.pipeline : 0);
+                    stages_ && stages_->streams() ? stages_->mesh.pipeline : 0, slowMotionOf(spec_));
     if (start.resumed) ownStarts_ = ownStarts(*start.resumed, spec_, orders.samples());
     for (Rank rank{0}; rank.index() < ownStarts_.size(); ++rank.value)
         grants_->startAt(rank, ownStarts_[rank.index()].step);
@@ -84,7 +85,7 @@ void World::beginRanks(const WorldStart& start) {
     std::vector<MemberId> all = start.workers;
     all.insert(all.end(), start.servers.begin(), start.servers.end());
     std::vector<BeginWorld> orders;
-    const std::string spec = boost::json::serialize(toJson(spec_));
+    const std::string spec = boost::json::serialize(toJson(settingsForWorkers(spec_)));
     for (std::size_t i = 0; i < all.size(); ++i) {
         Member member;
         member.id = all[i];
@@ -95,7 +96,7 @@ void World::beginRanks(const WorldStart& start) {
         order.rank = Rank{static_cast<std::int32_t>(i)};
         order.spec = spec;
         order.runBegan = run_.clock.began();
-        order.stoodStill = serversStoodStill_ = run_.clock.stoodStill();
+        order.stoodStill = run_.clock.stoodStill();
         const BatchPlan::Start own = i < ownStarts_.size() ? ownStarts_[i] : BatchPlan::Start{first_, place_};
         order.firstStep = member.first = own.step;
         order.plannedSteps = planned_;

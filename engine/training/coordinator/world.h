@@ -346,8 +346,8 @@ class World {
     std::optional<Picoseconds> overdueAt_;  ///< for the next step; none before the first, and once reported
     std::optional<Nanoseconds> failedAt_;   ///< by awake_
     Step furthestAtHalt_{0};                ///< the last step that any rank was allowed to begin
-    Nanoseconds serversStoodStill_{0};      ///< last value sent to servers
-    bool begun_ = false;                    ///< the first steps are allowed
+    std::optional<Nanoseconds> serversStoodStill_;  ///< last value sent; the first one starts their clocks
+    bool begun_ = false;                            ///< the first steps are allowed
     bool outage_ = false, lostPart_ = false, stalled_ = false;
     bool evaluating_ = false;  ///< the clock is paused for an evaluation
     bool over_ = false;        ///< EndWorld was sent to all

@@ -251,7 +251,8 @@ void World::takeFailed(Member& member, RankFailed failed) {
 void World::publishCompleted(const StepTotals::Completed& completed) {
     run_.stallsInARow = 0;
     const Picoseconds now = run_.clock.now();
-    overdueAt_ = now + 2 * (now - std::exchange(stepEndedAt_, now)) + kStandstillAfter;
+    overdueAt_ =
+        now + 2 * (now - std::exchange(stepEndedAt_, now)) + runTimeOf(kStandstillAfter, slowMotionOf(spec_));
     if (!completed.newBatchSizes.empty())
         run_.sink.publish(divisionOf(completed, run_.sequence.stamp(nanosecondsOf(run_.clock.now()))));
     run_.sink.publish(eventOf(completed, epochOf(spec_, *batches_, completed.step),

@@ -6,8 +6,14 @@ RankGate::RankGate(Tell tell, std::function<Nanoseconds()> hostNow, const BeginW
     : tell_(std::move(tell)),
       hostNow_(std::move(hostNow)),
       runBegan_(world.runBegan),
+      first_(world.firstStep),
       stoodStill_(world.stoodStill.count()),
       upTo_(world.firstStep.value - 1) {}
+
+void RankGate::useTrainingClock(double slowMotion) {
+    slowMotion_ = slowMotion;
+    heldAt_ = first_.value == 0 ? Nanoseconds{0} : now();
+}
 
 void RankGate::throwIfOver() const {
     if (over_) throw CommError(CommError::Kind::Cancelled, *over_);
@@ -65,18 +71,20 @@ void RankGate::meet(ReadyForEvaluation meeting) {
 void RankGate::idle(Nanoseconds duration) {
     beforeWaits_();
     std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, duration, [&] { return over_.has_value(); });
+    changed_.wait_for(lock, realTimeOf(duration, slowMotion_), [&] { return over_.has_value(); });
     throwIfOver();
 }
 
 Nanoseconds RankGate::now() const {
+    if (heldAt_ && !started_) return *heldAt_;
     const Nanoseconds::rep measured = (hostNow_() - runBegan_).count();
     // A better estimate of the host's clock may be earlier than the last one; the time of a run never goes
     // back, except for a rank that read it during a pause.
     Nanoseconds::rep latest = latest_.load(std::memory_order_relaxed);
     while (latest < measured && !latest_.compare_exchange_weak(latest, measured, std::memory_order_relaxed)) {
     }
-    return Nanoseconds{std::max(latest, measured) - stoodStill_.load(std::memory_order_acquire)};
+    const Nanoseconds running{std::max(latest, measured) - stoodStill_.load(std::memory_order_acquire)};
+    return runTimeOf(running, slowMotion_);
 }
 
 void RankGate::take(const AllowSteps& order) {
@@ -85,6 +93,7 @@ void RankGate::take(const AllowSteps& order) {
         upTo_ = std::max(upTo_, order.upTo.value);
         end_ = end_ || order.end;
         stoodStill_.store(order.stoodStill.count(), std::memory_order_release);
+        started_ = true;
     }
     changed_.notify_all();
 }
@@ -94,6 +103,7 @@ void RankGate::take(const EvaluationOver& order) {
         const std::lock_guard lock(mutex_);
         meetingOver_ = true;
         stoodStill_.store(order.stoodStill.count(), std::memory_order_release);
+        started_ = true;
     }
     changed_.notify_all();
 }

@@ -11,7 +11,7 @@
 namespace rondo {
 
 /// Where a rank in a process of its own waits for its coordinator. It also has the run's clock: the host's
-/// clock, less pauses and evaluations.
+/// clock, less pauses and evaluations, and divided by the slow-motion factor.
 ///
 /// Thread: `enterStep`, `meet` and `idle` are the rank's; the others any.
 class RankGate {
@@ -20,6 +20,10 @@ class RankGate {
     /// `tell` sends to the coordinator and never blocks; `hostNow` is this machine's estimate of the host's
     /// clock.
     RankGate(Tell tell, std::function<Nanoseconds()> hostNow, const BeginWorld& world);
+
+    /// For a run that trains. The clock then stands still until the coordinator's first AllowSteps or
+    /// EvaluationOver. Call it before any other thread reads the clock.
+    void useTrainingClock(double slowMotion);
 
     /// Called before each wait. To be set before the first step.
     void beforeWaits(std::function<void()> work) { beforeWaits_ = std::move(work); }
@@ -33,7 +37,7 @@ class RankGate {
     bool enterStep(Step step);
     /// Reports the rank as ready and waits until the evaluation is over.
     void meet(ReadyForEvaluation meeting);
-    /// Sleeps; ends early, by an exception, with the world.
+    /// Sleeps for that much run time; ends early, by an exception, with the world.
     void idle(Nanoseconds duration);
 
     Nanoseconds now() const;
@@ -59,6 +63,10 @@ class RankGate {
     std::function<void(Step)> sendState_ = [](Step) {};
     const std::function<Nanoseconds()> hostNow_;
     const Nanoseconds runBegan_;
+    const Step first_;
+    double slowMotion_ = 1;
+    std::optional<Nanoseconds> heldAt_;  ///< the run time until `started_`
+    std::atomic<bool> started_ = false;
     std::atomic<Nanoseconds::rep> stoodStill_;
     mutable std::atomic<Nanoseconds::rep> latest_ = 0;  ///< time since the run began, pauses included
 

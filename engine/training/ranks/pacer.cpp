@@ -15,7 +15,8 @@ void Pacer::pace(Picoseconds begin, Picoseconds modelled) {
 
 Picoseconds Pacer::takeLostTime() {
     constexpr std::chrono::milliseconds kMaxCarriedOver{5};
-    return behind_ > kMaxCarriedOver ? std::exchange(behind_, Picoseconds{0}) : Picoseconds{0};
+    const bool isFarBehind = behind_ > runTimeOf(kMaxCarriedOver, slowMotion_);
+    return isFarBehind ? std::exchange(behind_, Picoseconds{0}) : Picoseconds{0};
 }
 
 }  // namespace rondo

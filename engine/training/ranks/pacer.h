@@ -8,7 +8,7 @@ namespace rondo {
 /// that ends late, shortens the next passes, so these errors do not add up. Thread: the rank's compute lane.
 class Pacer {
   public:
-    explicit Pacer(Runtime& runtime) : runtime_(runtime) {}
+    explicit Pacer(Runtime& runtime, double slowMotion = 1) : runtime_(runtime), slowMotion_(slowMotion) {}
 
     /// Sleeps until the computation that started at `begin` has taken `modelled`.
     void pace(Picoseconds begin, Picoseconds modelled);
@@ -18,6 +18,7 @@ class Pacer {
 
   private:
     Runtime& runtime_;
+    const double slowMotion_;
     Picoseconds behind_{0};
 };
 

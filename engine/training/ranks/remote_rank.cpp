@@ -305,6 +305,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
             before.reset();
             return answerRequests();
         }
+        gate_.useTrainingClock(slowMotionOf(spec_));
         // Only the state is kept of the world before; its network and tensors are freed before new ones are
         // made.
         start_ = order_.keepsState && before ? before->ownState() : std::exchange(order_.state, {});

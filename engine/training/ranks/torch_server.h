@@ -131,7 +131,7 @@ class TorchServer final : public Server {
     const VirtualRuntime* const virtualTime_;       ///< null elsewhere
     std::map<std::int64_t, WaitStart> waitStarts_;  ///< the last one, by most answers to one worker
     Picoseconds waited_{0};
-    Pacer pacer_{shared_.runtime};
+    Pacer pacer_{shared_.runtime, slowMotionOf(shared_.spec)};
     std::int64_t answered_ = 0;                       ///< the fewest answers to one worker
     std::vector<std::pair<Step, SendState>> wanted_;  ///< states of borders not yet reached
     mutable std::mutex mutex_;

@@ -149,7 +149,7 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     /// Copies the state that a step changes before its last message, so that a recovery can repeat the step.
     void prepareUndo();
 
-    Pacer pacer_{shared_.runtime};
+    Pacer pacer_{shared_.runtime, slowMotionOf(shared_.spec)};
     std::optional<double> coreWaitBefore_;   ///< of its thread, at the last takeCoreWait()
     std::optional<BatchBalancer> balancer_;  ///< only if the batch is divided by measured speed
     Picoseconds computed_{0};                ///< in real time, since the last slice was taken

@@ -13,6 +13,7 @@
 #include "engine/serving/replica_activity.h"
 #include "engine/serving/serving_costs.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/training/coordinator/coordinator_clock.h"
 #include "engine/training/serving_ranks/served_model.h"
 
@@ -166,15 +167,14 @@ RemoteReplicas::RemoteReplicas(const ServingInputs& run, WorkerPool& pool, Worke
       inbox_(inbox),
       stopWaking_([this] { run_.control.wakeOnCommand({}); }),
       runId_(runId),
-      spec_(boost::json::serialize(toJson(run.spec))),
+      spec_(boost::json::serialize(toJson(settingsForWorkers(run.spec)))),
       costs_(run.spec, run.model),
-      clock_(pool),
+      clock_(pool, Nanoseconds{0}, 1),
       slots_(static_cast<std::size_t>(run.spec.workers)),
       replicas_(static_cast<std::size_t>(shape().replicas)) {
     run.control.wakeOnCommand([&inbox] { inbox.wake(); });
     for (std::int32_t rank = 0; rank <= run.spec.workers; ++rank)
         lanes_.push_back(std::make_unique<RankLane>(clock_, rank, run.sink));
-    clock_.pause();
     inbox_.clear();  // drops messages about earlier runs
     const std::int64_t responseBytes = batchesAtOnce() * costs_.responseBytes(run.spec.batching.maxBatch);
     inbox_.allow(mostBytesOfRank(run.model.parameters()) + static_cast<std::size_t>(responseBytes));

@@ -36,6 +36,19 @@ class TestRankGate : public QObject {
         QCOMPARE(gate.now(), Nanoseconds(11s));
     }
 
+    void trainingClock_startsWithTheFirstStep_andRunsInSlowMotion() {
+        Nanoseconds host = 100s;
+        BeginWorld world;
+        world.runBegan = 99s;
+        RankGate gate([](const RankReport&) {}, [&] { return host; }, world);
+        gate.useTrainingClock(5);
+        host = 104s;
+        QCOMPARE(gate.now(), Nanoseconds(0s));
+        gate.take(AllowSteps{Step{1}, false, 5s});
+        host += 10s;
+        QCOMPARE(gate.now(), Nanoseconds(2s));
+    }
+
     void betterEstimateOfTheHostsClock_neverSetsItBack() {
         Nanoseconds host = 100s;
         RankGate gate([](const RankReport&) {}, [&] { return host; }, BeginWorld{});

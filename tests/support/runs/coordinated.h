@@ -335,10 +335,11 @@ struct Coordinated {
     }
 };
 
-/// Calls `work` once, when the first evaluation is over.
+/// Calls `work` once, when the first evaluation is over. Servers also get that command to start their clocks.
 inline void afterFirstEvaluation(Coordinated& run, std::function<void()> work) {
-    run.pool.onCommand = [done = std::make_shared<std::atomic<bool>>(false), work = std::move(work)](
-                             MemberId, const RankCommand& order) {
+    run.pool.onCommand = [done = std::make_shared<std::atomic<bool>>(false), work = std::move(work),
+                          workers = run.pool.workers()](MemberId member, const RankCommand& order) {
+        if (std::ranges::count(workers, member) == 0) return;
         if (std::holds_alternative<EvaluationOver>(order) && !done->exchange(true)) work();
     };
 }

@@ -104,8 +104,8 @@ void VerdictStrip::compareRuns() {
         isCompact || parts_.store.state() == RunState::Failed ? std::nullopt : parts_.kept.latestPair();
     // A failed run has no metrics to compare with.
     outcome_ = runs && runs->first.run->ending.state != RunState::Failed
-                   ? ChangeOutcome::of(runs->second.run->outcome(), runs->first.run->outcome(),
-                                       parts_.kept.question(), parts_.focus.liarsHidden())
+                   ? ChangeOutcome::of(*runs->second.run, *runs->first.run, parts_.kept.question(),
+                                       parts_.focus.liarsHidden())
                    : ChangeOutcome();
     const auto shown = parts_.answers.shownSpec();
     differs_ = shown && !isSameRun(*shown, parts_.document.validSpec()) && !isOutside(parts_.store.spec()) &&

@@ -1,12 +1,14 @@
 #include "ui/run/settings/adjustment.h"
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <utility>
 
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/base/functions.h"
 #include "engine/base/user_path.h"
 #include "engine/data/data_files.h"
 #include "engine/model/language_model.h"
@@ -41,6 +43,7 @@ boost::json::array protectedValues(const RunSpec& spec, const std::string& path)
     const boost::json::value json = toStandardJson(spec), kind = valueAt(json, path + ".kind");
     boost::json::array values;
     values.push_back(kind.is_null() ? valueAt(json, path) : kind);
+    if (path == "algorithm") values.emplace_back(traitsOf(spec).variant);
     for (std::string_view outer = parentPath(path); !outer.empty(); outer = parentPath(outer))
         if (const boost::json::value list = valueAt(json, outer); list.is_array())
             values.emplace_back(list.get_array().size());
@@ -52,17 +55,69 @@ bool replacesOwnModel(const RunSpec& before, const RunSpec& after) {
            (after.model != before.model || after.weights.startFrom != before.weights.startFrom);
 }
 
+/// Says whether a remedy may turn the first settings into the second.
+using RemedyFilter = FunctionRef<bool(const RunSpec&, const RunSpec&)>;
+
 std::optional<CheckedSpec> withProblemSolved(const CheckedSpec& now, const Problem& problem,
-                                             const std::string& path) {
-    const boost::json::array kept = protectedValues(now.run.spec(), path);
+                                             RemedyFilter allows) {
+    const RunSpec& spec = now.run.spec();
     for (const Remedy remedy : remediesFor(problem.where)) {
-        RunSpec candidate = now.run.spec();
+        RunSpec candidate = spec;
         remedy(candidate, now.run.data());
-        if (candidate == now.run.spec() || protectedValues(candidate, path) != kept) continue;
-        if (replacesOwnModel(now.run.spec(), candidate)) continue;
+        if (candidate == spec || !allows(spec, candidate)) continue;
         if (CheckedSpec next(candidate); std::ranges::count(next.problems, problem) == 0) return next;
     }
     return std::nullopt;
+}
+
+/// Applies remedies until none of the allowed ones solves a problem other than those `left`.
+CheckedSpec withRemedies(const RunSpec& spec, RemedyFilter allows, const Problems& left = {}) {
+    constexpr int kMaxRemedies = 24;  // remedies that undo each other must not loop
+    CheckedSpec now(spec);
+    for (int applied = 0; applied < kMaxRemedies; ++applied) {
+        std::optional<CheckedSpec> better;
+        for (const Problem& problem : now.problems)
+            if (!better && std::ranges::count(left, problem) == 0)
+                better = withProblemSolved(now, problem, allows);
+        if (!better) break;
+        now = std::move(*better);
+    }
+    return now;
+}
+
+bool keepsSetting(const RunSpec& spec, const RunSpec& changed, const std::string& path) {
+    return protectedValues(spec, path) == protectedValues(changed, path);
+}
+bool keepsStrategy(const RunSpec& spec, const RunSpec& changed) {
+    return strategyOf(spec) == strategyOf(changed);
+}
+bool keepsPlace(const RunSpec& spec, const RunSpec& changed) {
+    return spec.runOn == changed.runOn && spec.cluster.paced == changed.cluster.paced;
+}
+
+bool changesOnlyOptions(const RunSpec& spec, RunSpec changed) {
+    if (!keepsStrategy(spec, changed) || traitsOf(spec).variant != traitsOf(changed).variant) return false;
+    changed.algorithm = spec.algorithm;
+    changed.requests = spec.requests;
+    changed.serving = spec.serving;
+    changed.batching = spec.batching;
+    return changed == spec;
+}
+
+/// Whether an edit at `path` may bring this change along without asking.
+bool followsFromEdit(const RunSpec& spec, RunSpec changed, const std::string& path) {
+    if (path == "run_on" || !keepsStrategy(spec, changed) || !keepsPlace(spec, changed)) return false;
+    if (replacesOwnModel(spec, changed) || !keepsSetting(spec, changed, path)) return false;
+    if (path != "workers" && !isWithin(path, "algorithm") && !isWithin(path, "serving")) return true;
+    // A mesh or a shard group sets the number of workers, and removed workers take their settings along.
+    const bool resizes = path == "workers" || std::holds_alternative<HybridAlgorithm>(spec.algorithm);
+    if (resizes || path == "algorithm.shard_group") changed.workers = spec.workers;
+    if (resizes) {
+        changed.cluster.overrides = spec.cluster.overrides;
+        changed.cluster.groups.size = spec.cluster.groups.size;
+        changed.faults = spec.faults;
+    }
+    return changesOnlyOptions(spec, std::move(changed));
 }
 
 /// Servers are numbered after the workers, so a fault on the link to a server has to move with it.
@@ -90,7 +145,7 @@ void continueGraph(const RunSpec& before, RunSpec& next) {
             if (node < neighbour) gossip->edges.emplace_back(node, neighbour);
 }
 
-/// A manual schedule or partition starts as the previous one, and a balanced model stays balanced.
+/// A manual schedule or partition starts as the previous one.
 void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     const RunSpec& before = checked.run.spec();
     const StagesSpec* old = stagesOf(before);
@@ -98,9 +153,6 @@ void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     if (!old || !stages) return;
     if (stages->schedule == ScheduleChoice::Interleaved && old->schedule != stages->schedule)
         stages->chunks = std::max<std::int64_t>(2, stages->chunks);
-    const SampleShape& input = checked.run.data().shape;
-    if (!hasOwnModel(next) && next.model == ModelSpec(balancedMlp(meshOf(before).pipeline, input)))
-        replaceModel(next, balancedMlp(meshOf(next).pipeline, input));
 
     const bool needsOrder = stages->schedule == ScheduleChoice::Hand && stages->order.empty() &&
                             old->schedule != ScheduleChoice::Hand;
@@ -115,7 +167,7 @@ void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     std::ranges::replace(stages->order, '\n', '/');
 }
 
-/// A GPT or Llama needs the strategy "large model", and that strategy needs one of them.
+/// Choosing a GPT or Llama as the model brings the strategy "large model", and choosing another one ends it.
 void switchModelSize(const RunSpec& before, RunSpec& next) {
     const bool wasLarge = languageModelOf(before.model).has_value();
     if (wasLarge == languageModelOf(next.model).has_value() ||
@@ -127,16 +179,6 @@ void switchModelSize(const RunSpec& before, RunSpec& next) {
         enterLargeModel(next);
 }
 
-/// A simulated class keeps its machines when it turns to federated learning.
-void keepClassMachines(const RunSpec& before, RunSpec& next) {
-    const bool isClass =
-        before.cluster.link.sharing == LinkSharing::Fair && before.cluster.serverLink.latencyUs == 0;
-    if (!isClass || clientsOf(before) || !clientsOf(next)) return;
-    next.workers = before.workers;
-    next.cluster = before.cluster;
-    next.cluster.clientsOnWorkers = true;
-}
-
 /// With fifo, every worker has its rack's whole uplink, and a link that is faster than its peers' gains
 /// nothing.
 void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string& path) {
@@ -146,8 +188,8 @@ void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string&
         cluster.times.messageMs)
         return;
     // New racks, or the uplink in the picture. An example's control must change only its own setting.
-    const bool resizesRacks = (path == "cluster.groups.size" || path == "algorithm.collective") &&
-                              cluster.groups.size != before.cluster.groups.size;
+    const bool resizesRacks =
+        path == "cluster.groups.size" && cluster.groups.size != before.cluster.groups.size;
     const bool editsRacks =
         cluster.groups.size > 0 &&
         (resizesRacks || (path == "cluster.groups" && cluster.groups != before.cluster.groups));
@@ -156,9 +198,9 @@ void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string&
         return own.gbitPerS > cluster.link.gbitPerS &&
                (old == before.cluster.overrides.end() || old->gbitPerS != own.gbitPerS);
     };
-    if (editsRacks ||
-        (isWithin(path, "cluster.overrides") && std::ranges::any_of(cluster.overrides, isNewAndFaster)))
-        cluster.link.sharing = LinkSharing::Fair;
+    const bool speedsLinkUp = !cluster.link.autoSharing && isWithin(path, "cluster.overrides") &&
+                              std::ranges::any_of(cluster.overrides, isNewAndFaster);
+    if (editsRacks || speedsLinkUp) cluster.link.setSharing(LinkSharing::Fair);
 }
 
 /// The window does not show the workers of a federated run, so slowed processes follow the clients.
@@ -193,25 +235,52 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     keepFaultsOnServers(before, next);
     continueGraph(before, next);
     continuePipeline(old, next);
-    switchModelSize(before, next);
-    keepClassMachines(before, next);
+    if (path == "model.kind") switchModelSize(before, next);
     keepSimulatedCostsFromClass(before, next);
     tieTimesToSamples(before, next, path);
     giveClientsTheirProcesses(next, path);
-    constexpr int kMaxRemedies = 24;  // remedies that undo each other must not loop
-    CheckedSpec now(next);
-    for (int applied = 0; applied < kMaxRemedies; ++applied) {
-        std::optional<CheckedSpec> better;
-        for (const Problem& problem : now.problems)
-            if (!better && std::ranges::count(old.problems, problem) == 0)
-                better = withProblemSolved(now, problem, path);
-        if (!better) break;
-        now = std::move(*better);
-    }
-    next = now.run.spec();
+    const auto follows = [&](const RunSpec& spec, const RunSpec& changed) {
+        return followsFromEdit(spec, changed, path);
+    };
+    next = withRemedies(next, follows, old.problems).run.spec();
     shareLinksIfNeeded(before, next, path);
     giveClientsTheirProcesses(next, path);
     return next;
+}
+
+RunSpec withOptionsFitted(const RunSpec& spec) {
+    const auto keepsBatch = [](const RunSpec& now, const RunSpec& changed) {
+        return changesOnlyOptions(now, changed) && meshOf(now).data == meshOf(changed).data;
+    };
+    return withRemedies(spec, keepsBatch).run.spec();
+}
+
+RunSpec withMeshForWorkers(RunSpec spec) {
+    auto* mesh = std::get_if<HybridAlgorithm>(&spec.algorithm);
+    if (!mesh) return spec;
+    mesh->pipeline = std::gcd(mesh->pipeline, spec.workers);
+    mesh->tensor = std::gcd(mesh->tensor, spec.workers / mesh->pipeline);
+    mesh->data = spec.workers / (mesh->pipeline * mesh->tensor);
+    return spec;
+}
+
+bool isConflict(const Problem& problem) {
+    return !remediesFor(problem.where).empty();
+}
+
+std::optional<RunSpec> repaired(const RunSpec& spec, const std::string& path) {
+    for (const auto& [strategy, place] :
+         {std::pair(true, true), {true, false}, {false, true}, {false, false}}) {
+        const auto allows = [&, strategy = strategy, place = place](const RunSpec& now,
+                                                                    const RunSpec& changed) {
+            return keepsSetting(now, changed, path) && !replacesOwnModel(now, changed) &&
+                   (!strategy || keepsStrategy(now, changed)) && (!place || keepsPlace(now, changed));
+        };
+        if (const CheckedSpec best = withRemedies(spec, allows);
+            std::ranges::none_of(best.problems, isConflict))
+            return best.run.spec();
+    }
+    return std::nullopt;
 }
 
 RunSpec withWorkerLast(RunSpec spec, int worker) {

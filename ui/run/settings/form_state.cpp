@@ -105,6 +105,7 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
                                                      "cluster.clients_on_workers",
                                                      "cluster.shaped",
                                                      "cluster.paced",
+                                                     "cluster.slow_motion",
                                                      "cluster.groups",
                                                      "cluster.devices",
                                                      "cluster.times"};

@@ -11,7 +11,6 @@
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/settings/strategy_tiles.h"
 #include "ui/run/settings/summary_row.h"
-#include "ui/run/settings/this_pc.h"
 
 namespace rondo::ui {
 
@@ -45,9 +44,8 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
     connect(tiles_, &StrategyTiles::chosen, &document, &SettingsDocument::chooseStrategy);
     connect(&overrides_->resetButton(), &QPushButton::clicked, &document,
             [&document] { document.change("cluster.overrides", boost::json::array(), false); });
-    connect(&overrides_->speedButton(), &QPushButton::clicked, &document, [&document] {
-        document.modify("run_on", isSlowed(document.readable().spec()) ? runAtFullSpeed : slowDownOnThisPc);
-    });
+    connect(&overrides_->speedButton(), &QPushButton::clicked, &document,
+            [&document] { document.choosePlace(RunOn::Processes, !isSlowed(document.readable().spec())); });
     connect(&overrides_->splitButton(), &QPushButton::clicked, &document, [&document] {
         const bool bySpeed = document.readable().spec().batchSplit == BatchSplit::Speed;
         document.change("batch_split", boost::json::value(bySpeed ? "equal" : "speed"), false);

@@ -56,13 +56,11 @@ ValueSlider::Scale requestRateScale() {
             tr("Enter the number of requests per second.")};
 }
 
-ValueSlider::Scale deviceSpeedScale() {
-    return {{0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50},
-            [](double value) { return tr("%1 GFLOP/s").arg(value); },
-            [](const QString& text) {
-                return positiveNumberIn(text.section('G', 0, 0, QString::SectionCaseInsensitiveSeps));
-            },
-            tr("Enter a speed in GFLOP/s, such as 0.5.")};
+ValueSlider::Scale slowMotionScale() {
+    return {{0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 3, 5, 10, 20, 30, 50, 100, 200, 500, 1000},
+            [](double value) { return tr("%1×").arg(value); },
+            [](QString text) { return positiveNumberIn(text.remove(QChar(u'×')).remove(QChar(u'x'))); },
+            tr("Enter a factor, such as 5.")};
 }
 
 /// The last stop of a slider whose setting can be left open. It stands for openValueOf().
@@ -97,7 +95,7 @@ ValueSlider::Scale countScale(const FormRow& row, std::vector<double> stops) {
 /// The slider covers the usual values; any other within the setting's limits can be typed.
 ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
     if (row.path == "cluster.link.gbit_per_s") return ValueSlider::Scale::bandwidth();
-    if (row.path == "cluster.device_gflops") return deviceSpeedScale();
+    if (row.path == "cluster.slow_motion") return slowMotionScale();
     if (row.path == "algorithm.fraction") return clientFractionScale();
     if (row.path == "requests.per_second") return requestRateScale();
     if (row.path == "cluster.gpu.machine_gbit_per_s") {
@@ -183,7 +181,8 @@ class SliderEditor final : public SettingEditor {
           sweep_(new SweepButton(*this, axis)) {
         slider_->addButton(sweep_);
         if (chart) slider_->addChart(chart);
-        if (chart || row.path.starts_with("faults")) sweep_->hide();  // a sweep leaves out faults
+        // A sweep simulates the cluster without its faults.
+        if (chart || row.path.starts_with("faults") || row.path == "cluster.slow_motion") sweep_->hide();
         rowWithoutMargins(this)->addWidget(slider_);
         slider_->setFocusProxy(
             nullptr);  // a proxy would be another Tab stop once the form orders its children
@@ -427,7 +426,7 @@ std::vector<KeyControl> clusterControlsOf(const RunSpec& spec) {
     return {{"run_on", "Run on"},
             {"cluster.link.gbit_per_s", "Bandwidth"},
             spec.runOn == RunOn::Processes && !serves(spec)
-                ? KeyControl{"cluster.device_gflops", "Device speed"}
+                ? KeyControl{"cluster.slow_motion", "Slow motion"}
                 : KeyControl{"cluster.memory_gb", "Device memory"}};
 }
 

@@ -9,14 +9,6 @@
 
 namespace rondo::ui {
 
-LargeModelAlgorithm newLargeModelPlan() {
-    return {.data = 2,
-            .tensor = 4,
-            .zero = 1,
-            .layers = {.flashAttention = true},
-            .stages = {.schedule = ScheduleChoice::OneFOneB, .microBatches = 8}};
-}
-
 void enterLargeModel(RunSpec& spec) {
     constexpr std::int64_t kStages = 4, kSteps = 3;
     RunSpec large;
@@ -25,10 +17,12 @@ void enterLargeModel(RunSpec& spec) {
     large.runOn = RunOn::Virtual;
     large.model = languageModelOf(spec.model) ? spec.model : LlamaModel{};
     large.weights.modelled = true;
-    large.optimizer = AdamOptimizer{};
-    large.cluster.gpu = spec.cluster.gpu;
-    const auto* chosen = std::get_if<LargeModelAlgorithm>(&spec.algorithm);
-    LargeModelAlgorithm plan = chosen ? *chosen : newLargeModelPlan();
+    large.optimizer =
+        std::holds_alternative<AdamOptimizer>(spec.optimizer) ? spec.optimizer : AdamOptimizer{};
+    large.data = spec.data;
+    large.cluster = asSimulation(spec).cluster;
+    large.cluster.memoryGb.reset();  // that of the GPU applies
+    auto plan = std::get<LargeModelAlgorithm>(algorithmFor(Strategy::LargeModel, spec));
     plan.tensor = std::gcd(plan.tensor, languageModelOf(large.model)->kvHeads);
     large.algorithm = plan;
     large.workers = kStages;

@@ -6,16 +6,10 @@
 #include "engine/settings/form.h"
 #include "engine/spec/run_spec.h"
 
-// A large model shares few settings with a model that is really trained, so the form replaces most of them
-// when the user switches between the two.
-
 namespace rondo::ui {
 
-/// The parallel plan with which the strategy "large model" starts.
-LargeModelAlgorithm newLargeModelPlan();
-
-/// Replaces the settings by a large-model run. It keeps the name, the seed, the GPUs, a GPT or Llama, and a
-/// large_model algorithm; otherwise it is Llama 3 8B on 32 GPUs.
+/// Turns the settings into a large-model run of a few steps. It keeps a GPT or Llama and a large_model
+/// algorithm; otherwise it is Llama 3 8B on 32 GPUs. The data and the cluster stay, although they are unused.
 void enterLargeModel(RunSpec& spec);
 /// Replaces a GPT or Llama, its plan and its cluster by those of a new experiment. Other choices stay.
 void leaveLargeModel(RunSpec& spec);

@@ -78,16 +78,6 @@ void fitWidths(RunSpec& spec) {
     replaceModel(spec, model);
 }
 
-MlpModel balancedMlp(std::int64_t stages, const SampleShape& input) {
-    constexpr std::int64_t kWidth = 192, kStep = 8;
-    // A w×w layer costs 3w²: forward, input gradient and weight gradient. The first layer has no input
-    // gradient, so a first width of h makes the first two layers cost 2·features·h + 3·h·w together.
-    const std::int64_t first = 3 * kWidth * kWidth / (2 * input.features() + 3 * kWidth);
-    MlpModel mlp{.hidden = {std::max(kStep, (first + kStep / 2) / kStep * kStep)}};
-    mlp.hidden.resize(static_cast<std::size_t>(std::min(2 * stages + 1, kMaxHiddenLayers)), kWidth);
-    return mlp;
-}
-
 std::int64_t microBatchesFor(std::int64_t batch, std::int64_t stages, ScheduleChoice schedule) {
     constexpr std::int64_t kMaxMicroBatches = 4096;
     std::int64_t found = 0;

@@ -23,9 +23,6 @@ void fitDepth(RunSpec& spec, const SampleShape& input);
 /// sharded becomes an MLP.
 void fitWidths(RunSpec& spec);
 
-/// An MLP whose `stages` pipeline stages take nearly the same time, with two equal layers on each.
-MlpModel balancedMlp(std::int64_t stages, const SampleShape& input);
-
 /// The smallest number of micro-batches that divides the batch, suits the schedule and keeps the bubble below
 /// a third; the largest that fits if none does, and 0 if none fits.
 std::int64_t microBatchesFor(std::int64_t batch, std::int64_t stages, ScheduleChoice schedule);

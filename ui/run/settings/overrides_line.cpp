@@ -127,7 +127,7 @@ void OverridesLine::present(const RunSpec& spec) {
     speed_->setVisible(mayBeSlowed && !(any && offered));  // there is no room for three buttons
     speed_->setText(isSlowed(spec) ? tr("Full speed") : tr("Slow down"));
     speed_->setToolTip(isSlowed(spec) ? tr("Let the processes compute and send as fast as this PC can")
-                                      : tr("Run real processes at a speed and bandwidth that you choose"));
+                                      : tr("Let real processes play your cluster in slow motion"));
     split_->setVisible(offered);
     split_->setText(bySpeed ? tr("Split equally") : tr("Split by speed"));
     split_->setToolTip(bySpeed ? tr("Give all workers the same part of the global batch")

@@ -13,6 +13,7 @@
 #include "engine/model/large/plan_rules.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/spec_visitor.h"
+#include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/model_fitting.h"
@@ -55,6 +56,7 @@ void choose(RunSpec& spec, Facts) {
 }
 template <RunOn Place>
 void runOn(RunSpec& spec, Facts) {
+    if (Place == RunOn::Virtual) spec = asSimulation(spec);
     spec.runOn = Place;
 }
 
@@ -71,11 +73,11 @@ constexpr Remedy simulate = runOn<RunOn::Virtual>, noCompression = reset<&RunSpe
 // Network
 
 void fairLinks(RunSpec& spec, Facts) {
-    spec.cluster.link.sharing = LinkSharing::Fair;
+    spec.cluster.link.setSharing(LinkSharing::Fair);
 }
 
-void fifoLinks(RunSpec& spec, Facts) {
-    spec.cluster.link.sharing = LinkSharing::Fifo;
+void automaticSharing(RunSpec& spec, Facts) {
+    spec.cluster.link.autoSharing = true;
     spec.cluster.mediumGbitPerS.reset();
     for (WorkerOverride& own : spec.cluster.overrides) own.relayed = false;
 }
@@ -85,7 +87,7 @@ void fullSpeed(RunSpec& spec, Facts) {
 }
 
 void realLinks(RunSpec& spec, Facts) {
-    if (spec.runOn != RunOn::Virtual && spec.cluster.serverLink.given()) dropSharedNetwork(spec.cluster);
+    if (!hasModelledLinks(spec) && spec.cluster.serverLink.given()) dropSharedNetwork(spec.cluster);
 }
 
 // Strategy
@@ -93,6 +95,9 @@ void realLinks(RunSpec& spec, Facts) {
 void smallModel(RunSpec& spec, Facts) {
     if (std::holds_alternative<LargeModelAlgorithm>(spec.algorithm) || languageModelOf(spec.model))
         leaveLargeModel(spec);
+}
+void largeModel(RunSpec& spec, Facts) {
+    if (strategyOf(spec) == Strategy::LargeModel && !languageModelOf(spec.model)) enterLargeModel(spec);
 }
 void tensorFromHeads(RunSpec& spec, Facts) {
     auto* large = std::get_if<LargeModelAlgorithm>(&spec.algorithm);
@@ -131,11 +136,7 @@ void workersFromStrategy(RunSpec& spec, Facts) {
     if (needed <= RunLimits::workers) spec.workers = needed;
 }
 void meshFromWorkers(RunSpec& spec, Facts) {
-    auto* mesh = std::get_if<HybridAlgorithm>(&spec.algorithm);
-    if (!mesh) return;
-    mesh->pipeline = std::gcd(mesh->pipeline, spec.workers);
-    mesh->tensor = std::gcd(mesh->tensor, spec.workers / mesh->pipeline);
-    mesh->data = spec.workers / (mesh->pipeline * mesh->tensor);
+    spec = withMeshForWorkers(spec);
 }
 void fewerWorkers(RunSpec& spec, Facts data) {
     spec.workers = std::min<std::int64_t>(spec.workers, 16);
@@ -224,6 +225,7 @@ void onePartPerOwner(RunSpec& spec, Facts data) {
 void stopAfterSteps(RunSpec& spec, Facts) {
     spec.stop.steps = spec.stop.rounds ? spec.stop.rounds : newExperiment().stop.steps;
     spec.stop.rounds.reset();
+    if (languageModelOf(spec.model)) spec.stop.epochs.reset();
 }
 void evaluateRegularly(RunSpec& spec, Facts) {
     spec.evaluateEvery = newExperiment().evaluateEvery;
@@ -274,6 +276,11 @@ void dropOverridesOfMissingWorkers(RunSpec& spec, Facts) {
     std::erase_if(spec.cluster.overrides,
                   [&](const WorkerOverride& one) { return one.worker >= spec.workers; });
 }
+/// Only then do the workers' speeds and links matter to clients.
+void hostClientsOnWorkers(RunSpec& spec, Facts) {
+    if (clientsOf(spec) && spec.runOn == RunOn::Virtual && spec.cluster.devices.empty())
+        spec.cluster.clientsOnWorkers = true;
+}
 void noLayerTimes(RunSpec& spec, Facts) {
     spec.cluster.times.layers.clear();
 }
@@ -321,6 +328,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
           partitionsFromData, deeperModel, fewerStages, plainSchedule, simulate, fewerWorkers,
           choose<&GossipAlgorithm::graph, GraphKind::Ring>, dataParallel}},
         {"run_on", {runOn<RunOn::Processes>, servePipeline, simulate, smallModel}},
+        {"task", {smallModel}},
         {"requests", {noServing}},
         {"serving", {noServing}},
         {"serving.max_queue", {queueFromBatch}},
@@ -362,7 +370,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"split.missing", {reset<&RunSpec::missingParts>}},
         {"split.quantity_skew", {reset<&RunSpec::quantitySkew>}},
         {"split.per_worker", {onePartPerOwner, iid}},
-        {"model.kind", {smallModel, modelFromData, dataFromModel, dataParallel}},
+        {"model.kind", {largeModel, smallModel, modelFromData, dataFromModel, dataParallel}},
         {"model.hidden", {divisibleWidths}},
         {"model.width", {divisibleWidths}},
         {"model.heads", {divisibleWidths, headsFromWidth, tensorFromHeads}},
@@ -394,13 +402,14 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"privacy.delta", {usualDelta}},
         {"cluster.groups.size", {racksOfEqualSize, ring}},
         {"cluster.link.sharing",
-         {realLinks, fairLinks, fifoLinks, simulate, clear<cluster, &ClusterSpec::times>}},
+         {realLinks, fairLinks, automaticSharing, simulate, clear<cluster, &ClusterSpec::times>}},
         {"cluster.clients_on_workers",
          {realLinks, clear<cluster, &ClusterSpec::clientsOnWorkers>, simulate,
           clear<cluster, &ClusterSpec::devices>}},
         {"cluster.gpu", {clear<cluster, &ClusterSpec::gpu>}},
         {"cluster.memory_gb", {clear<cluster, &ClusterSpec::memoryGb>}},
-        {"cluster.overrides", {dropOverridesOfMissingWorkers, clear<cluster, &ClusterSpec::overrides>}},
+        {"cluster.overrides",
+         {dropOverridesOfMissingWorkers, hostClientsOnWorkers, clear<cluster, &ClusterSpec::overrides>}},
         {"cluster.devices", {clear<cluster, &ClusterSpec::devices>, simulate}},
         {"cluster.times", {noLayerTimes, clear<cluster, &ClusterSpec::times>, simulate}},
         {"cluster.server_link", {clear<cluster, &ClusterSpec::serverLink>, simulate}},

@@ -194,14 +194,18 @@ QString runWarningText(const std::string& warning, const RunSpec& spec) {
     return inFormLabels(QString::fromStdString(warning), {});
 }
 
-QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted) {
+namespace {
+
+QString clausesOfChange(const RunSpec& requested, const RunSpec& adjusted, bool isPast) {
     SettingIndex before;
     for (const FormRow& row : allFormRows(requested)) before[row.path] = row;
     QStringList set, cleared, removed;
     std::string covered;  // a group whose change has been reported as a whole
     for (const FormRow& row : allFormRows(adjusted)) {
         const auto old = before.find(row.path);
-        if (old == before.end() || old->second.value == row.value || row.path == "name") continue;
+        if (old == before.end() || old->second.value == row.value || row.path == "name" ||
+            row.path == "cluster.slow_motion")
+            continue;
         if (!covered.empty() && isWithin(row.path, covered)) continue;
         if (!serves(adjusted) && (isWithin(row.path, "requests") || isWithin(row.path, "serving"))) continue;
         if (row.path == "cluster.compression_cost" && adjusted.compression == CompressionSpec{}) continue;
@@ -221,10 +225,23 @@ QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted) {
     }
     QStringList clauses;
     if (!set.isEmpty()) clauses << tr("set %1").arg(joinedWithAnd(set));
-    if (!cleared.isEmpty()) clauses << tr("cleared %1").arg(joinedWithAnd(cleared));
-    if (!removed.isEmpty()) clauses << tr("removed %1").arg(joinedWithAnd(removed));
+    if (!cleared.isEmpty())
+        clauses << (isPast ? tr("cleared %1") : tr("clear %1")).arg(joinedWithAnd(cleared));
+    if (!removed.isEmpty())
+        clauses << (isPast ? tr("removed %1") : tr("remove %1")).arg(joinedWithAnd(removed));
     if (clauses.size() > 1) clauses.last().prepend(tr("and "));
-    return clauses.isEmpty() ? QString() : tr("Rondo also %1.").arg(clauses.join(QStringLiteral(", ")));
+    return clauses.join(QStringLiteral(", "));
+}
+
+}  // namespace
+
+QString changeClauses(const RunSpec& requested, const RunSpec& adjusted) {
+    return clausesOfChange(requested, adjusted, false);
+}
+
+QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted) {
+    const QString clauses = clausesOfChange(requested, adjusted, true);
+    return clauses.isEmpty() ? QString() : tr("Rondo also %1.").arg(clauses);
 }
 
 }  // namespace rondo::ui

@@ -26,6 +26,8 @@ QString labelledProblem(const Problem& problem, const RunSpec& spec);
 /// form states the reason and the user cannot change the value.
 QString runWarningText(const std::string& warning, const RunSpec& spec);
 
+/// A change as an instruction: "set Model to MLP, and remove a fault". Empty if the settings are equal.
+QString changeClauses(const RunSpec& requested, const RunSpec& adjusted);
 /// What an adjustment did: "Rondo also set Model to MLP and removed 1 fault." Empty if the settings are
 /// equal.
 QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted);

@@ -11,6 +11,7 @@
 #include "engine/results/demo_file.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/validate.h"
 #include "ui/kit/save_file.h"
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/large_models.h"
@@ -67,6 +68,28 @@ json::value withDemo(json::value settings, const json::value& demo) {
 NameSource sourceOfName(const RunSpec& spec, const QString& file) {
     if (spec.name == automaticName(spec).toStdString()) return NameSource::Automatic;
     return file.isEmpty() ? NameSource::Example : NameSource::File;
+}
+
+/// The factor after an edit at `path`. The window picks it anew, unless the user has typed another one.
+double chooseSlowMotion(const RunSpec& before, const ResolvedRun& run, const std::string& path,
+                        const json::value& typed, OwnSettings& own) {
+    const ClusterSpec& cluster = run.spec().cluster;
+    if (!cluster.paced || !cluster.shaped) return isSlowed(before) ? 1 : cluster.slowMotion;
+    const double picked = slowMotionFor(run);
+    if (path == "cluster.slow_motion") {
+        const bool isOwn = !typed.is_null() && cluster.slowMotion != picked;
+        own.slowMotion = isOwn ? std::optional(cluster.slowMotion) : std::nullopt;
+    }
+    return own.slowMotion.value_or(picked);
+}
+
+/// The path of the choice that conflicts with the other settings after an edit at `path`; empty if none does.
+std::string conflictAfter(const ResolvedRun& run, const std::string& path, const std::string& earlier) {
+    if (std::ranges::none_of(validate(run), isConflict)) return {};
+    const bool isChoice =
+        path == "workers" || path == "run_on" || path == "task" || isWithin(path, "algorithm");
+    // A value that no other setting can make right is only marked where it was typed.
+    return isChoice || repaired(run.spec(), path) ? path : earlier;
 }
 
 }  // namespace
@@ -176,7 +199,7 @@ std::vector<FormRow> SettingsDocument::rows() const {
 }
 
 void SettingsDocument::commit(const State& start, json::value requested, const std::string& path, bool typing,
-                              bool withDefaults) {
+                              const QString& conversion) {
     ReadSettings earlier(start.json, file_);
     // An unreadable count is read as the default, from which ranks and edges must not be renumbered.
     if (std::ranges::any_of(earlier.problems,
@@ -190,15 +213,12 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
     });
     RunSpec next = read.spec;
     OwnSettings own = start.own;
-    const bool changesStrategy = withDefaults && strategyOf(next) != strategyOf(readable_.spec());
-    if (changesStrategy) next = own.changeStrategy(readable_, next);
-    const RunSpec unadjusted = next;
-    if (isRead) next = adjusted(before, std::move(next), path);
-    if (isRead && changesStrategy) next = fittedForWatching(readable_.with(next));
-    own.noteAdjustment(unadjusted, next);
-    // The speeds that This PC starts with count as the user's own, so all strategies are compared at them.
-    if (isRead && path == "run_on" && !before.cluster.paced) next = fittedForWatching(readable_.with(next));
-    const QString sentence = next == read.spec ? QString() : adjustmentSentence(read.spec, next);
+    const bool changesStrategy =
+        strategyOf(next) != strategyOf(before) && (path == "algorithm" || path == "task");
+    if (isRead && !changesStrategy) next = adjusted(before, std::move(next), path);
+    const QString sentence = next == read.spec ? conversion : adjustmentSentence(read.spec, next);
+    const ResolvedRun run = resolveRun(next);
+    if (isRead) next.cluster.slowMotion = chooseSlowMotion(before, run, path, valueAt(requested, path), own);
 
     NameSource source = start.nameSource;
     if (path == "name")
@@ -211,7 +231,11 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
     if (isRead && source == NameSource::Automatic) next.name = automaticName(next).toStdString();
 
     State after{withDifferences(std::move(requested), read.spec, next), source, std::move(own)};
-    if (after == state_) return;
+    if (after.json == state_.json && after.nameSource == state_.nameSource) {
+        state_.own = std::move(after.own);
+        return;
+    }
+    if (isRead) after.conflict = conflictAfter(run, path, start.conflict);
     gesture_ = typing ? std::optional(Gesture{path, start}) : std::nullopt;
     history_.push(state_, std::move(after),
                   {.text = tr("change of settings"), .path = path, .merges = typing});
@@ -221,7 +245,12 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
 void SettingsDocument::change(const std::string& path, const json::value& value, bool typing) {
     if (valueAt(json(), path) == value && path != "name") return;
     if (path == "task" && value == "serve") return chooseStrategy(Strategy::Serving);
-    if (path == "run_on" && value == json::value(kThisPc)) return modify(path, slowDownOnThisPc);
+    if (path == "task" && value == "train" && serves(readable_.spec()))
+        return chooseStrategy(static_cast<Strategy>(readable_.spec().algorithm.index()));
+    if (path == "run_on" && value == json::value(kThisPc)) return choosePlace(RunOn::Processes, true);
+    const auto places = namesOf(RunOn{});
+    for (std::size_t i = 0; path == "run_on" && i < places.size(); ++i)
+        if (value == json::value(places[i])) return choosePlace(static_cast<RunOn>(i), false);
     if (path == kNamedModelPath) {
         const NamedModel* named = findNamedModel(value.as_string());
         return modify("model", [named](RunSpec& spec) {
@@ -248,8 +277,6 @@ void SettingsDocument::change(const std::string& path, const json::value& value,
     if (const auto* split = std::get_if<ColumnSplit>(&readable_.spec().split);
         split && path == "split.kind" && !split->column.empty() && readable_.data().clients > 0)
         after = withValue(*after, "data.client", json::value(split->column));
-    if (path == "run_on" && readable_.spec().cluster.paced)
-        *after = withoutValue(withoutValue(std::move(*after), "cluster.paced"), "cluster.shaped");
     if (path == "algorithm.mode") {
         const RunSpec next = ReadSettings(*after, file_).spec;
         *after = withDifferences(*after, next, withBudgetForMode(readable_.spec(), next));
@@ -275,17 +302,61 @@ void SettingsDocument::removeWorker(int worker) {
     });
 }
 
+void SettingsDocument::commitChoice(const OwnSettings& own, const RunSpec& next, const std::string& path) {
+    State start = state_;
+    start.own = own;
+    const RunSpec& before = readable_.spec();
+    commit(start, withDifferences(json(), before, next), path, false,
+           strategyOf(next) == strategyOf(before) ? QString() : own.conversionSentence(before));
+}
+
 void SettingsDocument::chooseAlgorithm(const AlgorithmSpec& algorithm) {
+    OwnSettings own = state_.own;
     RunSpec next = readable_.spec();
-    next.task = Task::Train;
-    next.algorithm = algorithm;
-    next = withBudgetForMode(readable_.spec(), std::move(next));
-    commit(State(state_), withDifferences(json(), readable_.spec(), next), "algorithm", false, true);
+    if (static_cast<Strategy>(algorithm.index()) == strategyOf(next)) {
+        next.algorithm = algorithm;
+        next = withBudgetForMode(readable_.spec(), std::move(next));
+    } else {
+        next = own.withAlgorithm(readable_, algorithm);
+    }
+    commitChoice(own, next, "algorithm");
 }
 
 void SettingsDocument::chooseStrategy(Strategy strategy) {
-    if (strategy != Strategy::Serving) return chooseAlgorithm(algorithmFor(strategy, readable_.spec()));
-    commit(State(state_), *withValue(json(), "task", "serve"), "task", false, true);
+    if (strategy == strategyOf(readable_.spec())) return;
+    OwnSettings own = state_.own;
+    const RunSpec next = own.withStrategy(readable_, strategy);
+    commitChoice(own, next, strategy == Strategy::Serving ? "task" : "algorithm");
+}
+
+void SettingsDocument::choosePlace(RunOn place, bool slowed) {
+    OwnSettings own = state_.own;
+    const RunSpec next = own.withPlace(readable_, place, slowed);
+    commitChoice(own, next, "run_on");
+}
+
+FormOffer SettingsDocument::offer() const {
+    if (FormOffer back = trainedModelOffer(readable_, state_.own); !back.text.isEmpty()) return back;
+    if (problems_.empty()) return slowMotionOffer(valid_);
+    if (state_.conflict.empty() || !ReadSettings(json(), file_).problems.empty()) return {};
+    return conflictOffer(readable_, problems_, state_.conflict, validSpec());
+}
+
+void SettingsDocument::acceptOffer() {
+    FormOffer accepted = offer();
+    if (accepted.button.isEmpty()) return;
+    accepted.changed.name = readable_.spec().name;
+    modify("algorithm", [&](RunSpec& spec) { spec = accepted.changed; });
+}
+
+SettingsDocument::State SettingsDocument::stateOf(json::value json, NameSource source, const QString& file) {
+    const RunSpec spec = ReadSettings(json, file).spec;
+    State state{std::move(json), source, {}, "algorithm"};
+    const bool isOnThisPc = spec.cluster.paced && spec.cluster.shaped;
+    if (spec.cluster.slowMotion != (isOnThisPc ? slowMotionFor(resolveRun(spec)) : 1))
+        state.own.slowMotion = spec.cluster.slowMotion;
+    if (validate(spec).empty()) state.conflict.clear();
+    return state;
 }
 
 void SettingsDocument::startNew() {
@@ -306,12 +377,12 @@ void SettingsDocument::reset(const State& state, const QString& file, bool dirty
 }
 
 void SettingsDocument::replace(const RunSpec& spec, const QString& file) {
-    reset({toStandardJson(spec), sourceOfName(spec, file)}, file, false);
+    reset(stateOf(toStandardJson(spec), sourceOfName(spec, file), file), file, false);
 }
 
 void SettingsDocument::load(const RunSpec& spec, const QString& file, const json::value& demo) {
     // The captures hold what the next undo or redo brings back, because save() changes it without a step.
-    const State loaded{withDemo(toStandardJson(spec), demo), sourceOfName(spec, file)};
+    const State loaded = stateOf(withDemo(toStandardJson(spec), demo), sourceOfName(spec, file), file);
     auto swap = [this, state = loaded, saved = loaded.json, otherFile = file,
                  otherName = QString::fromStdString(spec.name)]() mutable {
         std::swap(saved_, saved);
@@ -331,10 +402,8 @@ bool SettingsDocument::restore(const QString& text, const QString& file, bool di
     const bool typed = value.as_object().erase(kTypedNameMark) > 0;
     // Earlier versions wrote no mark, so a name without one may be the user's too.
     const bool automatic = sourceOfName(ReadSettings(value, file).spec, file) == NameSource::Automatic;
-    reset({value, typed       ? NameSource::User
-                  : automatic ? NameSource::Automatic
-                              : NameSource::File},
-          file, dirty);
+    const NameSource untyped = automatic ? NameSource::Automatic : NameSource::File;
+    reset(stateOf(value, typed ? NameSource::User : untyped, file), file, dirty);
     return true;
 }
 
@@ -357,7 +426,7 @@ QString SettingsDocument::save(const QString& file) {
     file_ = QFileInfo(file).absoluteFilePath();
     endTyping();
     if (placed == json() && example_.isDemo()) readExample(false);
-    if (placed != json() || example_.isDemo()) set({placed, state_.nameSource, state_.own});
+    if (placed != json() || example_.isDemo()) set({placed, state_.nameSource, state_.own, state_.conflict});
     saved_ = json();
     Q_EMIT titleChanged();
     return {};

@@ -11,6 +11,7 @@
 #include "engine/model/resolved_run.h"
 #include "engine/settings/form.h"
 #include "ui/kit/undo_history.h"
+#include "ui/run/settings/form_offer.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/own_settings.h"
 #include "ui/run/settings/presets.h"
@@ -21,7 +22,7 @@ namespace rondo::ui {
 
 /// The settings being edited: one JSON value with undo, its problems, and the last valid run made from it.
 /// Every edit also adjusts the settings that it would make invalid (adjustment.h) and updates the run's name
-/// (run_name.h), all in one undo step. Thread: GUI only.
+/// (run_name.h), all in one undo step. Larger changes are only offered (form_offer.h). Thread: GUI only.
 class SettingsDocument final : public QObject {
     Q_OBJECT
   public:
@@ -55,9 +56,14 @@ class SettingsDocument final : public QObject {
     void setWorkers(int count, bool typing = false) { change("workers", count, typing); }
     /// Removes one worker with its overrides, faults and edges, and renumbers the later ones.
     void removeWorker(int worker);
-    /// Switches the strategy, takes back the previous one's adjustments and applies its own defaults.
+    /// Switches the strategy, and keeps the experiment (own_settings.h).
     void chooseStrategy(Strategy strategy);
     void chooseAlgorithm(const AlgorithmSpec& algorithm);
+    /// `slowed` is for processes, which then play the cluster in slow motion.
+    void choosePlace(RunOn place, bool slowed);
+
+    FormOffer offer() const;
+    void acceptOffer();
 
     /// The `demo` object as it is written; null if the experiment has none.
     boost::json::value demo() const { return valueAt(json(), "demo"); }
@@ -109,6 +115,7 @@ class SettingsDocument final : public QObject {
         boost::json::value json;
         NameSource nameSource = NameSource::Example;
         OwnSettings own = {};
+        std::string conflict = {};  ///< the path of the choice that the problems come from, if one does
         bool operator==(const State&) const = default;
     };
     /// Typing or dragging that is under way.
@@ -117,7 +124,10 @@ class SettingsDocument final : public QObject {
         State start;
     };
     void commit(const State& start, boost::json::value requested, const std::string& path, bool typing,
-                bool withDefaults = false);
+                const QString& conversion = {});
+    /// Commits what `own` has derived after a click.
+    void commitChoice(const OwnSettings& own, const RunSpec& next, const std::string& path);
+    static State stateOf(boost::json::value json, NameSource source, const QString& file);
     void set(const State& state, bool isReplaced = false);
     void readExample(bool isReplaced);
     bool differsOnlyInControls() const;

@@ -5,6 +5,7 @@
 #include <QKeyEvent>
 #include <QLineEdit>
 #include <QMenu>
+#include <QPushButton>
 #include <QScrollBar>
 #include <QToolButton>
 #include <QVBoxLayout>
@@ -16,6 +17,7 @@
 #include "ui/run/settings/demo_edits.h"
 #include "ui/run/settings/front_page.h"
 #include "ui/run/settings/layer_list.h"
+#include "ui/run/settings/offer_bar.h"
 #include "ui/run/settings/page_header.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setting_labels.h"
@@ -35,7 +37,7 @@ bool isStrategyChoice(const QString& path) {
 }  // namespace
 
 SetupForm::SetupForm(SettingsDocument& document, QWidget* parent)
-    : Themed(parent), document_(document), header_(new PageHeader(this)) {
+    : Themed(parent), document_(document), header_(new PageHeader(this)), offer_(new OfferBar(this)) {
     setWidgetResizable(true);
     setFocusPolicy(Qt::NoFocus);  // Tab stops at the fields, which scroll themselves into sight
     setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
@@ -63,6 +65,7 @@ SetupForm::SetupForm(SettingsDocument& document, QWidget* parent)
     connect(question_, &QuestionPage::editingWanted, this, &SetupForm::editDemo);
     connect(question_, &QuestionPage::sweepWanted, this, &SetupForm::sweepWanted);
     connect(question_, &QuestionPage::allSettingsWanted, this, [this] { showQuestion(false); });
+    connect(&offer_->button(), &QPushButton::clicked, &document_, &SettingsDocument::acceptOffer);
     connect(&header_->backButton(), &QToolButton::clicked, this, &SetupForm::goBack);
     connect(&header_->searchField(), &QLineEdit::textChanged, this, &SetupForm::search);
     connect(&document_, &SettingsDocument::changed, this, [this] { markFailure({}, {}); });
@@ -108,6 +111,8 @@ void SetupForm::refresh() {
     state_ = FormState(document_, hiddenGroup_, failure_);
     upToDate_.clear();
     keepingRowInPlace([this] {
+        offer_->present(document_.offer());
+        placeHeader();
         page(section_);
         preview_->present(document_.readable().spec().data, document_.readable().spec().images);
         preview_->setSaidElsewhere(inFormLabels(QString::fromStdString(failure_.what), failure_.where));
@@ -310,6 +315,7 @@ void SetupForm::updateTabOrder() {
     std::vector<QWidget*> order = page(section_).tabOrder();
     if (section_ == Section::All) order.insert(order.begin(), &header_->searchField());
     if (section_) order.insert(order.begin(), &header_->backButton());
+    if (offer_->button().isVisibleTo(this)) order.push_back(&offer_->button());
     if (order == tabOrder_) return;
     tabOrder_ = std::move(order);
     for (std::size_t i = 1; i < tabOrder_.size(); ++i) setTabOrder(tabOrder_[i - 1], tabOrder_[i]);
@@ -318,7 +324,9 @@ void SetupForm::updateTabOrder() {
 
 void SetupForm::placeHeader() {
     const int height = section_ ? header_->sizeHint().height() : 0;
-    if (viewportMargins().top() != height) setViewportMargins(0, height, 0, 0);
+    const int foot = offer_->isHidden() ? 0 : offer_->heightForWidth(viewport()->width());
+    if (const QMargins margins(0, height, 0, foot); viewportMargins() != margins) setViewportMargins(margins);
+    offer_->setGeometry(0, this->height() - foot, viewport()->width(), foot);
     header_->setGeometry(0, 0, viewport()->width(), height);
 }
 

@@ -19,6 +19,7 @@ namespace rondo::ui {
 
 class FormPage;
 class FrontPage;
+class OfferBar;
 class PageHeader;
 class QuestionPage;
 class SettingsPage;
@@ -95,6 +96,7 @@ class SetupForm final : public Themed<QScrollArea> {
     void goBack();
     void turnTo(std::optional<Section> section, bool asksQuestion);
     void search(const QString& query);
+    /// Reserves room for the header above the page, and for the offer below it.
     void placeHeader();
     void updateTabOrder();
     void keepingRowInPlace(const std::function<void()>& change);
@@ -103,6 +105,7 @@ class SetupForm final : public Themed<QScrollArea> {
     SettingsDocument& document_;
     FormState state_;
     PageHeader* header_;
+    OfferBar* offer_;
     FrontPage* front_;
     QuestionPage* question_;
     bool hasQuestion_ = false, asksQuestion_ = false;

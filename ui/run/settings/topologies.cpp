@@ -1,10 +1,5 @@
 #include "ui/run/settings/topologies.h"
 
-#include "engine/data/data_files.h"
-#include "engine/model/language_model.h"
-#include "engine/settings/validate.h"
-#include "ui/run/settings/adjustment.h"
-#include "ui/run/settings/setting_labels.h"
 #include "ui/run/settings/strategies.h"
 #include "ui/tr.h"
 
@@ -124,19 +119,6 @@ QString glossaryName(const AlgorithmSpec& algorithm) {
                                       ? "algorithm=" + std::string(nameOf(algorithm))
                                       : "algorithm." + std::string(traits.variantKey) + "=" +
                                             std::string(traits.variant));
-}
-
-RunSpec settingsWith(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
-    RunSpec next = now.spec();
-    next.algorithm = algorithm;
-    applyStrategyDefaults(now, next);
-    return adjusted(now.spec(), std::move(next), "algorithm");
-}
-
-QString whyNot(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
-    const RunSpec next = settingsWith(now, algorithm);
-    const Problems problems = validate(languageModelOf(now.spec().model) ? resolveRun(next) : now.with(next));
-    return problems.empty() ? QString() : labelledProblem(problems.front(), next);
 }
 
 }  // namespace rondo::ui

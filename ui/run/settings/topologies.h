@@ -23,10 +23,4 @@ bool sameTopology(const AlgorithmSpec& a, const AlgorithmSpec& b);
 /// The setting and its value that stand for the topology, "algorithm.graph=ring": so the glossary knows it.
 QString glossaryName(const AlgorithmSpec& algorithm);
 
-/// The settings with that algorithm, and with the changes that it needs to run (adjustment.h).
-RunSpec settingsWith(const ResolvedRun& now, const AlgorithmSpec& algorithm);
-
-/// Why settingsWith() can't run; empty: it can.
-QString whyNot(const ResolvedRun& now, const AlgorithmSpec& algorithm);
-
 }  // namespace rondo::ui

@@ -8,6 +8,7 @@
 #include "engine/comm/control/progress_rule.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"
+#include "ui/run/settings/this_pc.h"
 #include "ui/tr.h"
 #include "ui/views/classroom/machine_rows.h"
 
@@ -160,8 +161,8 @@ bool onlyHere(const RoomChanged& place) {
 LabOffer labOfferOf(const RunSpec& spec, int ready) {
     RunSpec there = spec;
     there.runOn = RunOn::Lab;
-    if (spec.cluster.paced) there.cluster.paced = there.cluster.shaped = false;
-    dropSharedNetwork(there.cluster);
+    if (spec.cluster.paced) runAtFullSpeed(there);
+    if (!there.cluster.shaped) dropSharedNetwork(there.cluster);
     there.workers = std::min<std::int64_t>(spec.workers, ready);
     std::erase_if(there.cluster.overrides,
                   [&](const WorkerOverride& own) { return own.worker >= there.workers; });

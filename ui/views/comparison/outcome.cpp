@@ -1,10 +1,9 @@
 #include "ui/views/comparison/outcome.h"
 
-#include <QCoreApplication>
 #include <algorithm>
 
 #include "engine/algorithms/shared_budget.h"
-#include "engine/results/run_names.h"
+#include "ui/views/comparison/equal_budget.h"
 
 namespace rondo::ui {
 
@@ -18,8 +17,6 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     // With a shared budget, a step is that of the fastest worker, and has fewer samples.
     const bool otherBatch = differInBatch(a, b) || sharesBudget(a.spec) || sharesBudget(b.spec);
     const bool otherFaults = a.spec.faults != b.spec.faults;
-    // The window shortens a run when it moves to slowed processes. Their lower accuracy would only mislead.
-    const bool wasShortened = isSlowed(a.spec) != isSlowed(b.spec) && a.spec.stop != b.spec.stop;
     std::vector<Metric> metrics;
     const auto add = [&](Metric metric, bool applies) {
         if (applies && a[metric] && b[metric]) metrics.push_back(metric);
@@ -32,8 +29,7 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(StepsToTarget, reached && clientsOf(a.spec) && clientsOf(b.spec));
     add(SecondsToTarget, reached);
     // A run under attack is often stopped as soon as it has collapsed.
-    add(TestAccuracy,
-        !reached && !serving && !wasShortened && (complete || a.spec.defence != b.spec.defence));
+    add(TestAccuracy, !reached && !serving && (complete || a.spec.defence != b.spec.defence));
     add(Epsilon, complete && (a.metrics[Epsilon] || b.metrics[Epsilon]));
     add(ConsensusDistance, complete && traitsOf(a.spec).layout == RankLayout::Neighbours);
     add(SlowestStep, complete && otherFaults);
@@ -42,7 +38,7 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(Bubble, true);
     add(Activations, true);
     add(PeakMemory, a.ending.exceedsMemory == b.ending.exceedsMemory);
-    add(Traffic, complete && !serving && !wasShortened);
+    add(Traffic, complete && !serving);
     return metrics;
 }
 
@@ -99,16 +95,15 @@ ChangeOutcome ChangeOutcome::of(const RunOutcome& changed, const RunOutcome& pre
             ? question.measure
             : measureBetween(changed, previous);
     if (measure.empty()) return {};
-    ChangeOutcome outcome = of(measure, {{now.toStdString(), changed}, {before.toStdString(), previous}});
-    const bool isExample = !question.phraseFor(changed.spec, previous.spec).empty();
-    if (const std::string caveat = sideEffectSentence(changed.spec, previous.spec);
-        !caveat.empty() && !isExample && !outcome.wordings.isEmpty()) {
-        const QString shortest = outcome.wordings.back();
-        for (QString& wording : outcome.wordings) wording += u' ' + QString::fromStdString(caveat);
-        outcome.wordings
-            << QCoreApplication::translate("ChangeOutcome", "%1 Other settings differ too.").arg(shortest);
-    }
-    return outcome;
+    return of(measure, {{now.toStdString(), changed}, {before.toStdString(), previous}});
+}
+
+ChangeOutcome ChangeOutcome::of(const KeptRun& changed, const KeptRun& previous,
+                                const ExampleQuestion& question, bool hideAttack) {
+    if (!question.phraseFor(changed.settingsAsRun(), previous.settingsAsRun()).empty())
+        return of(changed.outcome(), previous.outcome(), question, hideAttack);
+    const auto [now, before] = outcomesAtEqualBudget(changed, previous);
+    return of(now, before, question, hideAttack);
 }
 
 }  // namespace rondo::ui

@@ -14,6 +14,10 @@ struct ChangeOutcome {
     /// In the question's measure, or else in the two metrics that matter most among those that differ.
     static ChangeOutcome of(const RunOutcome& changed, const RunOutcome& previous,
                             const ExampleQuestion& question, bool hideAttack);
+    /// The same, but outside of an example's question it compares accuracy only at equal samples or equal
+    /// time.
+    static ChangeOutcome of(const KeptRun& changed, const KeptRun& previous, const ExampleQuestion& question,
+                            bool hideAttack);
     /// `runs` as for answerWordings(); the first one decides the alert.
     static ChangeOutcome of(const std::vector<Metric>& measure, const std::vector<NamedOutcome>& runs);
 };

@@ -4,11 +4,11 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/results/run_names.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
+#include "ui/views/comparison/equal_budget.h"
 #include "ui/views/comparison/outcome.h"
 #include "ui/views/panels/fitting_label.h"
 
@@ -42,7 +42,7 @@ QString speedHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
     if (winner.isEmpty() || loser.isEmpty() || isOutside(a.spec) || isOutside(b.spec)) {
         winner = &fast == &a ? tr("A") : tr("B");
         loser = &fast == &a ? tr("B") : tr("A");
-    } else if (!winner.startsWith(u"the ") || winner.contains(u" and ")) {
+    } else if (!winner.startsWith(u"the ") || (winner + loser).contains(u" and ")) {
         return bySamples ? tr("With %1, throughput is %2 as high as with %3.").arg(winner, times, loser)
                          : tr("With %1, a %2 is %3 faster than with %4.").arg(winner, unit, times, loser);
     }
@@ -61,13 +61,13 @@ QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuest
                     .arg(aFailed && bFailed ? tr("Both runs")
                          : aFailed          ? tr("Run A")
                                             : tr("Run B"))};
-    const std::vector<Metric> measure = measureBetween(a.outcome(), b.outcome());
+    const auto [ofA, ofB] = outcomesAtEqualBudget(a, b);
+    const std::vector<Metric> measure = measureBetween(ofA, ofB);
     const bool isAboutSpeed = measure.empty() || isOutside(a.spec) || isOutside(b.spec) ||
                               (question.measure.empty() && (measure.front() == Metric::StepSeconds ||
                                                             measure.front() == Metric::SamplesPerSecond));
     const QStringList answer =
-        isAboutSpeed ? QStringList()
-                     : ChangeOutcome::of(b.outcome(), a.outcome(), question, hideAttack).wordings;
+        isAboutSpeed ? QStringList() : ChangeOutcome::of(b, a, question, hideAttack).wordings;
     return answer.isEmpty() ? QStringList{speedHeadline(a, b, hideAttack)} : answer;
 }
 
@@ -103,10 +103,8 @@ QString pairSettingsText(const RunSpec& a, const RunSpec& b, const QString& head
     if (ofA.isEmpty() && ofB.isEmpty()) return tr("The settings are the same.");
     if (ofA.isEmpty() || ofB.isEmpty())
         return tr("Only %1 has %2.").arg(ofA.isEmpty() ? tr("B") : tr("A"), ofA + ofB);
-    QString sideEffect = QString::fromStdString(sideEffectSentence(a, b));
-    if (headline.contains(ofA, Qt::CaseInsensitive) && headline.contains(ofB, Qt::CaseInsensitive))
-        return sideEffect;
-    return tr("Settings: %1 vs. %2. %3").arg(ofA, ofB, sideEffect).trimmed();
+    if (headline.contains(ofA, Qt::CaseInsensitive) && headline.contains(ofB, Qt::CaseInsensitive)) return {};
+    return tr("Settings: %1 vs. %2.").arg(ofA, ofB);
 }
 
 QString pairWeightsText(const RunStore& a, const RunStore& b) {

@@ -225,7 +225,7 @@ QString algorithmWords(const RunSpec& spec);
 /// The settings of a store's run, with the faults that the user injected.
 RunSpec settingsAsRun(const RunStore& store);
 
-/// What the user changed to get from `other` to `spec`: "8 workers", "no attack".
+/// What sets `spec` apart from `other`: "8 workers", "no attack".
 QStringList differencesOf(const RunSpec& spec, const RunSpec& other);
 /// The same in one line; with more than three differences, the first three and "…".
 QString differenceWords(const RunSpec& spec, const RunSpec& other);

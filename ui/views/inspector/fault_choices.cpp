@@ -26,8 +26,10 @@ struct FaultDuration {
     QString words;
 };
 FaultDuration faultDuration(const FaultSituation& situation, double wallSeconds, int steps) {
-    if (situation.spec.runOn != RunOn::Virtual || !(situation.stepSeconds > 0))
-        return {wallSeconds, durationText(wallSeconds)};
+    if (situation.spec.runOn != RunOn::Virtual || !(situation.stepSeconds > 0)) {
+        const double seconds = roundedDuration(wallSeconds / slowMotionOf(situation.spec));
+        return {seconds, durationText(seconds)};
+    }
     const double seconds = roundedDuration(situation.stepSeconds * steps);
     const QString words = clientsOf(situation.spec) ? tr("%1 (about %2 rounds)") : tr("%1 (about %2 steps)");
     return {seconds, words.arg(durationText(seconds)).arg(steps)};

@@ -1,4 +1,4 @@
-// Runs are named by what the user changed in the form, whatever the form adjusted along with it.
+// Runs are named by all settings that differ and have an effect.
 #include <QTest>
 
 #include "engine/results/run_names.h"
@@ -45,10 +45,34 @@ class TestRunNames final : public QObject {
                                choose(Strategy::Federated), choose(Strategy::Pipeline)};
         QCOMPARE(listOf(namesOfRuns(runs)),
                  QStringList({"Parameter server", "Ring", "FedAvg", "1F1B pipeline"}));
-        QCOMPARE(sideEffectSentence(runs[0], runs[1]), "");
-        QVERIFY(runs[3].model != runs[1].model && runs[3].batch != runs[1].batch);
-        const QString caveat = QString::fromStdString(sideEffectSentence(runs[3], runs[1]));
-        QVERIFY2(caveat.contains("model") && caveat.contains("batch size"), qPrintable(caveat));
+    }
+
+    void whatDiffersBesideTheStrategy_isNamed() {
+        const RunSpec ring = change("run_on", "this_pc");
+        RunSpec server = choose(Strategy::ParameterServer);
+        server.cluster.slowMotion *= 2;
+        server.cluster.overrides = {{.worker = 2, .speed = 0.2, .gbitPerS = 0.1}};
+        server.cluster.deviceGflops = 2;
+        std::get<ParameterServerAlgorithm>(server.algorithm).servers = 2;
+        QCOMPARE(listOf(changesFrom(ring, server)).join(", ").replace(u'\u00a0', u' '),
+                 QString("the parameter server, worker 2 slowed 5× and at 100 Mbit/s, a device speed of 2 "
+                         "GFLOP/s, 2 servers"));
+
+        RunSpec pipeline = choose(Strategy::Pipeline), federated = choose(Strategy::Federated);
+        pipeline.batch = ring.batch;
+        QCOMPARE(listOf(changesFrom(ring, pipeline)),
+                 QStringList({"the 1F1B pipeline", "a global batch of 32"}));
+        federated.stop.rounds = 30;
+        QCOMPARE(listOf(namesOfRuns(std::vector{ring, federated})),
+                 QStringList({"Ring, 250 steps", "FedAvg, 30 rounds"}));
+    }
+
+    void settingsWithoutEffect_areNotNamed() {
+        RunSpec first = change("run_on", "class"), second = first;
+        second.cluster.deviceGflops = 50;
+        second.cluster.link = {.gbitPerS = 10};
+        second.cluster.overrides = {{.worker = 1, .speed = 0.5}};
+        QCOMPARE(listOf(namesOfRuns(std::vector{first, second})), QStringList({"", ""}));
     }
 
     void oneClick_isOneChange_data() {
@@ -64,8 +88,12 @@ class TestRunNames final : public QObject {
                 if (changes.size() != 1) wrong << changes.join(" + ");
         };
         constexpr int kStrategies = static_cast<int>(Strategy::Serving) + 1;
+        const auto isLarge = [](int strategy) {
+            return static_cast<Strategy>(strategy) == Strategy::LargeModel;
+        };
         for (int from = 0; from < kStrategies; ++from)
             for (int to = from + 1; to < kStrategies; ++to) {
+                if (isLarge(from) || isLarge(to)) continue;  // it needs another model
                 document_->startNew();
                 const RunSpec simulated = choose(static_cast<Strategy>(from));
                 const RunSpec before = onThisPc ? change("run_on", "this_pc") : simulated;
@@ -96,10 +124,13 @@ class TestRunNames final : public QObject {
                  QStringList({"Ring", "Ring, 8 workers", "Ring on threads", "Parameter server"}));
     }
 
-    void moreStages_doNotNameTheirModel() {
-        const RunSpec four = choose(Strategy::Pipeline), six = change("workers", 6);
-        QVERIFY(four.model != six.model);
-        QCOMPARE(listOf(changesFrom(four, six)), QStringList{"6 stages"});
+    void moreStages_nameTheModelThatTheyNeeded() {
+        const RunSpec four = choose(Strategy::Pipeline);
+        change("workers", 6);
+        document_->acceptOffer();
+        const QStringList changes = listOf(changesFrom(four, document_->validSpec()));
+        QVERIFY2(changes.size() == 2 && changes[0] == "6 stages" && changes[1].contains("hidden layers"),
+                 qPrintable(changes.join('+')));
     }
 
     void aLiveFault_isAChange_andAPlannedOneIsNot() {

@@ -42,6 +42,7 @@ class TestSetupForm final : public QObject {
             QVERIFY2((form_->editor(row.path) || row.path == "cluster") != isWithin(row.path, "cluster.gpu"),
                      row.path.c_str());
         document_->chooseStrategy(Strategy::LargeModel);
+        document_->acceptOffer();
         for (const FormRow& row : formRows(document_->validSpec()))
             if (row.applies && (isWithin(row.path, "cluster.gpu") || isWithin(row.path, "algorithm")))
                 QVERIFY2(form_->editor(row.path), row.path.c_str());

@@ -129,11 +129,17 @@ class TestSetupFrontPage final : public QObject {
             const QStringList found = flaws();
             QVERIFY2(found.isEmpty(), qPrintable(document_->name() + ": " + found.join('\n')));
             QCOMPARE(form_->verticalScrollBar()->maximum(), 0);
-            QCOMPARE(row("All settings").geometry(), lastRow);
+            // On This PC, the rows move closer together above the line with the run's duration.
+            if (document_->offer().text.isEmpty()) QCOMPARE(row("All settings").geometry(), lastRow);
             QVERIFY2(!form_->findChild<OverridesLine*>()->text().isEmpty(), qPrintable(document_->name()));
         };
         for (int i = 0; i <= static_cast<int>(Strategy::Serving); ++i) {
+            document_->startNew();
             document_->chooseStrategy(static_cast<Strategy>(i));
+            document_->acceptOffer();
+            check();
+            if (i > static_cast<int>(Strategy::Pipeline)) continue;
+            document_->choosePlace(RunOn::Processes, true);
             check();
         }
         for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
@@ -151,6 +157,7 @@ class TestSetupFrontPage final : public QObject {
                  {Strategy::Hybrid, Strategy::Federated, Strategy::LargeModel, Strategy::Serving}) {
                 document_->startNew();
                 document_->chooseStrategy(strategy);
+                document_->acceptOffer();
                 for (const Section section : {Section::Strategy, Section::All}) {
                     form_->openSection(section);
                     const QStringList found = flaws();
@@ -176,13 +183,13 @@ class TestSetupFrontPage final : public QObject {
         QVERIFY(test::enterSetting(*form_, "optimizer.learning_rate", "0.05"));
         QVERIFY(clickInForm(*form_, "Optimiser"));  // now the back button
         QVERIFY(!form_->section() && row("Optimiser").mark() == SummaryRow::Mark::None);
-        QCOMPARE(row("Optimiser").summary(), QString("SGD · 0.05 · batch 32"));
+        QCOMPARE(row("Optimiser").summary(), QString("Adam · 0.05 · batch 32"));
     }
 
     void pointedOutSetting_marksTheWay_andOnlyADataPathOpens() {
-        form_->pointOut("optimizer.momentum");
+        form_->pointOut("optimizer.beta1");
         QVERIFY(!form_->section() && row("Optimiser").mark() == SummaryRow::Mark::Suggested);
-        QVERIFY(clickInForm(*form_, "Optimiser") && form_->editor("optimizer.momentum")->field()->hasFocus());
+        QVERIFY(clickInForm(*form_, "Optimiser") && form_->editor("optimizer.beta1")->field()->hasFocus());
         document_->change("data.kind", "idx", false);
         form_->pointOut("data.path");
         QVERIFY(form_->section() == Section::Data && form_->editor("data.path")->field()->hasFocus());

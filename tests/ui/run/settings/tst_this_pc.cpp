@@ -1,5 +1,6 @@
-// This PC: real processes, at speeds at which a run can be watched.
+// This PC: real processes that play the user's cluster in slow motion.
 #include <QTest>
+#include <cmath>
 
 #include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
@@ -22,7 +23,7 @@ class TestThisPc : public QObject {
     }
 
   private Q_SLOTS:
-    void everyStrategy_canBeFollowed_andLastsAbout20Seconds_data() {
+    void everyStrategy_canBeFollowed_andLastsAsLongAsTheFormSays_data() {
         QTest::addColumn<int>("strategy");
         QTest::addColumn<bool>("thisPcFirst");
         for (int strategy = 0; strategy < static_cast<int>(Strategy::Serving); ++strategy)
@@ -31,7 +32,7 @@ class TestThisPc : public QObject {
                     QTest::addRow("strategy %d, %s", strategy, first ? "afterwards" : "before")
                         << strategy << first;
     }
-    void everyStrategy_canBeFollowed_andLastsAbout20Seconds() {
+    void everyStrategy_canBeFollowed_andLastsAsLongAsTheFormSays() {
         QFETCH(int, strategy);
         QFETCH(bool, thisPcFirst);
         SettingsDocument document;
@@ -43,28 +44,55 @@ class TestThisPc : public QObject {
         const RunSpec& spec = document.validSpec();
         QVERIFY(spec.runOn == RunOn::Processes && spec.cluster.paced && spec.cluster.shaped);
         const Prediction prediction = predict(document.resolved());
-        const double seconds = prediction.seconds.value(),
+        const double seconds = prediction.seconds.value() * spec.cluster.slowMotion,
                      step = seconds / static_cast<double>(*prediction.steps);
-        QVERIFY2(seconds >= 12 && seconds <= 35 && step >= 0.1 && step <= 1.5,
+        QVERIFY2(seconds >= 12 && step >= 0.1 && step <= 3,
                  qPrintable(QString("%1 s in steps of %2 s").arg(seconds).arg(step)));
+        QVERIFY(std::abs(expectedDurationOf(document.resolved()).value().seconds / seconds - 1) < 0.05);
+        QVERIFY2(document.offer().text.contains(spec.cluster.slowMotion > 1 ? "slow motion" : "real time"),
+                 qPrintable(document.offer().text));
     }
 
-    void itsSpeedsStay_forOtherStrategies_andForTheSimulation() {
+    void theClusterAndTheLength_stayAsTheyAre() {
         SettingsDocument document;
         document.startNew();
         const RunSpec before = document.validSpec();
         chooseThisPc(document);
-        const ClusterSpec slowed = document.validSpec().cluster;
-        QCOMPARE(slowed.deviceGflops / slowed.link.gbitPerS,
-                 before.cluster.deviceGflops / before.cluster.link.gbitPerS);
+        QVERIFY(document.validSpec().cluster.slowMotion > 1 && asSimulation(document.validSpec()) == before);
         document.undoStack().undo();
         QVERIFY(document.validSpec() == before);
         document.undoStack().redo();
-        document.chooseStrategy(Strategy::ParameterServer);
-        QVERIFY(document.validSpec().cluster == slowed);
-        const RunSpec real = document.validSpec();
         document.change("run_on", "simulated", false);
-        QVERIFY(document.validSpec() == asSimulation(real));
+        QVERIFY(document.validSpec() == before);
+    }
+
+    void aSlowCluster_isSpedUp() {
+        SettingsDocument document;
+        document.startNew();
+        document.change("cluster.device_gflops", 0.001, false);
+        chooseThisPc(document);
+        QVERIFY(document.validSpec().cluster.slowMotion < 1);
+        QCOMPARE(document.validSpec().cluster.deviceGflops, 0.001);
+    }
+
+    void theUsersFactor_stays_andALongRunIsOnlyShortenedOnRequest() {
+        SettingsDocument document;
+        document.startNew();
+        chooseThisPc(document);
+        QCOMPARE(document.offer().button, QString());
+        document.change("cluster.slow_motion", 70, false);
+        document.change("run_on", "simulated", false);
+        document.chooseStrategy(Strategy::ParameterServer);
+        chooseThisPc(document);
+        SettingsDocument nextSession;
+        QVERIFY(nextSession.restore(document.text(), {}, true));
+        nextSession.setWorkers(3);
+        QVERIFY(nextSession.validSpec().cluster.slowMotion == 70 &&
+                nextSession.validSpec().stop.steps == 250);
+        QVERIFY(nextSession.offer().button.startsWith("Shorten"));
+        nextSession.acceptOffer();
+        QVERIFY(expectedDurationOf(nextSession.resolved()).value().seconds < 60);
+        QCOMPARE(nextSession.validSpec().cluster.slowMotion, 70);
     }
 
     void aClassAndServing_areNotSlowed() {
@@ -87,11 +115,12 @@ class TestThisPc : public QObject {
         document.change("algorithm.fraction", 0.5, false);
         QCOMPARE(document.validSpec().workers, 10);
         document.change("workers", 3, false);
+        QCOMPARE(document.offer().button, QString("Simulate instead"));
+        document.acceptOffer();
         QVERIFY(document.problems().empty() && !isSlowed(document.validSpec()));
-        QVERIFY(document.adjustment().contains("Simulated"));
     }
 
-    void everyExample_staysValid() {
+    void everyExample_staysValid_orIsOfferedAChange() {
         int index = 0;
         for (const Preset& preset : findPresets(QString::fromStdString(test::sourcePath("resources/runs")))) {
             if (index++ % 6 != 0 && !test::exhaustive()) continue;
@@ -99,6 +128,7 @@ class TestThisPc : public QObject {
             if (!document.open(preset.file, true)) continue;
             const bool wasValid = document.problems().empty();
             chooseThisPc(document);
+            if (document.offer().isProblem) document.acceptOffer();
             QVERIFY2(!wasValid || document.problems().empty(),
                      qPrintable(preset.file + document.problemText()));
         }

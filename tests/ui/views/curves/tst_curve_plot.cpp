@@ -177,9 +177,11 @@ class tst_curve_plot : public QObject {
 
     void previousRun_staysAsAGhost_labelledByWhatDiffered() {
         Drawn plot;
-        plot.store.apply(ComparedRun{.begun = 1}.events());
+        const auto simulate = [](RunSpec& spec) { spec.runOn = RunOn::Virtual; };
+        plot.store.apply(withSettings({.begun = 1}, simulate));
         QVERIFY(plot.scene().compared.empty());
-        const auto slow = withSettings({.begun = 2}, [](RunSpec& spec) {
+        const auto slow = withSettings({.begun = 2}, [&](RunSpec& spec) {
+            simulate(spec);
             spec.cluster.overrides = {{0, 1, {}, 0.01}};
         });
         for (int replay = 0; replay < 2; ++replay) {
@@ -191,7 +193,7 @@ class tst_curve_plot : public QObject {
         QVERIFY(plot.scene().compared[0].isPrevious);
         // By steps the two curves would lie on top of each other.
         QCOMPARE(plot.view.findChild<QComboBox*>()->currentText(), QString("Seconds"));
-        plot.store.apply(ComparedRun{.begun = 3}.events());
+        plot.store.apply(withSettings({.begun = 3}, simulate));
         QCOMPARE(plot.scene().legend.texts().last(), QString("Worker 0 at 10 Mbit/s (previous run)"));
         plot.kept.startExperiment("Another");
         QVERIFY(plot.scene().compared.empty());

@@ -1,0 +1,56 @@
+#include "engine/spec/link_sharing.h"
+
+#include <algorithm>
+
+namespace rondo {
+
+namespace {
+
+bool hasMediumOrRelay(const ClusterSpec& cluster) {
+    return cluster.mediumGbitPerS || std::ranges::any_of(cluster.overrides, &WorkerOverride::relayed);
+}
+
+}  // namespace
+
+bool workerLinksDiffer(const RunSpec& spec) {
+    const auto hasOwnLink = [&link = spec.cluster.link](const WorkerOverride& own) {
+        return own.latencyUs.value_or(link.latencyUs) != link.latencyUs ||
+               own.gbitPerS.value_or(link.gbitPerS) != link.gbitPerS ||
+               own.downGbitPerS.value_or(link.gbitPerS) != link.gbitPerS;
+    };
+    const auto harmsLink = [](const FaultSpec& fault) {
+        return fault.kind == FaultKind::CutLink || (fault.kind == FaultKind::DegradeLink && fault.factor > 1);
+    };
+    return std::ranges::any_of(spec.cluster.overrides, hasOwnLink) ||
+           std::ranges::any_of(spec.faults, harmsLink);
+}
+
+bool sharesLinksBetweenRanks(const RunSpec& spec) {
+    const std::int64_t rackSize = spec.cluster.groups.size;
+    const bool hasRacks = rackSize > 0 && rackSize < spec.workers + serversOf(spec) && !clientsOf(spec);
+    return hasRacks || hasMediumOrRelay(spec.cluster);
+}
+
+bool canShareFairly(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
+    if (!traits.trains || traits.represented || !hasModelledLinks(spec) || spec.cluster.times.messageMs)
+        return false;
+    if (traits.hasClients() && !spec.cluster.clientsOnWorkers) return false;
+    return !spec.cluster.shaped || !sharesLinksBetweenRanks(spec);
+}
+
+void resolveSharing(RunSpec& spec) {
+    LinkSpec& link = spec.cluster.link;
+    if (!link.autoSharing) return;
+    const bool needsFair = hasMediumOrRelay(spec.cluster);
+    const bool isFair = needsFair || (canShareFairly(spec) && workerLinksDiffer(spec));
+    link.sharing = isFair ? LinkSharing::Fair : LinkSharing::Fifo;
+}
+
+RunSpec settingsForWorkers(RunSpec spec) {
+    spec.cluster.link.autoSharing = false;
+    spec.cluster.slowMotion = slowMotionOf(spec);
+    return spec;
+}
+
+}  // namespace rondo

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "engine/spec/run_spec.h"
+
+// `cluster.link.sharing: auto`. Reading settings and ResolvedRun resolve it, so other code only looks at
+// LinkSpec::sharing.
+
+namespace rondo {
+
+/// True if a worker's link differs from the others, from the start or through a fault.
+bool workerLinksDiffer(const RunSpec& spec);
+
+/// True if fair sharing works for this run, and its links are those of its workers.
+bool canShareFairly(const RunSpec& spec);
+
+/// True if the transfers of different ranks compete for a rack's uplink, a shared medium or a relay. Traffic
+/// shaping cannot share these, because each rank shapes only its own NIC.
+bool sharesLinksBetweenRanks(const RunSpec& spec);
+
+/// Sets LinkSpec::sharing if the settings say auto.
+void resolveSharing(RunSpec& spec);
+
+/// The settings as workers get them. Released workers know neither auto nor slow motion.
+RunSpec settingsForWorkers(RunSpec spec);
+
+}  // namespace rondo
