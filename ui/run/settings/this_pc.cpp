@@ -12,13 +12,13 @@ namespace rondo::ui {
 
 namespace {
 
-/// The smallest of 1, 2, 3, 5, 10, 20 … and of 0.5, 0.2, 0.1 … that is at least `value`, within the setting's
+/// The smallest of 1 to 5, 10, 20 … and of 0.5, 0.2, 0.1 … that is at least `value`, within the setting's
 /// limits.
 double roundFactorFrom(double value) {
     constexpr double kFractions[]{0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5}, kMaxFactor = 1e6;
     if (value <= 0.5) return *std::ranges::lower_bound(kFractions, value);
     const double decade = std::pow(10, std::floor(std::log10(std::max(1.0, value))));
-    for (const double digit : {1, 2, 3, 5})
+    for (const double digit : {1, 2, 3, 4, 5})
         if (digit * decade >= value) return std::min(digit * decade, kMaxFactor);
     return std::min(10 * decade, kMaxFactor);
 }
@@ -73,7 +73,7 @@ void runAtFullSpeed(RunSpec& spec) {
 }
 
 double slowMotionFor(const ResolvedRun& run) {
-    constexpr double kMinWatchedSeconds = 12, kMinWatchedStep = 0.1, kSlowWatchedStep = 1.2;
+    constexpr double kMinWatchedSeconds = 12, kMinWatchedStep = 0.15, kSlowWatchedStep = 1.2;
     const std::optional<PlannedTimes> planned = plannedTimesOf(run);
     if (!planned) return 1;
     const double toFollow = kMinWatchedStep / planned->stepSeconds;

@@ -34,7 +34,8 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(ConsensusDistance, complete && traitsOf(a.spec).layout == RankLayout::Neighbours);
     add(SlowestStep, complete && otherFaults);
     add(SamplesPerSecond, otherBatch);
-    add(StepSeconds, !serving && !otherBatch && (complete || a.spec.runOn == RunOn::Virtual));
+    const bool hasSteadySteps = a.spec.runOn == RunOn::Virtual || (isSlowed(a.spec) && isSlowed(b.spec));
+    add(StepSeconds, !serving && !otherBatch && (complete || hasSteadySteps));
     add(Bubble, true);
     add(Activations, true);
     add(PeakMemory, a.ending.exceedsMemory == b.ending.exceedsMemory);
