@@ -115,7 +115,7 @@ class MessageRewriter {
     bool afterSetting_ = false;
 };
 
-QString joinedWithAnd(QStringList parts) {
+QString listWithAnd(QStringList parts) {
     const QString last = parts.takeLast();
     return parts.isEmpty() ? last : tr("%1 and %2").arg(parts.join(QStringLiteral(", ")), last);
 }
@@ -224,11 +224,10 @@ QString clausesOfChange(const RunSpec& requested, const RunSpec& adjusted, bool 
         }
     }
     QStringList clauses;
-    if (!set.isEmpty()) clauses << tr("set %1").arg(joinedWithAnd(set));
-    if (!cleared.isEmpty())
-        clauses << (isPast ? tr("cleared %1") : tr("clear %1")).arg(joinedWithAnd(cleared));
+    if (!set.isEmpty()) clauses << tr("set %1").arg(listWithAnd(set));
+    if (!cleared.isEmpty()) clauses << (isPast ? tr("cleared %1") : tr("clear %1")).arg(listWithAnd(cleared));
     if (!removed.isEmpty())
-        clauses << (isPast ? tr("removed %1") : tr("remove %1")).arg(joinedWithAnd(removed));
+        clauses << (isPast ? tr("removed %1") : tr("remove %1")).arg(listWithAnd(removed));
     if (clauses.size() > 1) clauses.last().prepend(tr("and "));
     return clauses.join(QStringLiteral(", "));
 }
