@@ -311,7 +311,7 @@ void LocalRun::prepareWorker(SharedRun& shared, Rank rank) {
 /// The run's clock stands still until the first step, so the preparation is measured on the real clock.
 void LocalRun::countPreparation(LaneRecorder& lane) const {
     lane.record(Phase::Preprocess, runtime_->now(), runtime_->now());
-    if (ranksAreFibers(spec_)) return;
+    if (ranksAreFibers(spec_) || (clients_ && clients_->clock)) return;  // their times are modelled
     auto seconds = lane.seconds();
     seconds[static_cast<std::size_t>(Phase::Preprocess)] += secondsOf(steadyNow() - preparingSince_);
     lane.goOn(seconds, lane.transferSeconds());
