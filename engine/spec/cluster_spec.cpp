@@ -200,14 +200,16 @@ void ClusterSpec::describe(SpecVisitor& v) {
          .newer = true,
          .unset = !paced},
         paced);
-    v.real({.key = "slow_motion",
-            .label = "Slow motion",
-            .help = "Paced and shaped processes take this many times as long, and the run's clock goes as "
-                    "much more slowly, so all times are those of the cluster. Below 1, they run faster",
-            .unit = "×",
-            .newer = true,
-            .unset = slowMotion == 1},
-           slowMotion, {.low = 1e-3, .high = 1e6});
+    v.real(
+        {.key = "slow_motion",
+         .label = "Slow motion",
+         .help = "Paced and shaped processes take this many times as long, and measured times are "
+                 "divided by the same factor, so reports show the cluster's times. A factor below 1 speeds "
+                 "the processes up",
+         .unit = "×",
+         .newer = true,
+         .unset = slowMotion == 1},
+        slowMotion, {.low = 1e-3, .high = 1e6});
     describeUnequalWorkers(*this, v);
     describeList(
         v, {"devices", "Client devices", "The simulated devices on which federated clients train", "Device"},

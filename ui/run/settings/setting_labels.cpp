@@ -115,9 +115,10 @@ class MessageRewriter {
     bool afterSetting_ = false;
 };
 
-QString listWithAnd(QStringList parts) {
-    const QString last = parts.takeLast();
-    return parts.isEmpty() ? last : tr("%1 and %2").arg(parts.join(QStringLiteral(", ")), last);
+QString listWithAnd(const QStringList& parts) {
+    std::vector<std::string> words;
+    for (const QString& part : parts) words.push_back(part.toStdString());
+    return QString::fromStdString(joinedWithAnd(words));
 }
 
 /// "a fault", "3 worker overrides"

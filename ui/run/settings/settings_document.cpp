@@ -70,7 +70,7 @@ NameSource sourceOfName(const RunSpec& spec, const QString& file) {
     return file.isEmpty() ? NameSource::Example : NameSource::File;
 }
 
-/// The factor after an edit at `path`. The window picks it anew, unless the user has typed another one.
+/// Returns the slow-motion factor after an edit at `path`. It is recomputed unless the user typed one.
 double chooseSlowMotion(const RunSpec& before, const ResolvedRun& run, const std::string& path,
                         const json::value& typed, OwnSettings& own) {
     const ClusterSpec& cluster = run.spec().cluster;
