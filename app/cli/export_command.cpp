@@ -13,8 +13,10 @@
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
 #include "engine/events/recording.h"
+#include "engine/events/recording_ends.h"
 #include "engine/exports/jobs_export.h"
 #include "engine/exports/run_export.h"
+#include "engine/results/numbered_events.h"
 #include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
@@ -226,15 +228,17 @@ int exportCommand(const ExportOptions& options) {
     std::unique_ptr<RunExport> run = maker.make();
     std::uint64_t events = 0, runs = 0;
     StoredEpsilonCheck epsilon;
+    const auto ends = readEnds(options.file);
+    EventNumbering numbering(ends ? ends->ended : std::nullopt);
     const auto end = readEvents(options.file, [&](std::vector<Event>& some) {
-        for (const Event& event : some) {
+        for (Event& event : some) {
             // A class may have had several runs: the last one counts, as where a recording is replayed.
             if (std::holds_alternative<RunStarted>(event) && runs++ > 0) {
                 run = maker.make();
                 file.restart();
                 events = 0;
             }
-            run->take(event);
+            if (numbering.translate(event)) run->take(event);
             ++events;
         }
         epsilon.annotate(some);

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <string_view>
 #include <system_error>
 #include <thread>
@@ -57,16 +58,28 @@ struct Interrupt::Impl {
     WakePipe pipe;
     struct sigaction before[3];
     std::atomic<bool> closing = false;
+    std::chrono::steady_clock::time_point terminatedUntil;  ///< on a busy computer, a repeat may come late
     std::thread thread;
+
+    /// `timeout` signals a process and then its group. Both are one request, so the second is discarded.
+    void discardRepeats() const {
+        constexpr int kRepeatWithinMs = 50;
+        char byte = 0;
+        if (pollfd repeat{pipe.reads, POLLIN, 0}; ::poll(&repeat, 1, kRepeatWithinMs) > 0)
+            (void)!::read(pipe.reads, &byte, 1);
+    }
 
     void serve() {
         char byte = 0;
         for (bool first = true, asked = false;; first = false) {
             while (::read(pipe.reads, &byte, 1) < 0 && errno == EINTR) {
             }
+            if (first && !closing) discardRepeats();
             if (closing) return;
             // A terminal that closes hangs up twice, and a logout adds SIGTERM.
-            if (byte != SIGHUP && std::exchange(asked, true)) _exit(130);
+            const bool isRepeat = byte == SIGTERM && std::chrono::steady_clock::now() < terminatedUntil;
+            if (byte != SIGHUP && !isRepeat && std::exchange(asked, true)) _exit(130);
+            if (byte == SIGTERM) terminatedUntil = std::chrono::steady_clock::now() + std::chrono::seconds(1);
             if (first) onFirst();
         }
     }

@@ -133,6 +133,8 @@ void TerminalProgress::take(const Event& event) {
                 if (e.generation > 0)
                     line("continuing from step " + std::to_string(e.firstStep + 1) + " with " +
                          counted(e.workers, "worker") + ": " + e.why);
+                else if (!e.why.empty())
+                    line("starting with " + counted(e.workers, "worker") + ": " + e.why);
             },
             [&](const RouteChosen& e) {
                 if (e.relayed) relayed_.emplace_back(e.stamp.rank.value, e.peer.value);

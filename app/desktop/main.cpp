@@ -45,6 +45,7 @@ void takePictures(rondo::ui::MainWindow& window, const rondo::desktop::Request& 
     QTimer::singleShot(milliseconds, Qt::PreciseTimer, &window, [&window, request] {
         const bool taken =
             takePicture(window, request.screenshots, QStringLiteral("after-%1s.png").arg(request.after));
+        window.controller().stop();  // so that closing asks nothing
         window.close();
         QApplication::exit(taken ? 0 : 1);
     });

@@ -45,7 +45,7 @@ class ForkServer {
   public:
     ForkServer() = default;
     ~ForkServer() {
-        for (const pid_t process : workers_) ::kill(process, SIGTERM);
+        for (const pid_t process : workers_) ::kill(process, SIGKILL);
         for (const pid_t process : workers_) ::waitpid(process, nullptr, 0);
     }
     ForkServer(const ForkServer&) = delete;
@@ -210,9 +210,8 @@ void LocalWorkers::startServer(const net::HostPlace& host) {
         sigset_t none;
         ::sigemptyset(&none);
         ::sigprocmask(SIG_SETMASK, &none, nullptr);
-        // The terminal sends these to all its processes, but only the run's program handles them.
-        ::signal(SIGINT, SIG_IGN);
-        ::signal(SIGHUP, SIG_IGN);
+        ::setpgid(0, 0);
+        ::signal(SIGTTOU, SIG_IGN);  // a group in the background may still print its errors
         ::dup2(input[0], STDIN_FILENO);
         ::dup2(output[1], STDOUT_FILENO);
         ::execve(program.c_str(), argumentPointers.data(), variables.data());
@@ -247,7 +246,20 @@ void LocalWorkers::start(int count, const net::HostPlace& host) {
     for (std::size_t number = processes_.size(); std::cmp_less(number, count); ++number)
         names += localWorkerName(number) + '\n';
     write(names);
-    while (static_cast<int>(processes_.size()) < count)
+    awaitStarts(static_cast<std::size_t>(count));
+}
+
+void LocalWorkers::restart(const std::string& name) {
+    const std::size_t count = processes_.size();
+    write(name + '\n');
+    awaitStarts(count + 1);
+    for (std::size_t number = 0; number < count; ++number)
+        if (name == localWorkerName(number)) processes_[number] = processes_.back();
+    processes_.pop_back();
+}
+
+void LocalWorkers::awaitStarts(std::size_t count) {
+    while (processes_.size() < count)
         if (!readAnswers(kMostMilliseconds))
             throwFailed(ended_.empty() ? "the launcher process did not respond" : ended_.back());
 }

@@ -30,8 +30,9 @@ namespace rondo::cli {
 void runForkServer();
 
 /// Workers that are processes of this computer. This program must carry out the command `fork-server` by
-/// runForkServer(): it starts itself again with that. The workers end with it, even if it is killed. Thread:
-/// one.
+/// runForkServer(): it starts itself again with that. The workers end with it, even if it is killed. They
+/// have a process group of their own, so that a signal to this program's group, as from Ctrl-C or `timeout`,
+/// lets it stop the run cleanly. Thread: one.
 class LocalWorkers {
   public:
     LocalWorkers() = default;
@@ -42,6 +43,9 @@ class LocalWorkers {
     /// Starts workers, named worker-0, worker-1, …, until `count` have been started. `host` must be the same
     /// in every call. Throws std::runtime_error.
     void start(int count, const net::HostPlace& host);
+    /// Starts a new process for a worker whose process has ended. Throws std::runtime_error.
+    void restart(const std::string& name);
+    /// The latest process of each worker.
     const std::vector<pid_t>& processes() const { return processes_; }
     /// The process of the worker with this name; 0 if there is none.
     pid_t processNamed(const std::string& name) const;
@@ -52,6 +56,7 @@ class LocalWorkers {
 
   private:
     void startServer(const net::HostPlace& host);
+    void awaitStarts(std::size_t count);
     void write(const std::string& lines);
     /// Reads what the fork server has answered, and waits if there is nothing yet. False once it has ended.
     bool readAnswers(int mostMilliseconds);

@@ -446,8 +446,14 @@ void HostWorkerPool::order(MemberId member, RankCommand order) {
     host_.send(member, std::move(frame));
 }
 
-std::chrono::seconds HostWorkerPool::replaceMember() {
-    if (local_) local_->start(static_cast<int>(local_->processes().size()) + 1, *place_);
+std::chrono::seconds HostWorkerPool::startMember(std::optional<MemberId> lost) {
+    if (!local_) return returnWithin_;
+    if (lost && processOf(*lost) > 0) {
+        endProcess(*lost);  // it may only be frozen
+        local_->restart(nameOf(*lost));
+    } else {
+        local_->start(static_cast<int>(local_->processes().size()) + 1, *place_);
+    }
     return returnWithin_;
 }
 
@@ -463,7 +469,15 @@ bool HostWorkerPool::hasExited(MemberId member) {
 void HostWorkerPool::endProcess(MemberId member) {
     // The id of a process that has ended may belong to another one.
     const pid_t process = processOf(member);
-    if (process > 0 && !local_->awaitEnd(process, {})) ::kill(process, SIGKILL);
+    if (process <= 0) return;
+    if (!local_->awaitEnd(process, {})) ::kill(process, SIGKILL);
+    // The host gives a name to another process only after it has noticed that the first one is gone.
+    const auto isConnected = [member](const net::MemberInfo& info) {
+        return info.member == member && info.present();
+    };
+    const Nanoseconds due = steadyNow() + kReturnWithin;
+    while (std::ranges::any_of(host_.roster(), isConnected) && steadyNow() < due)
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
 }
 
 std::chrono::seconds HostWorkerPool::returnTimeout() {

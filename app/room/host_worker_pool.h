@@ -88,14 +88,15 @@ class HostWorkerPool final : public WorkerPool {
     std::int64_t progress() override { return progress_; }
     std::vector<float> weightsOf(MemberId server) override;
     void order(MemberId member, RankCommand order) override;
-    std::chrono::seconds replaceMember() override;
+    bool startsMembers() override { return local_ != nullptr; }
+    std::chrono::seconds startMember(std::optional<MemberId> lost) override;
     std::chrono::seconds returnTimeout() override;
     bool wasSuspended() override;
     MemberAbilities abilitiesOf(MemberId member) override;
     std::int32_t processOf(MemberId member) override;
     bool hasExited(MemberId member) override;
     void endProcess(MemberId member) override;
-    /// The members are these processes, and replaceMember() starts another one. Otherwise new members join by
+    /// The members are these processes, and startMember() starts another one. Otherwise new members join by
     /// themselves or not at all. Both arguments must outlive the pool's runs.
     void useLocalWorkers(LocalWorkers& workers, const net::HostPlace& place) {
         local_ = &workers;

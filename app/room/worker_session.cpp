@@ -240,6 +240,7 @@ class WorkerSession::Session {
     }
     /// Leaves out what an older host would refuse, and weights that the host has itself.
     void sendReport(RankReport& report, std::uint32_t generation) {
+        if (std::holds_alternative<FiguresSoFar>(report) && !hostReadsRunningFigures_) return;
         if (std::holds_alternative<StepEnded>(report)) lastStepEnded_ = steadyNow();
         if (auto* end = std::get_if<StateAtEnd>(&report); end && !hostUndoesSteps_)
             if (eraseEntry(end->state, kNotGathered)) end->state = {end->state.stepsDone - 1, {}, {}};
@@ -318,6 +319,7 @@ class WorkerSession::Session {
         hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
         hostReadsResidentMemory_ = Announcement(welcome.software).has(kResidentMemoryCapability);
         hostReadsCoreWait_ = Announcement(welcome.software).has(kCoreWaitCapability);
+        hostReadsRunningFigures_ = Announcement(welcome.software).has(kRunningFiguresCapability);
         hostUndoesSteps_ = Announcement(welcome.software).has(kStepUndoCapability);
         hostFollowsProgress_ = Announcement(welcome.software).has(kProgressCapability) &&
                                Announcement(options_.software).has(kProgressCapability);
@@ -489,7 +491,8 @@ class WorkerSession::Session {
     bool joined_ = false;
     std::atomic<bool> training_ = false;
     std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
-                      hostReadsCoreWait_ = false, hostReadsAddresses_ = false;
+                      hostReadsCoreWait_ = false, hostReadsAddresses_ = false,
+                      hostReadsRunningFigures_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
     bool hostFollowsProgress_ = false, hostReadsTransfers_ = false,
          downloading_ = false;  ///< the io thread's

@@ -20,7 +20,7 @@ bool hasOwnMaster(const std::string& program, const std::string& arguments, cons
 
 }  // namespace
 
-std::string Gateways::share(const std::string& proxyCommand) {
+std::string Gateways::share(const std::string& proxyCommand, bool mayAsk) {
     static const std::regex kSsh(R"(exec +((?:\S*/)?ssh) (.*))");
     // The part that names the machine behind the gateway.
     static const std::regex kOnward(R"((?:^| )-([A-Za-z]*)W ?\S+| (?:\S*/)?(?:nc|ncat|netcat|socat) .*)");
@@ -42,6 +42,7 @@ std::string Gateways::share(const std::string& proxyCommand) {
     if (!gateway.connection || !gateway.connection->isRunning() ||
         gateway.settledAt < distrustedBefore_.load()) {
         if (hasOwnMaster(program, arguments, stop_)) return proxyCommand;
+        gateway.mayAsk = mayAsk;
         logIn(gateway, program, arguments);
     }
     return "exec " + program + " -o ControlMaster=no -S " + gateway.socket() + ' ' + parts.str(2);
@@ -83,8 +84,8 @@ std::unique_ptr<SshConnection> Gateways::connect(Gateway& gateway, const std::st
         " -o ControlMaster=yes -o ControlPersist=no -o ClearAllForwardings=yes -o PermitLocalCommand=yes"
         " -o 'LocalCommand=echo rondo: connected' " +
         arguments;
-    auto connection = std::make_unique<SshConnection>(SshLogin{"gateway " + arguments, true}, command,
-                                                      std::vector<std::string>(), helpers(), stop_);
+    auto connection = std::make_unique<SshConnection>(SshLogin{"gateway " + arguments, true, gateway.mayAsk},
+                                                      command, std::vector<std::string>(), helpers(), stop_);
     if (!connection->nextMessage(kGatewayLoginTimeout))
         throw SshEnded("it has not completed the login", SshEnded::Cause::Unknown);
     return connection;

@@ -24,7 +24,7 @@ class Gateways {
     /// Takes the shell command by which ssh reaches a machine. If that is an ssh to a gateway, waits until
     /// there is a connection to it, and returns a command that uses this connection. Throws if the login
     /// fails.
-    std::string share(const std::string& proxyCommand);
+    std::string share(const std::string& proxyCommand, bool mayAsk);
     SshConnection::Helpers helpers() { return {prompts_, std::bind_front(&Gateways::share, this)}; }
 
     /// Connections from before this time are dead, and are replaced when they are needed.
@@ -38,7 +38,7 @@ class Gateways {
         std::optional<ScratchFolder> folder;
         std::unique_ptr<SshConnection> connection;
         std::exception_ptr failure;
-        bool failureIsFinal = false, loggingIn = false;
+        bool failureIsFinal = false, loggingIn = false, mayAsk = true;
         Clock::time_point settledAt;  ///< when the last login succeeded or failed
 
         std::string socket() const { return folder->path() + "/control"; }

@@ -12,6 +12,7 @@
 #include "engine/base/plain_words.h"
 #include "engine/base/platform/descriptors.h"
 #include "engine/base/platform/subprocess.h"
+#include "engine/training/messages/launch_status.h"
 
 namespace rondo::cli {
 
@@ -77,6 +78,7 @@ std::optional<std::string> askOnTerminal(const std::string& question, bool secre
 std::string SshPrompts::answer(const SshLogin& login, const std::string& prompt, bool repeated,
                                const std::stop_token& stop) {
     if (mentions(prompt, "(yes/no")) {
+        if (!login.mayAsk) throw AnswerNeeded("its host key is unknown");
         if (!trustsKey(login.machine, prompt, stop))
             throw std::runtime_error("you did not accept its host key");
         return "yes";
@@ -90,6 +92,14 @@ std::optional<std::string> SshPrompts::ask(const std::string& question, bool sec
                                            const std::stop_token& stop) {
     const std::lock_guard turn(askMutex_);
     return stop.stop_requested() ? std::nullopt : ask_(question, secret, stop);
+}
+
+std::optional<std::string> SshPrompts::askForSecret(const SshLogin& login, const std::string& question,
+                                                    const std::stop_token& stop) {
+    if (!login.mayAsk) throw AnswerNeeded("it needs a password");
+    auto secret = ask(question, true, stop);
+    if (secret && secret->empty() && !takesEmptyAnswer(question)) return std::nullopt;
+    return secret;
 }
 
 bool SshPrompts::trustsKey(const std::string& machine, const std::string& prompt,
@@ -149,7 +159,7 @@ std::optional<std::string> SshPrompts::password(const SshLogin& login, const std
     // ssh puts "(user@host)" before a server's own prompts, so no server can pose as a key file.
     const bool isPassphrase = prompt.starts_with("Enter passphrase for key");
     if (!isPassphrase && !prompt.ends_with("'s password: ") && !prompt.ends_with(") Password: "))
-        return ask(question, true, stop);  // perhaps a one-time code
+        return askForSecret(login, question, stop);  // perhaps a one-time code
 
     const std::string& machine = login.machine;
     std::unique_lock lock(mutex_);
@@ -165,7 +175,7 @@ std::optional<std::string> SshPrompts::password(const SshLogin& login, const std
         return shared.given[machine] = known;
     if (shared.declined) return std::nullopt;
     lock.unlock();
-    auto typed = ask(question, true, stop);
+    auto typed = askForSecret(login, question, stop);
     lock.lock();
     if (typed) shared.given[machine] = *typed;
     if (shared.triedBy == machine) {

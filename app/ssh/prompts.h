@@ -8,6 +8,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <stop_token>
 #include <string>
 
@@ -25,6 +26,12 @@ std::optional<std::string> askOnTerminal(const std::string& question, bool secre
 struct SshLogin {
     std::string machine;
     bool isGateway = false;  ///< its password is not tried on other machines
+    bool mayAsk = true;      ///< false if the user expects no question now
+};
+
+/// A login that may not ask has needed an answer.
+struct AnswerNeeded : std::runtime_error {
+    using std::runtime_error::runtime_error;
 };
 
 /// Answers the prompts of many ssh processes with few questions to the user. Unknown host keys are confirmed
@@ -66,6 +73,8 @@ class SshPrompts {
     std::optional<std::string> password(const SshLogin& login, const std::string& prompt, bool repeated,
                                         const std::stop_token& stop);
     std::optional<std::string> ask(const std::string& question, bool secret, const std::stop_token& stop);
+    std::optional<std::string> askForSecret(const SshLogin& login, const std::string& question,
+                                            const std::stop_token& stop);
 
     const AskUser ask_;
     std::mutex askMutex_, mutex_;  ///< locked in this order

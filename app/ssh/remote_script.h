@@ -53,13 +53,17 @@ why_unusable() {
 # Sets $why if it fails, as it does when a quota is exceeded.
 receive() {
     # Machines that share a home read the same claim, and the launcher lets them take turns.
-    claim=$cache/claim-$launch part=$cache/part-$launch-$number
+    claim=$cache/claim-$launch part=$cache/part-$launch-$number full=$cache/full-$launch
     trap 'rm -rf "$claim" "$part"' EXIT
     trap exit HUP PIPE TERM
     ln -s "$number" "$claim" 2>/dev/null
     say lacks "$(readlink "$claim" || echo "$number")"
     read -r bytes || exit
-    if [ ! -e "$folder/rondo-trainer" ]; then
+    # Another machine has just failed to store its copy in this folder.
+    failed=$(find "$full" -mmin -5 -exec readlink {} + 2>/dev/null)
+    if [ ! -e "$folder/rondo-trainer" ] && [ -n "$failed" ] && [ "${failed%% *}" != "$number" ]; then
+        why=${failed#* }
+    elif [ ! -e "$folder/rondo-trainer" ]; then
         say receives "${problems:+to $cache, because $problems}"
         if error=$(head -c "$bytes" | {
             mkdir -p "$part" && tar -xzmof - -C "$part"
@@ -71,6 +75,8 @@ receive() {
             find "$cache" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
         else
             why="could not store it ($(echo "$error" | head -n 1))"
+            rm -rf "$part" "$full"
+            ln -s "$number $why" "$full" 2>/dev/null
         fi
     fi
     rm -rf "$claim" "$part"

@@ -95,7 +95,7 @@ bool SshConnection::isRunning() {
 
 void SshConnection::throwFailure() {
     using Cause = SshEnded::Cause;
-    const SshEnded failure = diagnosis_.failure();
+    const SshEnded failure = diagnosis_.failure(!answered_.empty());
     // A server ends a login that takes too long. The answer is known now, so the next login is quick.
     if (!loggedIn_ && waitedForUser_ && failure.cause != Cause::Denied)
         throw SshEnded(failure.what(), Cause::Passing, failure.detail);
@@ -112,7 +112,7 @@ bool SshConnection::serveHelper() {
     const std::string text = request.substr(1);
     const auto tookLong = [began = Clock::now()] { return Clock::now() - began > std::chrono::seconds(1); };
     if (request.front() == static_cast<char>(HelperRequest::Gateway)) {
-        const std::string command = helpers_.shareGateway(text);
+        const std::string command = helpers_.shareGateway(text, login_.mayAsk);
         // ssh has been timing the machine all the while, so it has to start again.
         if (tookLong()) throw SshEnded("its gateway responds too slowly", SshEnded::Cause::Passing);
         sendPacket(helper.get(), command);

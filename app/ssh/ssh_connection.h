@@ -21,16 +21,17 @@ class SshConnection {
   public:
     using Clock = std::chrono::steady_clock;
     /// For every connection: a machine that is off fails within 10 s, and one that falls silent after two
-    /// minutes.
+    /// minutes. A LocalForward in the user's configuration works for one connection only, and the others do
+    /// without it.
     static constexpr const char* kOptions =
         " -T -x -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=24 -o "
-        "RemoteCommand=none ";
+        "RemoteCommand=none -o ExitOnForwardFailure=no ";
     /// How often a connection is tried in a row after passing failures.
     static constexpr int kMaxTries = 5;
 
     struct Helpers {
         SshPrompts& prompts;
-        std::function<std::string(const std::string&)> shareGateway;  ///< see Gateways::share
+        std::function<std::string(const std::string&, bool mayAsk)> shareGateway;  ///< see Gateways::share
     };
     /// `command` is shell text, and gets `arguments` as "$@".
     SshConnection(SshLogin login, const std::string& command, const std::vector<std::string>& arguments,
@@ -46,6 +47,8 @@ class SshConnection {
     bool isRunning();
     /// The last other line, which is usually an error message.
     const std::string& lastOutput() const { return diagnosis_.lastOutput(); }
+    /// After the login: throws if the machine has refused to listen on this port.
+    void checkTunnel(int port) const { diagnosis_.checkTunnel(port); }
     /// When the remote script last said that it is alive.
     Clock::time_point heardAt() const { return heardAt_; }
 

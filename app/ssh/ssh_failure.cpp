@@ -17,6 +17,7 @@ void SshDiagnosis::note(const std::string& line) {
         "it has refused the login; check the user name, and your key or password";
     constexpr const char* kNotForwarded =
         "the gateway cannot reach it; check its name, and that it is switched on";
+    constexpr const char* kClosed = "it has closed the connection before the login";
     // If several lines match, the earliest entry decides.
     static constexpr Known kKnown[]{
         {"HOST IDENTIFICATION HAS CHANGED", Denied,
@@ -26,7 +27,9 @@ void SshDiagnosis::note(const std::string& line) {
         {"System is going down", Unreachable, "it is shutting down"},
         {"Permission denied (", Denied, kRefused},
         {"Too many authentication failures", Denied, kRefused},
-        {"Could not resolve hostname", Unknown, "its name is unknown; check the spelling"},
+        // Where machines announce their own names, a name only exists while its machine is on.
+        {"Could not resolve hostname", Unreachable,
+         "its name is unknown; check the spelling, and that it is switched on"},
         {"forwarding request failed", Unreachable, kNotForwarded},
         {"stdio forwarding failed", Unreachable, kNotForwarded},
         {"Connection refused", Unreachable,
@@ -35,14 +38,18 @@ void SshDiagnosis::note(const std::string& line) {
          "its network is out of reach; check your connection, or use a gateway"},
         {"No route to host", Unreachable, kSilent},
         {"timed out", Unreachable, kSilent},
-        {"remote port forwarding failed", Passing, "it does not allow a tunnel"},
-        {"kex_exchange_identification", Passing, "it has closed the connection before the login"}};
+        {"kex_exchange_identification", Passing, kClosed},
+        // All that OpenSSH 9.5 and later print when a busy server turns a connection away.
+        {"Connection closed by", Passing, kClosed},
+        {"Connection reset by", Passing, kClosed}};
 
     const auto has = [&](const char* words) { return line.find(words) != std::string::npos; };
+    if (!loggedIn_ && has("remote port forwarding failed") && refusedTunnels_.size() < 100)
+        refusedTunnels_.push_back(plainWords(line, 300));
     for (const Known& known : kKnown) {
         if (&known == known_) break;
         // After the login, most output is the worker's.
-        if (!has(known.printed) || (loggedIn_ && known.cause != Passing)) continue;
+        if (!has(known.printed) || loggedIn_) continue;
         known_ = &known;
         const std::size_t begin = line.find_first_not_of("@ ");  // ssh frames its warnings
         knownLine_ = plainWords(line.substr(begin, line.find_last_not_of("@ ") + 1 - begin), 300);
@@ -55,11 +62,19 @@ void SshDiagnosis::note(const std::string& line) {
 void SshDiagnosis::loggedIn() {
     loggedIn_ = true;
     lastOutput_.clear();
-    if (known_ && known_->cause != SshEnded::Cause::Passing) known_ = nullptr;
+    known_ = nullptr;
 }
 
-SshEnded SshDiagnosis::failure() const {
-    if (known_) return {known_->reason, known_->cause, knownLine_};
+void SshDiagnosis::checkTunnel(int port) const {
+    for (const std::string& line : refusedTunnels_)
+        if (line.ends_with(' ' + std::to_string(port)))
+            throw SshEnded("it does not allow a tunnel", SshEnded::Cause::Passing, line);
+}
+
+SshEnded SshDiagnosis::failure(bool hasAnswered) const {
+    // Some servers close the connection after a wrong password, which must not be tried again.
+    if (known_ && !(hasAnswered && known_->cause == SshEnded::Cause::Passing))
+        return {known_->reason, known_->cause, knownLine_};
     if (loggedIn_) return {"its SSH connection was lost", SshEnded::Cause::Unreachable, lastOutput_};
     return {"SSH could not log in", SshEnded::Cause::Unknown, lastOutput_};
 }

@@ -3,6 +3,7 @@
 #include <stdexcept>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace rondo::cli {
 
@@ -29,12 +30,16 @@ class SshDiagnosis {
     void loggedIn();
     /// The last line that says something.
     const std::string& lastOutput() const { return lastOutput_; }
-    SshEnded failure() const;
+    /// `hasAnswered`: the user's password or another answer was sent.
+    SshEnded failure(bool hasAnswered) const;
+    /// Throws if the machine has refused to listen on this port for a tunnel.
+    void checkTunnel(int port) const;
 
   private:
     struct Known;
     const Known* known_ = nullptr;
     std::string knownLine_, lastOutput_;
+    std::vector<std::string> refusedTunnels_;
     bool loggedIn_ = false;
 };
 

@@ -39,7 +39,8 @@ std::vector<std::string> sshArguments(const ListedHost& machine, const net::Url&
     if (tunnelPort != 0) {
         const std::string tunnel =
             "127.0.0.1:" + std::to_string(tunnelPort) + ":[" + host.host + "]:" + std::to_string(host.port);
-        arguments.insert(arguments.end(), {"-o", "ExitOnForwardFailure=yes", "-R", tunnel});
+        // At a lower level, ssh would not say that the tunnel was refused.
+        arguments.insert(arguments.end(), {"-o", "LogLevel=INFO", "-R", tunnel});
     }
     arguments.insert(arguments.end(), {"--", machine.destination, "sh"});
     return arguments;
@@ -61,13 +62,14 @@ class WorkerLauncher::Attempt {
           addresses_(launcher.addresses().urls),
           hostUrl_(addresses_.front()),
           tunnelPort_(job.unreachable == addresses_ ? randomTunnelPort() : 0),
-          ssh_({host_.label()}, job.ssh + SshConnection::kOptions + "\"$@\"",
+          ssh_({.machine = host_.label(), .mayAsk = job.mayAsk}, job.ssh + SshConnection::kOptions + "\"$@\"",
                sshArguments(host_, hostUrl_, tunnelPort_), launcher.gateways_.helpers(), job.stop) {}
 
     /// False if the workers cannot reach the host directly. Throws for any other failure.
     bool startWorkers() {
         ssh_.send(kRemoteScript);
         const net::Url url = chooseUrl(nextReply(kLoginTimeout).text);
+        ssh_.checkTunnel(tunnelPort_);
         utsname system{};
         ::uname(&system);
         const std::string package = launcher_.package_.name(job_.stop);
@@ -284,6 +286,7 @@ void WorkerLauncher::keepRunning(Job& job) {
         const bool hasJustFailed = statusOf(job.host).kind == Stage::Ready;
         report(job, last);
         if (!last.retries) return;
+        job.mayAsk = options_.asksLate;
         if (hasJustFailed && SshConnection::Clock::now() - began > kMaxRestartPause)
             pause = kFirstRestartPause;
         std::unique_lock lock(mutex_);
@@ -312,6 +315,11 @@ LaunchStatus WorkerLauncher::runOnce(Job& job) {
             if (!job.wasReady && !job.unreachable.empty())
                 reason.insert(0, "it cannot reach " + net::hostField(job.unreachable.front()) + ", and ");
             return {Stage::Failed, job.host.label(), reason, ended.detail, mayReturn};
+        } catch (const AnswerNeeded& needed) {
+            return {.kind = Stage::Failed,
+                    .machine = job.host.label(),
+                    .text = needed.what(),
+                    .awaitsUser = true};
         } catch (const std::exception& error) {
             return {Stage::Failed, job.host.label(), error.what()};
         }

@@ -29,6 +29,9 @@ class WorkerLauncher {
         AskUser ask;
         std::function<void(const LaunchStatus&)>
             onStatus;  ///< one call at a time; must not call the launcher
+        /// Whether a machine that is tried again by itself may ask. If not, it fails with
+        /// LaunchStatus::awaitsUser.
+        bool asksLate = true;
     };
     explicit WorkerLauncher(Options options);
     ~WorkerLauncher();
@@ -60,7 +63,7 @@ class WorkerLauncher {
         std::string ssh;
         int number = 0;
         std::stop_token stop = {};
-        bool wasReady = false;
+        bool wasReady = false, mayAsk = true;
         std::vector<net::Url> unreachable =
             {};  ///< the host's addresses when the machine last needed a tunnel
     };

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 
@@ -24,12 +25,26 @@ RunPast pastToBranchFrom(const std::string& file, std::int64_t step) {
     return {.lineage = {.spec = load({.file = file, .assignments = {}})}};
 }
 
+/// --kill takes the workers' numbers, which have gaps if the parent is itself a branch with a kill.
+std::vector<std::int64_t> ranksToKill(std::vector<std::int64_t> killed, const WorkerNumbers& numbers) {
+    const std::vector<std::int32_t>& survivors = numbers.first();
+    if (survivors.empty()) return killed;
+    for (std::int64_t& worker : killed) {
+        const auto found = std::ranges::find(survivors, worker);
+        if (found == survivors.end())
+            throw BadInput(Problem{"kill", "this branch has no worker " + std::to_string(worker)});
+        worker = found - survivors.begin();
+    }
+    return killed;
+}
+
 BranchPlan branchPlanOf(const BranchOptions& options) {
     RunPast past = pastToBranchFrom(options.settings.file, options.step);
     boost::json::value settings = toStandardJson(past.lineage.spec);
     for (const std::string& assignment : options.settings.assignments)
         settings = valueOrThrow(withAssignment(settings, assignment));
-    BranchChoice choice{options.step, valueOrThrow(runSpecFrom(settings)), options.killed};
+    BranchChoice choice{options.step, valueOrThrow(runSpecFrom(settings)),
+                        ranksToKill(options.killed, past.lineage.numbers())};
     return valueOrThrow(planBranch(std::move(past), std::move(choice)));
 }
 

@@ -16,6 +16,7 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/json/read_json.h"
 #include "engine/base/platform/priority.h"
+#include "engine/comm/control/world_settings.h"
 #include "engine/data/data_files.h"
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_inputs.h"
@@ -72,6 +73,7 @@ bool EngineService::carryOut(const ControlCommand& command) {
                 return true;
             },
             [&](const InjectFault& command) { return inject(command.fault), true; },
+            [&](const StartWorker& command) { return startWorker(command.worker), true; },
             [&](const WriteCheckpoint& command) { return save(command.file), true; },
             [&](const WriteModel& command) { return saveModel(command), true; },
             [&](const AskModel& command) { return inference_.predict(command), true; },
@@ -92,8 +94,17 @@ bool EngineService::carryOut(const ControlCommand& command) {
 
 void EngineService::inject(const FaultSpec& fault) {
     if (!control_) return;
-    for (const Problem& problem : validate(running_, fault, "fault")) return warn(problem.text());
+    // If the workers can change, only the coordinator knows which there are.
+    if (!workersCanChange(running_) || clientsOf(running_))
+        for (const Problem& problem : validate(running_, fault, "fault")) return warn(problem.text());
     control_->inject(fault);
+}
+
+void EngineService::startWorker(std::int64_t place) {
+    if (!control_ || !workersCanChange(running_))
+        return warn(
+            "No worker was started, because no training run on processes or in a class is in progress.");
+    control_->requestWorker(place < 0 ? std::nullopt : std::optional(place));
 }
 
 void EngineService::showPoll(const Poll& poll) {

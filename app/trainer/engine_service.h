@@ -39,6 +39,7 @@ class EngineService {
     TrainingResult train(const RunSpec& spec, const std::optional<BranchPlan>& branch, RunControl& control,
                          EventSink& events, TrainingOptions options);
     void inject(const FaultSpec& fault);
+    void startWorker(std::int64_t place);
     void showPoll(const Poll& poll);
     void invite(const PhoneSettings& settings);
     /// The settings with a seat for each ready phone.

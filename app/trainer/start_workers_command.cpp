@@ -61,7 +61,7 @@ int startWorkersCommand(const StartWorkersOptions& options) {
         addresses.push_back(hostToJoin(address, code, {}).url);
     WindowQuestions questions;
     WorkerLauncher launcher(
-        {addresses, code, std::bind_front(&WindowQuestions::ask, &questions), printLaunchStatus});
+        {addresses, code, std::bind_front(&WindowQuestions::ask, &questions), printLaunchStatus, false});
     const auto takeLine = [&](const std::string& line) {
         const auto request = parseJsonLine<LaunchRequest>(line, "request");
         if (!request) return;

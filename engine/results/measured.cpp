@@ -191,7 +191,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
         sum.transferSeconds = transferSecondsOf(sum) + transferSecondsOf(more);
     for (std::size_t p = 0; p < kBuiltInPhases; ++p) sum.phaseSeconds[p] += more.phaseSeconds[p];
     for (const auto& [to, traffic] : more.sentTo) sum.sentTo[to] += traffic;
-    sum.faults.insert(sum.faults.end(), more.faults.begin(), more.faults.end());
+    appendNewFaults(sum.faults, more.faults);
     if (more.compression) {
         CompressionTally& tally = sum.compression ? *sum.compression : sum.compression.emplace();
         tally.denseBytes += more.compression->denseBytes;

@@ -252,8 +252,9 @@ const std::string& Announcement::own() {
     static const std::string text = [] {
         std::string names;
         for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
-        for (const std::string_view name : {kAddressesCapability, kTransfersCapability, kProgressCapability,
-                                            kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability})
+        for (const std::string_view name :
+             {kRunningFiguresCapability, kAddressesCapability, kTransfersCapability, kProgressCapability,
+              kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability})
             names.append(name).append(" ");
         names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
         return std::string(kProduct) + programVersion() + " (" + names + ")";

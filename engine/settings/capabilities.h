@@ -43,6 +43,8 @@ inline constexpr std::string_view kAddressesCapability = "addresses";
 inline constexpr std::string_view kTransfersCapability = "transfers";
 /// Announced by a worker that reaches the host through a tunnel, so that the host does not see its address.
 inline constexpr std::string_view kTunnelCapability = "tunnel";
+/// The host reads FiguresSoFar.
+inline constexpr std::string_view kRunningFiguresCapability = "running_figures";
 
 /// The capabilities that a run uses.
 std::vector<const Capability*> capabilitiesOf(const RunSpec& spec);

@@ -122,8 +122,10 @@ Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string
             traits.trains || (spec.workers > 1 && std::holds_alternative<ReplicaServing>(spec.serving)),
             where + ".kind",
             "kill would leave nothing to serve requests; use serving.kind replicas with at least 2 workers");
-        check.require(!traits.trains || traits.hasClients() || fault.worker != 0, where + ".worker",
-                      "worker 0 evaluates the model and cannot be killed; choose another worker");
+        check.require(!traits.trains || traits.hasClients() || ranksAreProcesses(spec) || fault.worker != 0,
+                      where + ".worker",
+                      "worker 0 evaluates the model and cannot be killed; choose another worker, or set "
+                      "run_on to processes");
     }
     return std::move(check.problems);
 }

@@ -14,6 +14,8 @@ PASSWORD = "two words $HOME 'x'"
 # The programs that an account finds first. Behind the "wall", only a tunnel reaches the host.
 PROGRAMS = {
     "bare": {"rondo-cli": "echo rondo-cli 0.0.1"},
+    "full": {"rondo-cli": "exit 127", "tar": "echo Disk quota exceeded >&2; exit 2",
+             "mkdir": 'case "$*" in *"home of"*) exec /bin/mkdir "$@";; esac; exit 1'},
     "installed": {"rondo-cli": 'exec {app}/rondo-cli "$@"'},
     "other": {"rondo-cli": "exit 127", "uname": '[ "$1" = -s ] && echo Linux || echo riscv64'},
     "wall": {"rondo-cli": 'case "$*" in *--tunnel*) ;; *--join*) shift 3; set -- worker --join ws://127.0.0.1:{closed} "$@";; esac\n'

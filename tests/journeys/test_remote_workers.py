@@ -124,6 +124,41 @@ class OverSsh(Terminal):
         self.assertEqual((self.room.log().count("Failed password"), self.room.log().count("Accepted password")), (1, 3))
         self.assertNotIn(PASSWORD, text)
 
+    def test_an_empty_password_is_never_sent(self):
+        self.answer()
+        (self.folder / "askpass").write_text("#!/bin/sh\necho\n")
+        self.assertIn("failed: you gave no password", self.output(self.launch("locked1", 1), 1))
+        self.assertNotIn("Failed", self.room.log())
+
+    def test_a_local_forward_of_the_user_does_not_keep_tunnels_from_opening(self):
+        config = self.room.folder / "config"
+        config.write_text(f"LocalForward 127.0.0.1:{free_port()} 127.0.0.1:{self.room.closed}\n{config.read_text()}")
+        self.assertEqual(self.output(self.launch("wall@pc[1-2]", 2)).count("ready, through an SSH tunnel"), 2)
+
+    @exhaustive_only
+    def test_a_refused_tunnel_is_named(self):
+        self.room.server.kill()
+        self.room.server.wait()
+        self.room.serve(options=["-o", "AllowTcpForwarding=no"])
+        self.assertIn("it does not allow a tunnel", self.output(self.launch("wall@pc1", 1), 1))
+
+    def test_a_busy_server_and_a_name_that_appears_late_are_tried_again(self):
+        # What OpenSSH 10.5 prints in these cases.
+        (self.folder / "busy").write_text("Connection closed by 127.0.0.1 port 22\n")
+        (self.folder / "late").write_text("ssh: Could not resolve hostname late: Name or service not known\n")
+        (self.folder / "ssh").write_text('for word; do [ -f "$word" ] && cat "$word" >&2 && rm "$word" && exit 255; done\n'
+                                         f'exec {self.room.ssh} "$@"\n')
+        self.room.ssh = "sh ssh"
+        host = self.launch("busy late", 2, "--set", "stop.steps=100000000")
+        wait_until(lambda: "late: ready" in host.text() and "busy: ready" in host.text())
+        self.assertIn("late: failed: its name is unknown", host.text())
+        self.assertNotIn("busy: failed", host.text())
+
+    @exhaustive_only
+    def test_a_full_shared_home_gets_one_copy(self):
+        text = self.output(self.launch("full@pc[1-3]", 3), 1)
+        self.assertEqual((text.count("copying, 0%"), text.count("could not store it (Disk quota exceeded)")), (1, 3), text)
+
     @exhaustive_only
     def test_a_declined_key_is_not_stored(self):
         self.answer("no")

@@ -16,7 +16,7 @@ def is_running(process):
         return False
 
 
-class ThisPc(Journey):
+class ThisPcJourney(Journey):
     def step(self):
         found = self.widgets(r".*[Ss]low(ed| motion).*(step|round) \d+.*", "TopBar")
         return int(re.search(r"(?:step|round) (\d+)", found[0]["text"] + found[0]["accessibleDescription"])[1]) if found else 0
@@ -46,6 +46,8 @@ class ThisPc(Journey):
         self.find(f"Worker {worker}", "Popover")
         return int(re.search(r"\d+", self.find(r"Process id \d+.*", "Popover")["accessibleDescription"])[0])
 
+
+class ThisPc(ThisPcJourney):
     def test_four_strategies_and_a_kill(self):
         self.expected_problems = [re.compile(r"From step \d+ on, the run has [23] workers instead of [34] \(worker-[12] .*")]
         self.start()
@@ -88,6 +90,55 @@ class ThisPc(Journey):
         self.assertEqual(len(workers), 4)
         self.rondo.kill()
         self.until(lambda: not any(map(is_running, workers)), "the end of the workers after that of the window")
+
+
+class ComeAndGo(ThisPcJourney):
+    def select(self, title):
+        """Goes round the picture with the keyboard until that popover opens."""
+        picture = self.find(path="/TopologyView$")
+        self.xdotool("mousemove", picture["box"][0] + 12, picture["box"][1] + picture["box"][3] // 2, "click", 1)
+        for key in ("Down", "Right", "Down", "Left", "Left", "Up", "Right", "Right", "Right") * 3:
+            self.xdotool("key", key, "Return")
+            if self.widgets(title, "Popover"):
+                return
+            if self.widgets(path="Popover"):
+                self.xdotool("key", "Escape")
+        self.fail(f"the picture has no {title}")
+
+    def act(self, title, button):
+        self.click("Pause", "TopBar")
+        self.select(title)
+        self.screenshot(f"{title} {button}")
+        self.click(button, "Popover")
+        self.click("Resume", "TopBar")
+
+    def test_workers_stages_and_clients(self):
+        self.expected_problems = [re.compile(r"From step \d+ on, .*|.*worker-2.*|.*[Cc]lient 1 .*", re.DOTALL)]
+        self.start()
+        self.click("New experiment.*")
+        self.click("This PC")
+        self.click(r"Param\. server", "StrategyTiles")
+        self.watch("server", 2)
+        self.act("Worker 0", "Kill")
+        self.await_steps(3)
+        self.act("Worker 0", "Start again")
+        self.find(r".*4 workers instead of 3.*")
+        self.xdotool(*self.point(next(each for each in self.widgets(path="TopologyView/QToolButton")
+                                      if each["accessibleName"] == "Add a worker")), "click", 1)
+        self.find(r".*5 workers instead of 4.*")
+        self.await_steps(3)
+        self.screenshot("server-grown")
+        report = self.stop()
+        self.assertEqual([(fault["kind"], fault["worker"]) for fault in report["faults"]], [("kill", 0)])
+        self.assertEqual(len(report["traffic"]["per_rank"]), 6)
+
+        for tile, title in (("Pipeline", "Stage 2"), ("Federated", "Client 1")):
+            self.click(tile, "StrategyTiles")
+            self.watch(tile, 1)
+            self.act(title, "Kill")
+            self.await_steps(2)
+            self.screenshot(f"{tile}-killed")
+            self.assertEqual([(fault["kind"], fault["worker"]) for fault in self.stop()["faults"]], [("kill", int(title[-1]))])
 
 
 if __name__ == "__main__":

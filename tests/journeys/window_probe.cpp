@@ -52,7 +52,7 @@ void listWidgets(const QWidget& widget, QString path, QJsonArray& list) {
                       {"text", widget.property("text").toString().remove(u'&')},
                       {"box", boxOnScreen(widget, widget.visibleRegion().boundingRect())}};
     for (const char* name : {"enabled", "checkable", "checked", "value", "minimum", "maximum", "currentIndex",
-                             "accessibleName", "accessibleDescription"})
+                             "focus", "default", "accessibleName", "accessibleDescription"})
         if (const QVariant value = widget.property(name); value.isValid())
             entry[QLatin1String(name)] = value.toJsonValue();
     list.append(entry);

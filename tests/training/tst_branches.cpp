@@ -231,14 +231,16 @@ class TestBranches : public QObject {
         QCOMPARE(child.result.report.branch->changes, (std::vector<std::string>{"kill=1", "batch=8"}));
     }
 
-    void slowWorker_staysSlowUnderItsNewNumber_orLeavesWithItsFault() {
+    void slowWorker_staysSlowUnderItsNumber_orLeavesWithItsFault() {
         const Made parent = record(parentWith({"cluster.device_gflops=0.01"}), {.source = dataOnce},
                                    FaultSpec{.worker = 2, .factor = 10});
         compareEnds(branch(parent, kFork), parent);
         const Report withIt = branch(parent, kFork, {}, {1}).result.report;
         const Report withoutIt = branch(parent, kFork, {}, {2}).result.report;
-        QCOMPARE(withIt.bottleneck.rank, 1);
-        QVERIFY(withoutIt.faults.empty() && !withoutIt.bottleneck.rank);
+        QCOMPARE(withIt.bottleneck.rank, 2);
+        QVERIFY(!withoutIt.bottleneck.rank);
+        QCOMPARE(withoutIt.faults.size(), std::size_t{1});  // it stays in the report, with its worker
+        QCOMPARE(withoutIt.faults.front().stamp.rank, Rank{2});
         QVERIFY(withIt.seconds - withIt.branch->seconds >
                 5 * (withoutIt.seconds - withoutIt.branch->seconds));
     }

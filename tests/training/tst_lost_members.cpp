@@ -20,7 +20,7 @@ class TestLostMembers : public QObject {
         QTest::newRow("a meeting after 2^40 steps")
             << 2 << "member 3 requested an evaluation at the wrong step";
         QTest::newRow("steps left out") << 3 << "member 3 skipped an invalid range";
-        QTest::newRow("left too late") << 4 << "member 3 reported being killed";
+        QTest::newRow("left by itself") << 4 << "member 3 reported a kill that it was not given";
         QTest::newRow("weights of another model") << 5 << "member 3: rank 2: 3 weights, expected";
     }
     void memberThatFails_orSendsImpossibleReports_isLostAlone() {

@@ -193,7 +193,7 @@ class TestRecovery : public QObject {
         Coordinated run(spec);
         afterFirstEvaluation(run, [&] { run.pool.disconnect(run.pool.workers()); });
         QCOMPARE(run.train().report.status, RunState::Finished);
-        QVERIFY(run.sink.hasNotice("rolls back to the weights from step 4"));
+        QVERIFY(run.sink.hasNotice("the weights from step 4"));
     }
 
     void spareThatReconnects_staysASpare() {
@@ -350,7 +350,10 @@ class TestRecovery : public QObject {
         RunSpec spec = runs().at(name);
         spec.runOn = runOn;
         const auto trained = [&] {
-            return runOn == RunOn::Virtual ? train(spec) : Coordinated(spec).train();
+            if (runOn == RunOn::Virtual) return train(spec);
+            Coordinated run(spec);
+            run.pool.endsProcesses = true;  // and none replaces them
+            return run.train();
         };
         spec.faults = {{.kind = FaultKind::Kill, .worker = 1, .atStep = 6}};
         const TrainingResult failed = trained();

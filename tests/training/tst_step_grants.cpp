@@ -53,8 +53,7 @@ class TestStepGrants : public QObject {
         QCOMPARE(grants.furthest(), Step{1});
         QVERIFY(grants.expects(kA, Step{0}));
         QVERIFY(!grants.expects(kA, Step{1}));  // 0 comes first
-        QVERIFY(grants.isAllowed(kA, Step{1}));
-        QVERIFY(!grants.isAllowed(kA, Step{2}));
+        QCOMPARE(grants.granted(kA), Step{1});
         QVERIFY(!grants.expects(kB, Step{0}));  // not granted
     }
     void worldThatContinuesARun_beginsAtItsFirstStep() {

@@ -326,7 +326,7 @@ class TestZero : public QObject {
         QCOMPARE(saved.back().states.common.floats.front().second, result.weights);
     }
 
-    void lostWorker_isReplacedByItsReplica_orByACheckpoint_data() {
+    void lostShard_comesFromAReplica_aCheckpoint_orTheLatestWeights_data() {
         QTest::addColumn<int>("stage");
         QTest::addColumn<int>("group");
         QTest::addColumn<bool>("saves");
@@ -335,9 +335,9 @@ class TestZero : public QObject {
         QTest::newRow("stage 1, two groups") << 1 << 2 << false << 2;
         QTest::newRow("stage 3, two groups") << 3 << 2 << false << 2;
         QTest::newRow("stage 3, checkpoint") << 3 << 0 << true << 4;
-        QTest::newRow("stage 1, nothing") << 1 << 0 << false << 0;
+        QTest::newRow("stage 1, nothing") << 1 << 0 << false << 4;
     }
-    void lostWorker_isReplacedByItsReplica_orByACheckpoint() {
+    void lostShard_comesFromAReplica_aCheckpoint_orTheLatestWeights() {
         QFETCH(int, stage);
         QFETCH(int, group);
         QFETCH(bool, saves);
@@ -356,18 +356,13 @@ class TestZero : public QObject {
             TrainingOptions options;
             if (saves) options.checkpoints = {folder.filePath("saved").toStdString(), 1};
             const TrainingResult result = run.train(options);
-            // An abrupt loss can fall between the updates of two shards, which then have no step in common.
-            const bool torn = !byFault && group > 0 && result.report.status == RunState::Failed;
-            if (workersAfter == 0 || torn) {
-                QCOMPARE(result.report.status, RunState::Failed);
-                QVERIFY2(result.report.error.find("without its shard") != std::string::npos,
-                         result.report.error.c_str());
-                continue;
-            }
             QCOMPARE(result.report.error, std::string());
-            QCOMPARE(run.sink.worlds.back().workers, workersAfter);
             QCOMPARE(run.sink.worlds.size(), std::size_t{2});
-            QVERIFY(apart(result.weights, fullBatchReference().weights) < 2e-5);
+            // An abrupt loss can fall between the updates of two shards, which then have no step in common.
+            const bool lostState = run.sink.hasNotice("and there is no checkpoint");
+            if (byFault || group == 0) QCOMPARE(lostState, stage > 0 && group == 0 && !saves);
+            QCOMPARE(run.sink.worlds.back().workers, lostState ? 4 : workersAfter);
+            if (!lostState) QVERIFY(apart(result.weights, fullBatchReference().weights) < 2e-5);
         }
     }
 

@@ -14,7 +14,8 @@ namespace rondo::ui {
 
 namespace {
 
-RankNames namesAtFault(const FaultHappened& fault, RankNames names) {
+RankNames namesAtFault(const FaultHappened& fault, const RankNames& ofRanks) {
+    RankNames names = ofRanks.ofClients();
     names.moment = secondsOf(fault.stamp.at);
     return names;
 }
@@ -25,7 +26,7 @@ QString nameOf(FaultKind kind, int worker, int peer, double factor, const RankNa
         return tr("the link of %1 is %2").arg(rankWord(worker, names), badge);
     if (isOfLink(kind)) {
         const auto end = [&](int rank) {
-            return rank < names.workers && names.machineOf(rank).isEmpty() ? QString::number(rank)
+            return rank < names.workers && names.machineOf(rank).isEmpty() ? rankNumber(rank, names)
                                                                            : rankWord(rank, names);
         };
         return (kind == FaultKind::DegradeLink ? tr("link %1–%2 is %3") : tr("link %1–%2 %3"))
@@ -36,10 +37,18 @@ QString nameOf(FaultKind kind, int worker, int peer, double factor, const RankNa
 }
 
 /// The loss of a worker that the others depend on. Only processes can regroup with a smaller world size.
-QString afterLoss(const RunSpec& spec) {
-    if (spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab)
-        return tr("the others restart without it, from the last step that any of them finished");
-    return tr("the others cannot continue, so the run ends; as processes or in a class they would continue");
+QString afterLoss(const RunSpec& spec, const AlgorithmTraits& traits) {
+    if (!ranksAreProcesses(spec))
+        return traits.shardsModel() ? tr("no other rank has its layers, so the run ends")
+                                    : tr("the others cannot continue, so the run ends; as processes or in a "
+                                         "class they would continue");
+    if (traits.shardsModel() || traits.sharding)
+        return spec.runOn == RunOn::Lab
+                   ? tr("a machine takes its place, and the run may have to repeat steps")
+                   : tr("a new process takes its place, and the run may have to repeat steps");
+    return spec.runOn == RunOn::Lab
+               ? tr("a spare machine takes its place, or else the others continue without it")
+               : tr("the others restart without it, from the last step that any of them finished");
 }
 
 QString effectOnRounds(const RunSpec& spec, FaultKind kind, bool permanent) {
@@ -68,8 +77,7 @@ QString effectOf(const RunSpec& spec, const AlgorithmTraits& traits, FaultKind k
                                        tr("updates continue without it while at most 1 worker is missing"),
                                        tr("updates continue without it while at most %1 workers are missing"))
                          : tr("its late gradients are dropped, and no other worker waits");
-    if (killed)
-        return traits.shardsModel() ? tr("no other rank has its layers, so the run ends") : afterLoss(spec);
+    if (killed) return afterLoss(spec, traits);
     if (permanent) return tr("the run ends once a rank needs the link");
     if (traits.synchrony == Synchrony::BoundedStaleness)
         return countedText(traits.maxStaleness,
@@ -120,13 +128,13 @@ QString faultName(const FaultHappened& fault, const RankNames& names) {
 
 QString faultName(const FaultSpec& fault, const RankNames& names) {
     return nameOf(fault.kind, static_cast<int>(fault.worker), static_cast<int>(fault.peer.value_or(kNone)),
-                  fault.factor, names);
+                  fault.factor, names.ofClients());
 }
 
 QString faultTip(const FaultHappened& fault, const RankNames& names) {
     const double begin = secondsOf(fault.stamp.at);
     const QString step = fault.step == kNone ? QString()
-                         : names.clients
+                         : names.ofClients().clients
                              ? tr(" (round %1)").arg(stepNumber(fault.step))
                              : tr(" (step %1 of %2)")
                                    .arg(stepNumber(fault.step))

@@ -24,6 +24,7 @@ RankNames RankNames::of(const MeshShape& mesh) {
 RankNames RankNames::of(const RunSpec& spec) {
     RankNames names(static_cast<int>(watchedRanks(spec)), of(shownMesh(spec)).stages);
     names.clients = traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual;
+    if (clientsOf(spec) && !names.clients) names.hostedClients = static_cast<int>(clientsOf(spec)->clients);
     names.plainRanks = isOutside(spec);
     names.dispatcher = traitsOf(spec).layout == RankLayout::Dispatcher;
     return names;
@@ -32,9 +33,19 @@ RankNames RankNames::of(const RunSpec& spec) {
 RankNames RankNames::of(const RunStore& store) {
     RankNames names = of(store.spec());
     names.workers = store.workers();
-    if (names.clients && std::holds_alternative<ColumnSplit>(store.spec().split)) names.clientsIn = &store;
+    names.numbers = &store.places().numbers();
+    if (clientsOf(store.spec()) && std::holds_alternative<ColumnSplit>(store.spec().split))
+        names.clientsIn = &store;
     if (!store.all<MemberChanged>().empty()) names.machines = &store.all<MemberChanged>();
     if (store.places().joined() > 0) names.servers = store.places().servers();
+    return store.ranksAreClients() ? names.ofClients() : names;
+}
+
+RankNames RankNames::ofClients() const {
+    if (hostedClients == 0) return *this;
+    RankNames names(hostedClients);
+    names.clients = true;
+    names.clientsIn = clientsIn;
     return names;
 }
 
@@ -46,14 +57,15 @@ namespace {
 
 /// Workers and servers are counted separately.
 int numberOf(int rank, const RankNames& names) {
-    if (names.workers == 0 || rank < names.workers) return rank;
-    return rank - (names.isServer(rank) ? names.workers : names.servers);
+    if (names.isServer(rank)) return rank - names.workers;
+    const int index = names.workers == 0 || rank < names.workers ? rank : rank - names.servers;
+    return names.numbers ? names.numbers->numberOf(index) : index;
 }
 
 QString roleOfRank(int rank, const RankNames& names) {
     if (names.plainRanks) return tr("Rank %1").arg(rank);
     if (names.dispatcher && names.isServer(rank)) return tr("Dispatcher");
-    if (names.clientsIn && !names.isServer(rank)) return clientTitle(*names.clientsIn, rank);
+    if (names.clients && names.clientsIn && !names.isServer(rank)) return clientTitle(*names.clientsIn, rank);
     const QString kind = names.isServer(rank) ? tr("Server %1")
                          : names.stages       ? tr("Stage %1")
                          : names.clients      ? tr("Client %1")

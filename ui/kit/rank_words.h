@@ -12,6 +12,7 @@
 namespace rondo {
 struct MemberChanged;
 struct NetworkLink;
+class WorkerNumbers;
 }  // namespace rondo
 
 namespace rondo::ui {
@@ -28,18 +29,23 @@ struct RankNames {
         std::numeric_limits<int>::max();  ///< the ranks after the servers are workers that joined later
     bool stages = false;                  ///< each rank is one stage of a pipeline
     bool clients = false;                 ///< a rank is a client of a federated run
+    int hostedClients = 0;                ///< of a federated run whose ranks are the clients' hosts
     bool dispatcher = false;              ///< the rank after the workers hands requests to them
     bool plainRanks = false;              ///< of a script or trace, whose roles are unknown
     /// The MachineLog of a class's run, which belongs to its store.
     const std::vector<MemberChanged>* machines = nullptr;
-    const RunStore* clientsIn = nullptr;  ///< whose data may name the clients
-    std::optional<double> moment;         ///< in run seconds: name only the machine that had the rank then
+    const WorkerNumbers* numbers = nullptr;  ///< of a run; they belong to its store
+    const RunStore* clientsIn = nullptr;     ///< whose data may name the clients
+    std::optional<double> moment;            ///< in run seconds: name only the machine that had the rank then
 
     /// For a run that doesn't split its model.
     RankNames(int count = 0, bool areStages = false) : workers(count), stages(areStages) {}
     static RankNames of(const MeshShape& mesh);
     static RankNames of(const RunSpec& spec);
     static RankNames of(const RunStore& store);
+    /// For the faults and the picture of a federated run, which are of its clients. These names in other
+    /// runs.
+    RankNames ofClients() const;
     bool isServer(int rank) const { return workers != 0 && rank >= workers && rank - workers < servers; }
     /// The name of the student's machine; empty outside a class.
     QString machineOf(int rank) const;

@@ -1,7 +1,9 @@
 #include "ui/window/main_window.h"
 
 #include <QApplication>
+#include <QCloseEvent>
 #include <QKeyEvent>
+#include <QMessageBox>
 #include <QPushButton>
 #include <QScreen>
 #include <QStatusBar>
@@ -246,8 +248,27 @@ void MainWindow::openFirst(const QString& file, bool play) {
     files_->openFirst(file, play);
 }
 
+namespace {
+
+bool confirmEndOfClassRun(QWidget& window) {
+    QMessageBox box(QMessageBox::Question, MainWindow::tr("Quit Rondo?"),
+                    MainWindow::tr("The class's machines are still training. Quitting stops the run and "
+                                   "disconnects them."),
+                    QMessageBox::NoButton, &window);
+    const QPushButton* quit = box.addButton(MainWindow::tr("Stop and &quit"), QMessageBox::DestructiveRole);
+    box.setDefaultButton(box.addButton(MainWindow::tr("&Keep training"), QMessageBox::RejectRole));
+    box.exec();
+    return box.clickedButton() == quit;
+}
+
+}  // namespace
+
 void MainWindow::closeEvent(QCloseEvent* event) {
-    // Nothing is asked: unsaved settings are kept in the session and come back next time.
+    const bool trainsInClass = controller_.source() == RunController::Source::Live && controller_.busy() &&
+                               controller_.state() != RunController::State::Stopping &&
+                               controller_.store().spec().runOn == RunOn::Lab;
+    if (trainsInClass && !confirmEndOfClassRun(*this)) return event->ignore();
+    // Unsaved settings are kept in the session and come back next time.
     presentation_->end();
     session_.keep("geometry", saveGeometry());
     files_->keep();

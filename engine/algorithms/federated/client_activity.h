@@ -8,7 +8,7 @@
 
 namespace rondo {
 
-/// Turns the tasks of simulated clients into spans and messages. Each client is a rank, and the server is the
+/// Turns the tasks of clients into spans and messages. Each client is a rank, and the server is the
 /// rank after the last client.
 class ClientActivity {
   public:

@@ -36,7 +36,9 @@ void Federated::train(ClientHost& host) const {
     if (usesSecureAggregation(spec_.privacy)) masks.emplace(trainer, server);
     while (host.beginStep()) {
         WorkerMessage message = WorkerMessage::request(trainer.hasOwnData());
+        MeasuredDurations durations;
         for (ServerMessage order;;) {
+            Picoseconds received{0};
             host.synchronise([&](Communicator& comm) {
                 if (message.task < 0) {
                     sendNote(comm, server, kRequest, message);
@@ -46,15 +48,21 @@ void Federated::train(ClientHost& host) const {
                         trainer.answer(kAnswer, terms, masks ? &masks->keysOf(order.client) : nullptr);
                     if (update.maskedNonFinite) message.done.steps = WorkerMessage::kNonFinite;
                     if (terms.secure) message.done.lossSum = 0;  // it would bypass the noise
-                    sendNote(comm, server, kRequest, message);
+                    if (order.withModel == ServerMessage::kModelAndTiming)
+                        sendNote(comm, server, kRequest, TimedAnswer{message, durations});
+                    else
+                        sendNote(comm, server, kRequest, message);
                     send(comm, server, update.messages.front());
                     if (scaffold) send(comm, server, parcelOf(trainer.controlChange(), kControl));
                 }
                 receiveNote(comm, server, kOrder, order);
+                const Picoseconds ordered = host.now();
                 if (order.withModel)
                     receiveInto(comm, server, kModel, std::as_writable_bytes(host.weights().floats()));
                 if (order.task >= 0 && scaffold)
                     receiveInto(comm, server, kControl, std::as_writable_bytes(trainer.serverControl()));
+                received = host.now();
+                durations.download = received - ordered;
                 if (order.task < ServerMessage::kRoundOver) masks->carryOut(MaskOrder{order.task}, comm);
             });
             if (message.task >= 0) trainer.settle(order.refused == 0);
@@ -66,6 +74,7 @@ void Federated::train(ClientHost& host) const {
             if (order.task < 0) continue;
             message.task = order.task;
             message.done = trainer.train(order.client, order.round);
+            durations.training = host.now() - received;
         }
         host.endStep();
     }

@@ -128,12 +128,16 @@ void RoundServer::askRemoteClients(RoundPlan& plan) {
 }
 
 void RoundServer::receiveNext() {
+    const auto within = [](Picoseconds duration, Picoseconds limit) {
+        return std::max(Picoseconds{0}, std::min(duration, limit));
+    };
     server_.await([&](Communicator& comm) {
-        WorkerMessage message;
+        TimedAnswer note;
+        const auto& [message, durations] = note;
         const Rank from = comm.receiveAny(kRequest, [&](Rank, ReceivedBytes bytes) {
-            if (bytes.size() != sizeof message)
+            if (bytes.size() != sizeof(WorkerMessage) && bytes.size() != sizeof note)
                 throw CommError(CommError::Kind::WrongSize, "a worker sent a request of the wrong size");
-            std::copy(bytes.begin(), bytes.end(), std::as_writable_bytes(std::span(&message, 1)).begin());
+            std::copy(bytes.begin(), bytes.end(), std::as_writable_bytes(std::span(&note, 1)).begin());
         });
         training_[from.index()] = kNone;  // it knows by now whether its last answer was accepted
         if (message.task == WorkerMessage::kGoodbye) {
@@ -176,6 +180,11 @@ void RoundServer::receiveNext() {
         answer.diverged = !finite && !broken && !pipeline_.isAttacker(client);
         answer.refused =
             !possible || broken || !finite || (masked_ && masked_->samplesOf(client) != message.done.own);
+        answer.returned = roster_.now();
+        answer.received = answer.begin + within(durations.download, answer.returned - answer.begin);
+        answer.trained = durations.training.count() > 0
+                             ? answer.received + within(durations.training, answer.returned - answer.received)
+                             : answer.returned;
         keep(from, begun, std::move(answer));
     });
 }
@@ -183,7 +192,6 @@ void RoundServer::receiveNext() {
 void RoundServer::keep(Rank worker, Tasks::iterator task, Answer answer) {
     refused_[worker.index()] = answer.refused ? 1 : 0;
     training_[worker.index()] = task->first % kTaskIdsPerRound;
-    answer.returned = roster_.now();
     server_.noteTrained(worker, answer.done.samples);
     answers_.emplace(task->first, std::move(answer));
     begun_.erase(task);
@@ -221,6 +229,7 @@ bool RoundServer::giveNext(Rank worker, std::vector<const ClientTask*>& tasks) {
 void RoundServer::give(Rank worker, const ClientTask& task) {
     begun_[idOf(task)] = {roster_.now(), task.broken};
     ServerMessage order{.task = idOf(task), .client = task.client, .round = task.round, .withModel = 1};
+    if (!inVirtualTime_) order.withModel = ServerMessage::kModelAndTiming;
     order.refused = std::exchange(refused_[worker.index()], 0);
     order.setTerms(terms_);
     server_.answer([&](Communicator& comm) {
@@ -274,6 +283,8 @@ void RoundServer::awaitDelayed(const RoundPlan& plan, const ClientFaults& faults
         const Picoseconds download = std::max<Picoseconds>(told.begin - task.begin, Picoseconds{1});
         const TaskEnds ends =
             faults.endsOf(task.client, task.begin, {download, told.stamp.at - told.begin, {}});
+        // The delay lengthens the training.
+        told.trained = std::max(told.received, told.trained + nanosecondsOf(ends.returned) - told.stamp.at);
         told.stamp.at = nanosecondsOf(ends.returned);
         roster_.awaitTime(ends.returned);
     }
@@ -351,6 +362,8 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     }
     diverged_ = diverged_ || answer.diverged;
     told.begin = nanosecondsOf(answer.begin);
+    told.received = nanosecondsOf(std::max(answer.received, answer.begin));
+    told.trained = nanosecondsOf(std::max(answer.trained, answer.begin));
     told.stamp.at = nanosecondsOf(answer.returned);
     if (answer.refused) {
         told.outcome = ClientReturned::Outcome::Refused;
@@ -452,13 +465,9 @@ void RoundServer::tellReturns(const RoundPlan& plan) {
             told.received = nanosecondsOf(task.received);
             told.trained = nanosecondsOf(task.trained);
             told.stamp.at = nanosecondsOf(task.returned);
-        } else {
-            if (remote_) {
-                told.begin = nanosecondsOf(task.begin);
-                told.stamp.at = nanosecondsOf(task.returned);
-            }
-            told.received = told.begin;
-            told.trained = told.stamp.at;
+        } else if (remote_) {
+            told.begin = told.received = nanosecondsOf(task.begin);
+            told.trained = told.stamp.at = nanosecondsOf(task.returned);
         }
         roster_.tell(told, messages);
     }

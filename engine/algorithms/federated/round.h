@@ -38,10 +38,20 @@ struct WorkerMessage {
         return {kRequestsWork, hasOwnData ? 1 : 0, {.steps = kHasSecureNoise}};
     }
 };
+/// Follows a WorkerMessage in the same note, if the task asked for it.
+struct MeasuredDurations {
+    Picoseconds download{0}, training{0};
+};
+struct TimedAnswer {
+    WorkerMessage message;
+    MeasuredDurations durations;
+};
 struct ServerMessage {
     static constexpr std::int64_t kRoundOver = -1;
     std::int64_t task = kRoundOver;  ///< less: a MaskOrder
     std::int64_t client = 0, round = 0;
+    /// In `withModel`: answer with a TimedAnswer. Older releases take it for 1.
+    static constexpr std::int64_t kModelAndTiming = 2;
     std::int64_t withModel = 0;  ///< the model follows
     // At the end of a round: totals of its clients. A task has its RoundTerms here instead.
     std::int64_t samples = 0, steps = 0;

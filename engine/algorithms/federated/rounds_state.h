@@ -18,7 +18,8 @@ struct ClientAnswer {
     std::vector<float> control;  ///< the change of SCAFFOLD's control variate
     double norm = 0;             ///< of the update; NaN if the device is broken
     std::int64_t bytesUp = 0;
-    Picoseconds begin{0}, returned{0};  ///< measured, for runs in real time
+    /// Measured, for runs in real time. Workers of older releases do not time the download and the training.
+    Picoseconds begin{0}, received{0}, trained{0}, returned{0};
 };
 
 /// Numbers the tasks of a run.

@@ -57,6 +57,7 @@ class ClientTrainer {
 class ClientHost : public virtual Worker {
   public:
     virtual ClientTrainer& trainer() = 0;
+    virtual Picoseconds now() const = 0;
     /// The weights that the next client starts from.
     virtual Values weights() = 0;
     /// Reports the loss over all clients of the round. Call it once before endStep().

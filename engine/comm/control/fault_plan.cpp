@@ -5,17 +5,9 @@
 #include <utility>
 
 #include "engine/base/random.h"
+#include "engine/comm/control/recovery.h"
 
 namespace rondo {
-
-namespace {
-
-/// It is felt for a while, wherever its worker is.
-bool lasts(FaultKind kind) {
-    return kind == FaultKind::Slow || kind == FaultKind::CutLink || kind == FaultKind::DegradeLink;
-}
-
-}  // namespace
 
 FaultPlan::Entry FaultPlan::entryOf(const FaultSpec& fault) {
     Entry entry{fault, {}};
@@ -94,7 +86,7 @@ void FaultPlan::goOn(const std::vector<FaultHappened>& happened, Picoseconds now
                           std::chrono::duration_cast<Picoseconds>(event.stamp.at), true};
         if (planned != entries_.end())
             *planned = entry;
-        else if (lasts(fault.kind) && entry.activeAt(now))
+        else if (lastsAWhile(fault.kind) && entry.activeAt(now))
             entries_.push_back(entry);
     }
     any_ = !entries_.empty();
@@ -147,7 +139,7 @@ std::vector<FaultPlan::Struck> FaultPlan::untold(Picoseconds now) {
     std::vector<Struck> struck;
     const std::lock_guard lock(mutex_);
     for (Entry& entry : entries_) {
-        if (lasts(entry.fault.kind) && !entry.told && entry.begin && *entry.begin <= now) {
+        if (lastsAWhile(entry.fault.kind) && !entry.told && entry.begin && *entry.begin <= now) {
             entry.told = true;
             struck.push_back({entry.fault, *entry.begin});
         }

@@ -13,6 +13,15 @@ inline bool isSlowdown(FaultKind kind) {
     return kind == FaultKind::Slow || kind == FaultKind::DegradeLink;
 }
 
+/// True for a fault that is felt for a while, wherever its worker is in its step.
+inline bool lastsAWhile(FaultKind kind) {
+    return isSlowdown(kind) || kind == FaultKind::CutLink;
+}
+
+/// A fault that outlasts a generation is reported by each one, with the same start. This appends the faults
+/// of a later generation without those repeats.
+void appendNewFaults(std::vector<FaultHappened>& faults, const std::vector<FaultHappened>& later);
+
 /// Appends `fault` to the earlier ones. A recovery that ends slowdowns sets their duration instead.
 void recordFault(std::vector<FaultHappened>& faults, const FaultHappened& fault);
 

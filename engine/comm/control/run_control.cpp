@@ -218,13 +218,34 @@ bool RunControl::waitForCommandUntil(std::uint64_t seen, std::chrono::steady_clo
 }
 
 void RunControl::inject(const FaultSpec& fault) {
-    const std::lock_guard lock(faultMutex_);
-    if (faultListener_) faultListener_(fault);
+    std::unique_lock lock(faultMutex_);
+    if (faultListener_) return faultListener_(fault);
+    waitingFaults_.push_back(fault);
+    lock.unlock();
+    wakeAll();
 }
 
 void RunControl::listenToFaults(std::function<void(const FaultSpec&)> listener) {
     const std::lock_guard lock(faultMutex_);
     faultListener_ = std::move(listener);
+    if (!faultListener_) return;
+    for (const FaultSpec& fault : std::exchange(waitingFaults_, {})) faultListener_(fault);
+}
+
+std::vector<FaultSpec> RunControl::takeFaults() {
+    const std::lock_guard lock(faultMutex_);
+    return std::exchange(waitingFaults_, {});
+}
+
+void RunControl::requestWorker(std::optional<std::int64_t> place) {
+    const std::lock_guard lock(mutex_);
+    workerRequests_.push_back(place);
+    announce();
+}
+
+std::vector<std::optional<std::int64_t>> RunControl::takeWorkerRequests() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(workerRequests_, {});
 }
 
 void RunControl::wakeAll() {

@@ -61,10 +61,15 @@ class RunControl {
     /// Tells `listener` the present state, Paused, Running or Stopping, and then what each command makes of
     /// it, on the commanding thread. Once this returns, the listener before is never called again.
     void listen(std::function<void(RunState)> listener);
-    /// Makes a fault strike now: calls the listener of listenToFaults, on the calling thread.
+    /// Makes a fault strike now: calls the listener of listenToFaults, on the calling thread. Without a
+    /// listener, the fault waits for one, or for takeFaults().
     void inject(const FaultSpec& fault);
     /// Once this returns, the listener before is never called again.
     void listenToFaults(std::function<void(const FaultSpec&)> listener);
+    std::vector<FaultSpec> takeFaults();
+    /// Asks a run on processes or machines to start the lost worker at this place again, or to add a new one.
+    void requestWorker(std::optional<std::int64_t> place);
+    std::vector<std::optional<std::int64_t>> takeWorkerRequests();
 
     // Checkpoints. The code that leads the run calls one of the first two, once, and `stopSaving` before it
     // ends.
@@ -141,6 +146,8 @@ class RunControl {
     bool savingOver_ = false;
     std::mutex faultMutex_;
     std::function<void(const FaultSpec&)> faultListener_;
+    std::vector<FaultSpec> waitingFaults_;
+    std::vector<std::optional<std::int64_t>> workerRequests_;
     std::stop_source stop_;
 };
 

@@ -1,12 +1,10 @@
 #include "engine/comm/control/world_settings.h"
 
+#include "engine/comm/control/recovery.h"
+
 namespace rondo {
 
 namespace {
-
-bool lastsAWhile(FaultKind kind) {
-    return kind == FaultKind::Slow || kind == FaultKind::CutLink || kind == FaultKind::DegradeLink;
-}
 
 /// The rest of a fault that has struck; none: it is over.
 std::optional<FaultSpec> restOf(FaultSpec fault, double now) {
@@ -15,8 +13,7 @@ std::optional<FaultSpec> restOf(FaultSpec fault, double now) {
         if (fault.forSeconds && *fault.atSecond + *fault.forSeconds <= now) return std::nullopt;
         return fault;
     }
-    // Only its worker knows when that step began. A fault with a duration counts as over, since a change of
-    // worlds takes much longer than a step.
+    // Nothing says when that step began, so a fault with a duration counts as over.
     if (fault.forSeconds) return std::nullopt;
     fault.atStep.reset();
     fault.atSecond = now;

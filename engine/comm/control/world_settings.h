@@ -8,6 +8,11 @@
 
 namespace rondo {
 
+/// True if workers can leave and join while such a run trains.
+inline bool workersCanChange(const RunSpec& spec) {
+    return ranksAreProcesses(spec) && traitsOf(spec).trains && !traitsOf(spec).outside;
+}
+
 /// The new rank of each rank in the next world, servers after workers. None: it has no rank there.
 using NextPlaces = std::vector<std::optional<Rank>>;
 

@@ -41,6 +41,15 @@ std::optional<Fork> readFork(const RunBranched& event) {
     return possible ? std::optional(std::move(fork)) : std::nullopt;
 }
 
+/// The numbers in the branch of a fork, which has this many workers.
+WorkerNumbers numbersAfter(const Fork& fork, std::int64_t workers) {
+    std::vector<std::int32_t> survivors;
+    for (std::int64_t rank = 0; rank < std::min<std::int64_t>(fork.parent.workers, WorkerNumbers::kMaxNumber);
+         ++rank)
+        if (std::ranges::count(fork.killed, rank) == 0) survivors.push_back(fork.numberOf(rank));
+    return std::ssize(survivors) == workers ? WorkerNumbers(std::move(survivors)) : WorkerNumbers();
+}
+
 /// A checkpoint without states, which is enough to compare settings.
 Checkpoint checkpointWith(RunSpec spec) {
     Checkpoint checkpoint;
@@ -111,9 +120,21 @@ RunBranched eventOf(const Fork& fork) {
 std::vector<Fork> forksOf(std::span<const RunBranched> events) {
     std::vector<Fork> forks;
     for (const RunBranched& event : events)
-        if (auto fork = readFork(event); fork && fork->step > (forks.empty() ? 0 : forks.back().step))
+        if (auto fork = readFork(event); fork && fork->step > (forks.empty() ? 0 : forks.back().step)) {
+            if (!forks.empty())
+                fork->parentNumbers = numbersAfter(forks.back(), fork->parent.workers).first();
             forks.push_back(*std::move(fork));
+        }
     return forks;
+}
+
+std::int32_t Fork::numberOf(std::int64_t rank) const {
+    return static_cast<std::int32_t>(
+        rank < std::ssize(parentNumbers) ? parentNumbers[static_cast<std::size_t>(rank)] : rank);
+}
+
+WorkerNumbers Lineage::numbers() const {
+    return forks.empty() ? WorkerNumbers() : numbersAfter(forks.back(), spec.workers);
 }
 
 Lineage Lineage::upTo(std::int64_t steps) const {
@@ -191,7 +212,8 @@ Result<RunSpec> branchSettings(const RunSpec& parent, const BranchChoice& choice
 
 std::vector<std::string> changesAt(const Fork& fork, const RunSpec& spec) {
     std::vector<std::string> changes;
-    for (const std::int64_t worker : fork.killed) changes.push_back("kill=" + std::to_string(worker));
+    for (const std::int64_t worker : fork.killed)
+        changes.push_back("kill=" + std::to_string(fork.numberOf(worker)));
     for (SettingChange& change :
          changedSettings(checkpointWith(withoutWorkers(fork.parent, fork.killed)), spec))
         changes.push_back(std::move(change.assignment));

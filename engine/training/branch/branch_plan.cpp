@@ -156,7 +156,8 @@ Result<BranchPlan> planBranch(RunPast past, BranchChoice choice) {
     // Killed clients are faults in the settings.
     if (clientsOf(parent)) choice.killed.clear();
     std::vector<Fork> forks = past.lineage.forks;
-    forks.push_back({choice.step, 0, std::move(parent), past.lineage.begun, std::move(choice.killed)});
+    forks.push_back({choice.step, 0, std::move(parent), past.lineage.begun, std::move(choice.killed),
+                     past.lineage.numbers().first()});
     return BranchPlan{std::move(past), std::move(forks), std::move(spec).value()};
 }
 

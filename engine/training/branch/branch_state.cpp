@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
-#include <map>
+#include <numeric>
 #include <utility>
 
 #include "engine/base/functions.h"
+#include "engine/data/client_split.h"
 #include "engine/training/branch/branch.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"
@@ -21,27 +22,21 @@ void forEachRank(Checkpoint& checkpoint, FunctionRef<void(RankFigures&)> change)
             if (rank) change(*rank);
 }
 
-/// Faults are numbered like the ranks that continue, so those of the worker are dropped.
-void renumberFaults(std::vector<FaultHappened>& faults, Rank worker) {
-    std::erase_if(faults,
-                  [worker](const auto& one) { return one.stamp.rank == worker || one.peer == worker; });
-    for (FaultHappened& fault : faults)
-        for (Rank* end : {&fault.stamp.rank, &fault.peer})
-            if (*end > worker) --end->value;
-}
-
-/// A report adds up the metrics of each rank number, so those of the worker move behind the survivors'.
-void moveBehindSurvivors(WorldFigures& world, Rank worker, Rank last) {
-    if (last.value >= world.workers) return;
-    const auto first = world.ranks.begin();
-    std::rotate(first + worker.value, first + worker.value + 1, first + last.value + 1);
-    for (auto& rank : world.ranks) {
-        if (!rank) continue;
-        std::map<Rank, LinkTraffic> sentTo;
-        for (const auto& [to, traffic] : rank->sentTo)
-            sentTo[to == worker ? last : to > worker && to <= last ? Rank{to.value - 1} : to] = traffic;
-        rank->sentTo = std::move(sentTo);
-    }
+/// The report's faults of the run's first workers, with their ranks instead of their numbers.
+std::vector<FaultHappened> faultsByRank(const Report& report, const WorkerNumbers& numbers) {
+    if (clientsOf(report.spec)) return report.faults;
+    const auto workers = static_cast<int>(report.spec.workers);
+    const int firstServer = static_cast<int>(report.phases.size()) - serversOf(report.spec);
+    const auto translate = [&](Rank& end) {
+        if (end.value == kNone) return true;
+        const bool isServer = end.value >= firstServer;
+        end.value = isServer ? end.value - firstServer + workers : numbers.indexOf(end.value);
+        return isServer || (end.value != kNone && end.value < workers);
+    };
+    std::vector<FaultHappened> faults;
+    for (FaultHappened fault : report.faults)
+        if (translate(fault.stamp.rank) && translate(fault.peer)) faults.push_back(fault);
+    return faults;
 }
 
 /// A client that is lost stays lost.
@@ -84,28 +79,42 @@ void removeWorkers(Checkpoint& checkpoint, std::vector<std::int64_t> killed) {
     checkpoint.replay.reset();  // the survivors restart with nothing in flight
     checkpoint.moment.reset();
     checkpoint.spec = withoutWorkers(std::move(checkpoint.spec), killed);
+    const WorkerNumbers before(std::exchange(checkpoint.progress.numbers, {}));
+    for (std::int32_t rank = 0; rank < checkpoint.states.workers; ++rank)
+        if (std::ranges::count(killed, rank) == 0)
+            checkpoint.progress.numbers.push_back(before.numberOf(rank));
     std::ranges::sort(killed, std::greater());
-    for (const std::int64_t number : killed) {
-        const Rank worker{static_cast<std::int32_t>(number)}, last{--checkpoint.states.workers};
-        checkpoint.states.own.erase(checkpoint.states.own.begin() + number);
-        forEachRank(checkpoint, [worker](RankFigures& rank) { renumberFaults(rank.faults, worker); });
-        for (WorldFigures& world : checkpoint.progress.worlds) moveBehindSurvivors(world, worker, last);
-    }
+    for (const std::int64_t rank : killed) checkpoint.states.own.erase(checkpoint.states.own.begin() + rank);
+    checkpoint.states.workers -= static_cast<int>(killed.size());
     // Compressed gossip remembers what it has exchanged with each neighbour.
     if (!traitsOf(checkpoint.spec).replicasAgree) dropCompressionState(checkpoint.states);
+}
+
+DataPlace placeForWorkers(DataPlace place, const RunSpec& before, const RunSpec& now, const Samples& train) {
+    if (!workersOwnSamples(before) || place.used == 0) return place;
+    const auto epochSamples = [&train](const RunSpec& spec) {
+        const ClientSplit split = splitAmongWorkers(spec, train);
+        return std::accumulate(split.amounts().begin(), split.amounts().end(), std::int64_t{0});
+    };
+    place.used = place.used * epochSamples(now) / epochSamples(before);
+    return place;
 }
 
 void endDroppedFaults(Checkpoint& checkpoint, const RunSpec& next) {
     if (const ClientsSpec* clients = clientsOf(checkpoint.spec))
         return endDroppedClientFaults(checkpoint.states.own.back(), clients->clients, next);
     const Nanoseconds now = nanosecondsOf(stepTimes(checkpoint.progress).ended);
-    forEachRank(checkpoint, [&](RankFigures& rank) {
-        for (FaultHappened& fault : rank.faults) {
-            const auto plans = [&fault](const FaultSpec& one) { return isPlanOf(one, fault); };
-            if (std::ranges::none_of(next.faults, plans))
-                fault.seconds = std::min(fault.seconds, std::max(0.0, secondsOf(now - fault.stamp.at)));
+    const auto endUnlessPlanned = [&](const WorldFigures& world, FaultHappened& fault) {
+        const auto ranked = withRanksOf(checkpoint, world, fault);
+        const auto plans = [&ranked](const FaultSpec& one) { return ranked && isPlanOf(one, *ranked); };
+        if (std::ranges::none_of(next.faults, plans))
+            fault.seconds = std::min(fault.seconds, std::max(0.0, secondsOf(now - fault.stamp.at)));
+    };
+    for (WorldFigures& world : checkpoint.progress.worlds)
+        for (auto& rank : world.ranks) {
+            if (!rank) continue;
+            for (FaultHappened& fault : rank->faults) endUnlessPlanned(world, fault);
         }
-    });
 }
 
 void delayClock(Checkpoint& checkpoint, Picoseconds delay) {
@@ -122,16 +131,23 @@ void delayClock(Checkpoint& checkpoint, Picoseconds delay) {
 }
 
 Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Prediction& prediction) {
-    const int servers = serversOf(report.spec);
+    const int servers = serversOf(report.spec), workers = static_cast<int>(report.spec.workers);
+    const WorkerNumbers numbers = numbersToResume(start, workers);
     WorldsMeasured worlds(servers);
-    for (const WorldFigures& world : start.progress.worlds) worlds.add(world.ranks);
+    for (const WorldFigures& world : start.progress.worlds) worlds.add(world.ranks, world.numbers);
     const FiguresOfRanks before = worlds.together();
     const StepTimes times = stepTimes(start.progress);
     MeasuredInterval since{.begin = secondsOf(times.ended),
                            .seconds = report.seconds - secondsOf(times.ended - times.began),
                            .steps = report.steps - start.stepsDone,
-                           .faults = report.faults,
+                           .faults = faultsByRank(report, numbers),
                            .coreWait = report.coreWait};
+    const auto killsSince = [&since](const FaultHappened& fault) {
+        return fault.kind == FaultKind::Kill && secondsOf(fault.stamp.at) >= since.begin;
+    };
+    if (ranksAreProcesses(report.spec) && !clientsOf(report.spec) &&
+        std::ranges::any_of(since.faults, killsSince))
+        return diagnose(report, prediction);
     // In both lists the servers follow the workers of the largest world.
     const auto addRank = [&](std::ptrdiff_t now, std::ptrdiff_t then) {
         double& computing = since.computing.emplace_back();
@@ -143,11 +159,15 @@ Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Pr
             if (computesIn(phase))
                 computing += seconds - (earlier ? earlier->phaseSeconds[static_cast<std::size_t>(phase)] : 0);
     };
-    for (int worker = 0; worker < report.spec.workers; ++worker)
-        addRank(worker, worker < worlds.workers() ? worker : -1);
+    for (int rank = 0; rank < workers; ++rank) {
+        const int number = numbers.numberOf(rank);
+        addRank(number, number < worlds.workers() ? number : -1);
+    }
     for (int left = servers; left > 0; --left)
         addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
-    return diagnose(report.spec, prediction, since);
+    Bottleneck found = diagnose(report.spec, prediction, since);
+    if (found.rank && found.kind != BottleneckKind::Server) found.rank = numbers.numberOf(*found.rank);
+    return found;
 }
 
 }  // namespace rondo

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "engine/data/dataset.h"
 #include "engine/training/checkpoint/checkpoint.h"
 
 namespace rondo {
@@ -13,9 +14,10 @@ namespace rondo {
 FaultSpec planOf(const FaultHappened& event);
 bool isPlanOf(const FaultSpec& fault, const FaultHappened& event);
 
-/// Removes the states of these workers, and renumbers the survivors in the states, settings and metrics.
-/// Where workers have samples of their own, the caller must also move the place in the data.
+/// Removes the states and settings of the workers with these ranks. The survivors keep their numbers.
 void removeWorkers(Checkpoint& checkpoint, std::vector<std::int64_t> killed);
+/// Where workers have samples of their own, other workers continue at the same fraction of their epoch.
+DataPlace placeForWorkers(DataPlace place, const RunSpec& before, const RunSpec& now, const Samples& train);
 
 /// Ends the faults that are still in effect but that `next` no longer has.
 void endDroppedFaults(Checkpoint& checkpoint, const RunSpec& next);

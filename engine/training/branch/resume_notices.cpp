@@ -73,7 +73,7 @@ void addLostWorkers(const RunSpec& spec, std::int64_t lost, Notices& notices) {
 void addEndedFaults(const Checkpoint& checkpoint, const RunSpec& spec, Notices& notices) {
     if (!ranksAreProcesses(spec) || traitsOf(spec).hasClients()) return;
     const double now = secondsOf(stepTimes(checkpoint.progress).ended);
-    const auto ended = std::ranges::count_if(faultsOf(checkpoint.progress), [&](const FaultHappened& fault) {
+    const auto ended = std::ranges::count_if(faultsOf(checkpoint), [&](const FaultHappened& fault) {
         const auto plans = [&](const FaultSpec& planned) { return isPlanOf(planned, fault); };
         return fault.kind != FaultKind::Kill && secondsOf(fault.stamp.at) + fault.seconds > now &&
                std::ranges::none_of(spec.faults, plans);

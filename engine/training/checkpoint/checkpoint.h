@@ -21,7 +21,7 @@ namespace rondo {
 struct WorldFigures {
     int workers = 0;  ///< the first ranks; the others are servers
     FiguresOfRanks ranks;
-    std::vector<std::int32_t> numbers = {};  ///< as in WorldsMeasured::add(); not stored
+    std::vector<std::int32_t> numbers = {};  ///< as in WorldsMeasured::add()
 };
 
 /// What a resumed run needs from before the checkpoint for its report.
@@ -34,6 +34,8 @@ struct RunProgress {
     std::int64_t bubbleSteps = 0;
     std::vector<WorldFigures> worlds;     ///< in order
     std::string epsilonVoidBecause = {};  ///< see privacy_guarantee.h
+    /// The numbers of the workers that have the checkpoint's states; empty if each is its rank.
+    std::vector<std::int32_t> numbers = {};
 };
 
 /// The state of a run between two steps, complete enough to continue with the same results. If steps overlap

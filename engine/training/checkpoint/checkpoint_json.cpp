@@ -9,6 +9,7 @@
 
 #include "engine/base/json/json_fields.h"
 #include "engine/data/batch_plan.h"
+#include "engine/results/worker_numbers.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -162,13 +163,14 @@ struct CheckpointFormat : PlainJson {
         newer(io, "epsilon", epsilon);
     }
     static void fields(auto& io, MaybeConst<WorldFigures> auto& world) {
-        auto& [workers, ranks, numbers] = world;  // a resumed run renumbers its workers
+        auto& [workers, ranks, numbers] = world;
         io("workers", workers);
         io("ranks", ranks);
+        newer(io, "numbers", numbers);
     }
     static void fields(auto& io, MaybeConst<RunProgress> auto& progress) {
         auto& [history, payloadBytes, samples, seconds, wallSeconds, bubbleSum, bubbleSteps, worlds,
-               epsilonVoidBecause] = progress;
+               epsilonVoidBecause, numbers] = progress;
         io("history", history);
         io("payload_bytes", payloadBytes);
         io("samples", samples);
@@ -178,6 +180,7 @@ struct CheckpointFormat : PlainJson {
         io("bubble_steps", bubbleSteps);
         io("worlds", worlds);
         newer(io, "epsilon_void_because", epsilonVoidBecause);
+        newer(io, "numbers", numbers);
     }
     static void fields(auto& io, MaybeConst<DataPlace> auto& place) {
         auto& [epoch, used] = place;
@@ -249,8 +252,14 @@ double sumOfCounts(const RankFigures& figures) {
     return sum;
 }
 
+void checkNumbers(const std::vector<std::int32_t>& numbers, int workers, const std::string& where) {
+    require(numbers.empty() || (std::ssize(numbers) == workers && WorkerNumbers::areValid(numbers)),
+            where + ".numbers", "expected a different number for each worker");
+}
+
 /// A report must not index ranks that don't exist, and its sums must not overflow.
-void checkProgress(const RunProgress& progress) {
+void checkProgress(const RunProgress& progress, int workers) {
+    checkNumbers(progress.numbers, workers, "books");
     double sum = static_cast<double>(progress.payloadBytes) + static_cast<double>(progress.samples);
     for (std::size_t i = 0; i < progress.worlds.size(); ++i) {
         const WorldFigures& world = progress.worlds[i];
@@ -258,6 +267,7 @@ void checkProgress(const RunProgress& progress) {
         const auto ranks = static_cast<std::int64_t>(world.ranks.size());
         require(world.workers >= 0 && world.workers <= ranks, where + ".workers",
                 std::to_string(world.workers) + ", expected at most " + std::to_string(ranks));
+        checkNumbers(world.numbers, world.workers, where);
         for (const auto& figures : world.ranks) {
             if (!figures) continue;
             sum += sumOfCounts(*figures);
@@ -283,7 +293,7 @@ void readState(const json::object& all, const std::string& prefix, Checkpoint& c
     if (!problems.empty()) throw BadInput(problems.front());
     require(std::in_range<std::int32_t>(checkpoint.place.epoch), prefix + "place.epoch",
             "too large for any run");
-    checkProgress(checkpoint.progress);
+    checkProgress(checkpoint.progress, checkpoint.states.workers);
 }
 
 void checkReplay(const ReplayPoint& point, const Checkpoint& checkpoint) {

@@ -112,7 +112,7 @@ std::string whyEpsilonIsVoid(const Checkpoint& checkpoint) {
     if (checkpoint.stepsDone == 0) return {};
     const RunProgress& progress = checkpoint.progress;
     if (!progress.epsilonVoidBecause.empty()) return progress.epsilonVoidBecause;
-    return whyEpsilonIsVoid(checkpoint.spec, checkpoint.schema.value_or(DataSchema()), faultsOf(progress));
+    return whyEpsilonIsVoid(checkpoint.spec, checkpoint.schema.value_or(DataSchema()), faultsOf(checkpoint));
 }
 
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint) {

@@ -82,7 +82,8 @@ class FederatedFields {
     }
     /// Masked updates are never in flight, and measured times mean nothing in another run.
     void fields(In<Io, ClientAnswer>& answer) {
-        auto& [done, refused, diverged, update, control, norm, bytesUp, begin, returned] = answer;
+        auto& [done, refused, diverged, update, control, norm, bytesUp, begin, received, trained, returned] =
+            answer;
         auto& [samples, steps, lossSum, own] = done;
         (*this)(samples, steps, lossSum, own, refused, diverged, update.values, control, norm, bytesUp);
     }

@@ -15,6 +15,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
+#include "engine/comm/control/recovery.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/same_data.h"
@@ -265,16 +266,17 @@ bool keepsCompressionState(const RunSpec& before, const RunSpec& now) {
                : method.copiesKept == methodOf(before.compression).copiesKept;
 }
 
-void dropCompressionState(RankStates& states) {
-    const auto drop = [](RankState& state) {
-        const auto ofCompression = [](const auto& entry) {
-            return entry.first.find("compression.") != std::string::npos;
-        };
-        std::erase_if(state.floats, ofCompression);
-        std::erase_if(state.counts, ofCompression);
+void dropCompressionState(RankState& state) {
+    const auto ofCompression = [](const auto& entry) {
+        return entry.first.find("compression.") != std::string::npos;
     };
-    drop(states.common);
-    std::ranges::for_each(states.own, drop);
+    std::erase_if(state.floats, ofCompression);
+    std::erase_if(state.counts, ofCompression);
+}
+
+void dropCompressionState(RankStates& states) {
+    dropCompressionState(states.common);
+    for (RankState& state : states.own) dropCompressionState(state);
 }
 
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec, const ModelPlan& model) {
@@ -340,11 +342,37 @@ bool hasFinished(const Checkpoint& checkpoint) {
     return (planned && *planned <= checkpoint.stepsDone) || !metStopCondition(checkpoint, spec).empty();
 }
 
-std::vector<FaultHappened> faultsOf(const RunProgress& progress) {
+WorkerNumbers numbersToResume(const Checkpoint& checkpoint, int workers) {
+    const bool keeps = checkpoint.states.workers == workers && !clientsOf(checkpoint.spec);
+    return keeps ? WorkerNumbers(checkpoint.progress.numbers) : WorkerNumbers();
+}
+
+std::optional<FaultHappened> withRanksOf(const Checkpoint& checkpoint, const WorldFigures& world,
+                                         FaultHappened fault) {
+    if (clientsOf(checkpoint.spec)) return fault;
+    const int workers = checkpoint.states.workers;
+    const WorkerNumbers before(world.numbers), now(checkpoint.progress.numbers);
+    for (Rank* end : {&fault.stamp.rank, &fault.peer}) {
+        if (end->value == kNone) continue;
+        const bool isServer = end->value >= world.workers;
+        end->value =
+            isServer ? end->value - world.workers + workers : now.indexOf(before.numberOf(end->value));
+        if (!isServer && (end->value == kNone || end->value >= workers)) return std::nullopt;
+    }
+    return fault;
+}
+
+std::vector<FaultHappened> faultsOf(const Checkpoint& checkpoint) {
     std::vector<FaultHappened> all;
-    for (const WorldFigures& world : progress.worlds)
-        for (const auto& rank : world.ranks)
-            if (rank) all.insert(all.end(), rank->faults.begin(), rank->faults.end());
+    for (const WorldFigures& world : checkpoint.progress.worlds) {
+        std::vector<FaultHappened> own;
+        for (const auto& rank : world.ranks) {
+            if (!rank) continue;
+            for (const FaultHappened& fault : rank->faults)
+                if (const auto kept = withRanksOf(checkpoint, world, fault)) own.push_back(*kept);
+        }
+        appendNewFaults(all, own);
+    }
     return all;
 }
 

@@ -7,6 +7,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/model/model_plan.h"
+#include "engine/results/worker_numbers.h"
 #include "engine/training/checkpoint/checkpoint.h"
 
 namespace rondo {
@@ -43,6 +44,7 @@ const Checkpoint& startOf(const Checkpoint& checkpoint, const RunSpec& spec);
 /// False if a run with the settings `now` must begin its compression afresh, without the error feedback and
 /// other state that a run with `before` has left.
 bool keepsCompressionState(const RunSpec& before, const RunSpec& now);
+void dropCompressionState(RankState& state);
 void dropCompressionState(RankStates& states);
 
 /// Says how the data differs from the data that the checkpoint was trained on; empty if it is the same.
@@ -62,8 +64,15 @@ std::string metStopCondition(const Checkpoint& checkpoint, const RunSpec& spec);
 /// True if the checkpoint's run had met one of its own stop conditions.
 bool hasFinished(const Checkpoint& checkpoint);
 
-/// Faults that struck before the checkpoint.
-std::vector<FaultHappened> faultsOf(const RunProgress& progress);
+/// The workers keep their numbers, unless the run resumes with more or fewer of them.
+WorkerNumbers numbersToResume(const Checkpoint& checkpoint, int workers);
+
+/// A fault of one of the checkpoint's generations, with the ranks that its states have. None if its worker or
+/// peer has left since.
+std::optional<FaultHappened> withRanksOf(const Checkpoint& checkpoint, const WorldFigures& world,
+                                         FaultHappened fault);
+/// All such faults that struck before the checkpoint.
+std::vector<FaultHappened> faultsOf(const Checkpoint& checkpoint);
 
 /// Whether a world of so many ranks continues the checkpoint's last world, each rank in its place.
 bool continuesWorld(const Checkpoint& checkpoint, int workers, int servers);

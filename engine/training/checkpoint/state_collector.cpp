@@ -86,7 +86,8 @@ Checkpoint StateCollector::wholeOf(Gathering& gathering) const {
     checkpoint.stepsDone = gathering.save.border.value;
     checkpoint.states = gathering.states.take();
     if (workersWait_) pullServerWeights(checkpoint.states, checkpoint.stepsDone);
-    checkpoint.progress.worlds.push_back({workers_, std::move(gathering.figures)});
+    checkpoint.progress.worlds.push_back(
+        {workers_, std::move(gathering.figures), checkpoint.progress.numbers});
     const StepTimes times = stepTimes(checkpoint.progress);
     checkpoint.progress.seconds = secondsOf(times.ended - times.began);
     return checkpoint;

@@ -5,7 +5,6 @@
 #include <cmath>
 #include <map>
 #include <mutex>
-#include <numeric>
 #include <stop_token>
 #include <utility>
 
@@ -209,22 +208,16 @@ DataSource readingOnce(DataSource source, bool pooledRows) {
     };
 }
 
-/// Where workers have samples of their own, the survivors continue at the same fraction of a shorter epoch.
 void killWorkers(Checkpoint& state, const std::vector<std::int64_t>& killed, const DataSource& source) {
-    const auto epochSamples = [&]() -> std::int64_t {
-        if (killed.empty() || !workersOwnSamples(state.spec)) return 1;
-        const ClientSplit split = splitAmongWorkers(state.spec, source(state.spec, {})->train);
-        const auto& amounts = split.amounts();
-        return std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
-    };
-    const std::int64_t before = epochSamples();
+    const RunSpec before = state.spec;
     removeWorkers(state, killed);
-    state.place.used = state.place.used * epochSamples() / before;
+    if (!killed.empty() && workersOwnSamples(before))
+        state.place = placeForWorkers(state.place, before, state.spec, source(before, {})->train);
 }
 
 std::vector<Event> eventsBeforeBranch(std::vector<Event> events, const std::vector<Fork>& forks,
                                       const Checkpoint& state) {
-    const std::vector<FaultHappened> faults = faultsOf(state.progress);
+    const std::vector<FaultHappened> faults = faultsOf(state);
     events.insert(events.end(), faults.begin(), faults.end());
     events.reserve(events.size() + forks.size());
     for (const Fork& fork : forks) events.emplace_back(eventOf(fork));

@@ -110,7 +110,7 @@ void ClassWatch::beginWorld(const WorldStart& start) {
     steps_.add({firstStep_, secondsOf(run_.clock.now()), run_.pool.now()});
     dueStep_ = firstStep_ + 2;
     due_ = steadyNow() + std::chrono::seconds(1);
-    isWholeRun_ = start.generation == 0 && firstStep_ == 0;
+    isWholeRun_ = start.generation == 0 && firstStep_ == 0 && start.spec.workers == run_.spec.workers;
     publish({snapshot().evidence.measured, prediction_});
 }
 

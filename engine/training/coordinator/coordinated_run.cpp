@@ -1,11 +1,15 @@
 #include "engine/training/coordinator/coordinated_run.h"
 
+#include <numeric>
+
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/text.h"
-#include "engine/comm/control/world_settings.h"
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/validate.h"
+#include "engine/training/branch/branch.h"
+#include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/sharded_state.h"
@@ -13,7 +17,6 @@
 #include "engine/training/coordinator/class_watch.h"
 #include "engine/training/coordinator/training_frame.h"
 #include "engine/training/coordinator/world.h"
-#include "engine/training/messages/control_commands.h"
 #include "engine/training/ranks/shared_run.h"
 
 namespace rondo {
@@ -24,10 +27,24 @@ namespace {
 bool workersHoldState(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     if (traits.hasClients()) return clientsRemember(spec);
-    const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
-    const bool hasOptimizerState = traits.servers == 0 && (!sgd || sgd->momentum > 0);
-    return hasOptimizerState || !traits.replicasAgree || !traits.flushes ||
+    return (traits.servers == 0 && hasOptimizerState(spec)) || !traits.replicasAgree || !traits.flushes ||
            !std::holds_alternative<NoCompression>(spec.compression);
+}
+
+/// The generations that a report counts after a rollback: those of the checkpoint, and the faults of all
+/// later ones. The other figures of the lost steps are forgotten; only the time they took still counts.
+std::vector<WorldFigures> afterRollback(std::vector<WorldFigures> worlds, const RunProgress& saved) {
+    std::vector<WorldFigures> kept = saved.worlds;
+    // The checkpoint's last generation went on after it.
+    for (std::size_t i = std::max<std::size_t>(kept.size(), 1) - 1; i < worlds.size(); ++i) {
+        for (auto& rank : worlds[i].ranks) {
+            if (!rank) continue;
+            std::vector<FaultHappened> faults = std::move(rank->faults);
+            rank.emplace().faults = std::move(faults);
+        }
+        kept.push_back(std::move(worlds[i]));
+    }
+    return kept;
 }
 
 class CoordinatedRun final : public TrainingFrame {
@@ -40,7 +57,10 @@ class CoordinatedRun final : public TrainingFrame {
     Nanoseconds now() const override { return clock_ ? nanosecondsOf(clock_->now()) : Nanoseconds{0}; }
     void runToEnd(std::int64_t plannedSteps) override;
 
+    /// Waits for missing workers if the run needs them, or has none.
+    std::vector<MemberId> gatherWorkers();
     WorldStart firstWorld();
+    void startWithFewer(WorldStart& start);
     void goOnFrom(const Checkpoint& checkpoint, WorldStart& start) const;
     /// Throws BadInput if a rank can't restore its state.
     void requireStates(const Checkpoint& checkpoint) const;
@@ -50,17 +70,18 @@ class CoordinatedRun final : public TrainingFrame {
     void tellPreparing(std::string what);
     /// Starts the ranks, and tells the others.
     std::unique_ptr<World> beginWorld(RunContext& worlds, WorldStart& start);
-    /// Fills in WorldStart::numbers, unless they are given. A member that has trained before keeps its
-    /// number.
-    void numberWorkers(WorldStart& start);
     std::vector<float> resumedWeights() const;
     void carryOut(RunContext& worlds);
     /// Sends the reason to members without a rank in this world.
     void notifyOthers(const WorldStart& start) const;
-    /// After a part of the model was lost: begins a world at the latest checkpoint. Throws CommError if that
-    /// is impossible.
-    void goBack(RunContext& worlds);
-    std::shared_ptr<const Checkpoint> latestCheckpoint(const std::string& lost) const;
+    /// Ends the world, and begins the next one.
+    void regroup(RunContext& worlds);
+    /// Null if there is none. Throws BadInput if it is unusable.
+    std::shared_ptr<const Checkpoint> latestCheckpoint() const;
+    /// The same after a part of the model was lost, with a notice instead of an exception.
+    std::shared_ptr<const Checkpoint> checkpointForRollback();
+    /// Throws CommError if the run has gone back to this step too often.
+    void countRollback(Step first, const std::string& why);
 
     /// After a failure that has left no worker: writes the rule's checkpoint from what the host has.
     void saveWithoutWorkers();
@@ -70,39 +91,74 @@ class CoordinatedRun final : public TrainingFrame {
     WorkerPool& pool_;
     WorkerInbox& inbox_;
     std::vector<MemberId> serverMembers_;
-    std::vector<MemberId> numbered_;  ///< by worker number: the member that has had it last
+    std::optional<WorkerRoster> roster_;
+    std::optional<Checkpoint> reduced_;  ///< the resumed checkpoint without the workers that did not join
     std::optional<CoordinatorClock> clock_;
     std::optional<ClassWatch> class_;
-    std::unique_ptr<World> world_;               ///< the present one
-    static constexpr MemberId kGone = 1u << 30;  ///< first id for members that left before the run began
-    static constexpr MemberId kNoMember = kGone - 1;
+    std::unique_ptr<World> world_;  ///< the present one
     static constexpr int kMostTimesBack = 3;
-    std::int64_t wentBackTo_ = -1;  ///< steps done at the checkpoint used last
+    std::int64_t wentBackTo_ = -1;  ///< steps done after the last rollback
     int timesBack_ = 0;
 };
 
-WorldStart CoordinatedRun::firstWorld() {
+std::vector<MemberId> CoordinatedRun::gatherWorkers() {
     // Drops messages about earlier runs.
     while (inbox_.take(std::chrono::milliseconds(0))) {
     }
-    const Nanoseconds due = steadyNow() + pool_.returnTimeout();
-    while ((!pool_.downloading().empty() || steadyNow() < due) && pool_.workers().empty() &&
+    const std::ptrdiff_t needed = needsEveryWorker(spec_, pool_) ? ranks_ : 1;
+    Nanoseconds due = steadyNow() + pool_.returnTimeout();
+    for (auto present = std::ssize(pool_.workers()); needed > 1 && present < needed; ++present)
+        due = steadyNow() + pool_.startMember({});
+    const auto missing = [&] { return needed - std::ssize(pool_.workers()); };
+    if (const auto count = missing(); count > 0 && steadyNow() < due)
+        noticeFromOutside(Notice::Kind::Information,
+                          "The run waits for " + counted(count, "more worker") + '.');
+    while ((!pool_.downloading().empty() || steadyNow() < due) && missing() > 0 &&
            !control_.stopToken().stop_requested())
         inbox_.take(std::chrono::milliseconds(200));
+    std::vector<MemberId> workers = pool_.workers();
+    if (workers.empty()) throw std::runtime_error("all workers have disconnected");
+    if (std::ssize(workers) < needed && control_.stopToken().stop_requested()) throw DataCancelled{};
+    if (std::ssize(workers) < needed)
+        throw std::runtime_error("this strategy needs all " + counted(ranks_, "worker") + ", but only " +
+                                 std::to_string(workers.size()) + " joined; start more, or lower `workers`");
+    workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
+    return workers;
+}
+
+WorldStart CoordinatedRun::firstWorld() {
     WorldStart start;
-    start.workers = pool_.workers();
-    if (start.workers.empty()) throw std::runtime_error("all workers have disconnected");
-    // Members that left a moment ago count as lost after the beginning: the others continue, if they can.
-    for (MemberId gone = kGone; static_cast<int>(start.workers.size()) < ranks_; ++gone) {
-        start.workers.push_back(gone);
-        inbox_.post({gone, MemberLost{"it left before the run started", MemberLost::How::Removed}});
-    }
-    start.workers.resize(static_cast<std::size_t>(ranks_));
+    start.workers = gatherWorkers();
     start.servers = serverMembers_;
-    start.spec = spec_;
     if (fromFile() && !resumed_) start.state = stateOfInitial(initialWeights_);
-    if (resumed_) goOnFrom(*resumed_, start);
+    if (resumed_) {
+        goOnFrom(*resumed_, start);
+        roster_->resume(faultsOf(*resumed_), start.first, secondsOf(stepTimes(resumed_->progress).ended));
+    }
+    start.spec = roster_->settingsFor(start.workers);
+    if (std::ssize(start.workers) < ranks_) startWithFewer(start);
+    start.numbers = roster_->seat(start.workers, start.first, 0);
     return start;
+}
+
+/// The last places stay empty until further members join.
+void CoordinatedRun::startWithFewer(WorldStart& start) {
+    start.why =
+        "only " + std::to_string(start.workers.size()) + " of " + counted(ranks_, "worker") + " joined";
+    std::vector<std::int64_t> absent;
+    for (;; start.workers.pop_back()) {
+        absent.resize(static_cast<std::size_t>(ranks_) - start.workers.size());
+        std::iota(absent.begin(), absent.end(), std::ssize(start.workers));
+        start.spec = roster_->settingsFor(start.workers);
+        start.spec.missingParts = withoutWorkers(spec_, absent).missingParts;
+        if (start.workers.size() == 1 || validate(start.spec).empty()) break;
+    }
+    start.warnings.push_back(describeResizing(spec_, start.spec, start.first, start.why));
+    start.place = placeForWorkers(start.place, spec_, start.spec, data_->train);
+    if (!resumed_ || resumeProblems(*resumed_, start.spec).empty()) return;
+    reduced_ = *resumed_;
+    removeWorkers(*reduced_, absent);
+    start.resumed = &*reduced_;
 }
 
 void CoordinatedRun::goOnFrom(const Checkpoint& checkpoint, WorldStart& start) const {
@@ -113,11 +169,6 @@ void CoordinatedRun::goOnFrom(const Checkpoint& checkpoint, WorldStart& start) c
     start.before = totalsBefore(checkpoint);
     if (times.ended.count() > 0) start.runBegan = nanosecondsOf(times.began);
     start.resumed = &checkpoint;
-    // All ranks keep their places; faults that have struck are removed.
-    NextPlaces places(static_cast<std::size_t>(ranks_ + servers_));
-    for (std::size_t rank = 0; rank < places.size(); ++rank)
-        places[rank] = Rank{static_cast<std::int32_t>(rank)};
-    start.spec = settingsOfNextWorld(spec_, places, ranks_, start.first, secondsOf(times.ended));
 }
 
 void CoordinatedRun::requireStates(const Checkpoint& checkpoint) const {
@@ -165,24 +216,8 @@ void CoordinatedRun::probeLinks() {
         noticeFromOutside(Notice::Kind::Information, std::move(why));
 }
 
-void CoordinatedRun::numberWorkers(WorldStart& start) {
-    for (std::size_t rank = start.numbers.size(); rank < start.workers.size(); ++rank) {
-        // A pipeline's workers are known by their stages.
-        const auto number = traits_.shardsModel()
-                                ? static_cast<std::ptrdiff_t>(rank)
-                                : std::ranges::find(numbered_, start.workers[rank]) - numbered_.begin();
-        if (number == std::ssize(numbered_)) numbered_.push_back(start.workers[rank]);
-        start.numbers.push_back(static_cast<std::int32_t>(number));
-    }
-    for (std::size_t rank = 0; rank < start.workers.size(); ++rank) {
-        std::ranges::replace(numbered_, start.workers[rank], kNoMember);
-        numbered_[static_cast<std::size_t>(start.numbers[rank])] = start.workers[rank];
-    }
-}
-
 std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, WorldStart& start) {
     if (world_) class_->endWorld(world_->figures());
-    numberWorkers(start);
     auto world = std::make_unique<World>(worlds, start);
     notifyOthers(start);
     class_->beginWorld(start);
@@ -198,21 +233,13 @@ void CoordinatedRun::runToEnd(std::int64_t) {
                    slowMotionOf(spec_));
     beginTraining(*clock_);
     if (resumed_) requireStates(*resumed_);
-    InjectedFaults injected;
     const ScopeExit stopListening([this] {
         control_.stopSaving();
         control_.wakeOnCommand({});
-        control_.listenToFaults({});
     });
     control_.wakeOnCommand([this] { inbox_.wake(); });
     serverMembers_ = pool_.servers(servers_);
-    control_.listenToFaults([&](const FaultSpec& fault) {
-        if (traits_.hasClients())
-            return pool_.order(serverMembers_.front(), ApplyFault{toLine(InjectFault{fault})});
-        injected.add(fault, secondsOf(clock_->now()));
-        for (const MemberId member : pool_.workers())
-            pool_.order(member, ApplyFault{toLine(InjectFault{fault})});
-    });
+    roster_.emplace(spec_, numbers_, serverMembers_);
     if (overlapsServerSteps(spec_)) control_.holdForSaves();
     beginSaving([this](Rank rank, const Save& save) { world_->requestState(rank, save); });
     RunContext shared{spec_,
@@ -228,7 +255,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
                       *bubbles_,
                       *orders_,
                       sequence_,
-                      injected,
+                      *roster_,
                       run_,
                       dataSha256,
                       initialWeights_,
@@ -268,7 +295,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     classBottleneck_ = ofClass.bottleneck;
     classStepRatio_ = ofClass.stepRatio;
     // The run's time includes the recovery, which must not be taken for a computer that cannot keep up.
-    if (spec_.cluster.paced && world_->generation() > 0)
+    if (spec_.cluster.paced && (world_->generation() > 0 || world_->numberedFigures().workers != ranks_))
         prediction_.seconds = prediction_.stepSeconds = std::nullopt;
     if (!failure) {
         World::Weights weights = world_->takeWeights();
@@ -290,7 +317,7 @@ void CoordinatedRun::keepLastModel(RunContext& shared) {
     LatestWeights& latest = shared.latest;
     if (files_ && !files_->latest().empty() && !spec_.weights.modelled) {
         try {
-            const auto checkpoint = latestCheckpoint({});
+            const auto checkpoint = latestCheckpoint();
             if (checkpoint->stepsDone > latest.totals.steps)
                 latest = {modelOf(*checkpoint, result_.model.input).weights, totalsBefore(*checkpoint)};
         } catch (const std::exception&) {
@@ -316,68 +343,64 @@ void CoordinatedRun::carryOut(RunContext& shared) {
     shared.spares = pool_.workers();
     std::erase_if(shared.spares,
                   [&](MemberId member) { return std::ranges::count(first.workers, member) > 0; });
-    const auto hasCheckpoint = [this] { return resumed_ || (files_ && !files_->latest().empty()); };
-    const auto meanwhile = [&] {
-        class_->follow(world_->totals().stepsCompleted());
-        const auto isDue = [now = clock_->now()](Picoseconds due) { return due <= now; };
-        for (auto due = std::erase_if(shared.replacementsDue, isDue); due > 0; --due) pool_.replaceMember();
-    };
-    while (world_->carryOut(meanwhile) != World::Outcome::Ended) {
-        world_->interrupt(hasCheckpoint());
-        if (world_->lostPart() && (hasCheckpoint() || !world_->hadOutage())) {
-            goBack(shared);
-            continue;
-        }
-        WorldStart next = world_->end();
-        auto world = beginWorld(shared, next);
-        shared.finishedWorlds.push_back(world_->numberedFigures());
-        world_ = std::move(world);
-    }
+    const auto meanwhile = [&] { class_->follow(world_->totals().stepsCompleted()); };
+    while (world_->carryOut(meanwhile) != World::Outcome::Ended) regroup(shared);
 }
 
-std::shared_ptr<const Checkpoint> CoordinatedRun::latestCheckpoint(const std::string& lost) const {
+void CoordinatedRun::regroup(RunContext& shared) {
+    world_->interrupt();
+    const std::string why = world_->why();
+    const auto checkpoint = world_->lostPart() ? checkpointForRollback() : nullptr;
+    WorldStart next = world_->end(checkpoint.get());
+    if (next.rolledBack) countRollback(next.first, why);
+    if (checkpoint) {
+        shared.monitor.goOn(checkpoint->progress.history);
+        shared.bubbles.goOn({checkpoint->progress.bubbleSum, checkpoint->progress.bubbleSteps});
+    } else {
+        shared.bubbles.goOn(shared.bubbles.sum());
+    }
+    auto world = beginWorld(shared, next);
+    shared.finishedWorlds.push_back(world_->numberedFigures());
+    if (checkpoint)
+        shared.finishedWorlds = afterRollback(std::move(shared.finishedWorlds), checkpoint->progress);
+    world_ = std::move(world);
+}
+
+std::shared_ptr<const Checkpoint> CoordinatedRun::latestCheckpoint() const {
     const std::string file = files_ ? files_->latest() : std::string();
-    if (file.empty() && !resumed_)
-        throw CommError(CommError::Kind::PeerGone,
-                        lost + "; save checkpoints during the run so that another worker can take over");
     if (file.empty()) return options_.resume;
     // Another program may have replaced the file.
+    auto checkpoint = std::make_shared<const Checkpoint>(valueOrThrow(readCheckpoint(file)));
+    if (Problems problems = resumeProblems(*checkpoint, spec_); !problems.empty())
+        throw BadInput(std::move(problems));
+    requireStates(*checkpoint);
+    return checkpoint;
+}
+
+std::shared_ptr<const Checkpoint> CoordinatedRun::checkpointForRollback() {
     try {
-        auto read = readCheckpoint(file);
-        if (!read) throw BadInput(read.problems());
-        auto checkpoint = std::make_shared<const Checkpoint>(*std::move(read));
-        if (Problems problems = resumeProblems(*checkpoint, spec_); !problems.empty())
-            throw BadInput(std::move(problems));
-        requireStates(*checkpoint);
+        auto checkpoint = latestCheckpoint();
+        if (checkpoint)
+            noticeFromOutside(Notice::Kind::Warning,
+                              world_->why() + ", and the other workers cannot continue without its " +
+                                  (traits_.sharding ? "shard of the training state" : "part of the model") +
+                                  ". The run will roll back to the checkpoint at step " +
+                                  std::to_string(checkpoint->stepsDone) + " once another worker takes over.");
         return checkpoint;
     } catch (const BadInput& problem) {
-        throw CommError(CommError::Kind::PeerGone,
-                        lost + "; the checkpoint cannot be used: " + problem.what());
+        noticeFromOutside(Notice::Kind::Warning,
+                          std::string("The checkpoint cannot be used: ") + problem.what() + '.');
+        return nullptr;
     }
 }
 
-void CoordinatedRun::goBack(RunContext& shared) {
-    const std::string lost = world_->why() + ", and the other workers cannot continue without its " +
-                             (traits_.sharding ? "shard of the training state" : "part of the model");
-    const auto checkpoint = latestCheckpoint(lost);
-    // A worker that is lost at the same steps again and again will be lost every time.
-    if (wentBackTo_ != checkpoint->stepsDone) timesBack_ = 0;
-    wentBackTo_ = checkpoint->stepsDone;
+/// A worker that is lost at the same steps again and again will be lost every time.
+void CoordinatedRun::countRollback(Step first, const std::string& why) {
+    if (std::exchange(wentBackTo_, first.value) != first.value) timesBack_ = 0;
     if (++timesBack_ > kMostTimesBack)
         throw CommError(CommError::Kind::PeerGone,
-                        lost + "; this has happened " + counted(timesBack_, "time") +
-                            " since the checkpoint at step " + std::to_string(wentBackTo_));
-    const RunProgress& progress = checkpoint->progress;
-    noticeFromOutside(Notice::Kind::Warning, lost + ". The run will roll back to the checkpoint at step " +
-                                                 std::to_string(wentBackTo_) +
-                                                 " once another worker takes over.");
-    WorldStart next = world_->goBack(*checkpoint);
-    shared.monitor.goOn(progress.history);
-    shared.bubbles.goOn({progress.bubbleSum, progress.bubbleSteps});
-    // The steps after the checkpoint are forgotten; only the time they took still counts.
-    auto world = beginWorld(shared, next);
-    shared.finishedWorlds = progress.worlds;
-    world_ = std::move(world);
+                        why + "; training state has been lost " + counted(timesBack_, "time") +
+                            " without progress since step " + std::to_string(first.value));
 }
 
 }  // namespace

@@ -95,8 +95,11 @@ RunProgress LocalCheckpoints::progressAt(Gathering& gathering, Step border) cons
     std::erase_if(gathering.history, [&](const HistoryEntry& entry) { return entry.step > border.value; });
     RunProgress progress =
         run_.monitor.progressAt(border, std::move(gathering.history), bytesBefore, run_.bubbles);
-    if (run_.origin) progress.worlds = worldsBefore(*run_.origin, workers, servers);
-    progress.worlds.push_back({workers, std::move(gathering.figures)});
+    if (run_.origin) {
+        progress.worlds = worldsBefore(*run_.origin, workers, servers);
+        progress.numbers = numbersToResume(*run_.origin, workers).first();
+    }
+    progress.worlds.push_back({workers, std::move(gathering.figures), progress.numbers});
     const StepTimes times = stepTimes(progress);
     progress.seconds = secondsOf(times.ended - times.began);
     progress.wallSeconds = run_.wallSeconds();

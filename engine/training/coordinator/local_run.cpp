@@ -219,7 +219,7 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
 
 void LocalRun::planFaults(bool replays) {
     faults_.emplace(replays ? faultsForReplay(*resumed_, spec_) : spec_.faults, taskFailuresOf(spec_));
-    if (origin_) faults_->goOn(faultsOf(origin_->progress), stepTimes(origin_->progress).ended);
+    if (origin_) faults_->goOn(faultsOf(*origin_), stepTimes(origin_->progress).ended);
 }
 
 void LocalRun::watchTiming(bool replays, StepReporter& reporter) {
@@ -367,7 +367,7 @@ void LocalRun::report() {
         if (const auto& worker = localRanks_.workers[static_cast<std::size_t>(struck.fault.worker)])
             worker->publish(struck);
     measure(origin_ ? worldsBefore(*origin_, ranks_, servers_) : std::vector<WorldFigures>{},
-            {ranks_, figuresOf(localRanks_)}, totals_->samplesTrained());
+            {ranks_, figuresOf(localRanks_), numbers_.first()}, totals_->samplesTrained());
 }
 
 void LocalRun::makeCheckpoints() {

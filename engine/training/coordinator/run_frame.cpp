@@ -151,6 +151,7 @@ RunFrame::RunFrame(const RunSpec& spec, RunControl& control, EventSink& sink, co
       resumed_(options_.resume.get()),
       ranks_(static_cast<int>(spec.workers)),
       servers_(traits_.servers),
+      numbers_(resumed_ ? numbersToResume(*resumed_, ranks_) : WorkerNumbers()),
       first_{static_cast<std::int32_t>(resumed_ ? resumed_->stepsDone : 0)},
       sequence_{options.run, Rank{kNone}},
       droppedBefore_(sink.dropped()),
@@ -239,6 +240,8 @@ void RunFrame::prepare(const DataSource& source) {
     const auto amounts = traits_.hasClients() ? split_.amounts() : own_.amounts();
     prediction_ = predict(spec_, data_->train.size(), data_->train.shape, amounts);
     prediction_.machines = clientTitles(spec_, data_->schema.clients());
+    for (int rank = 0; !numbers_.areIndices() && rank < ranks_; ++rank)
+        prediction_.machines.push_back(numbers_.nameOf(rank));
     prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
                                      {prediction_.machines});
     prediction_.cores = sharedCores(spec_);
@@ -529,8 +532,9 @@ TrainingResult RunFrame::end() {
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
-    result_.report.bottleneck = forked ? diagnoseSince(*resumed_, result_.report, prediction_)
-                                       : diagnose(result_.report, prediction_);
+    result_.report.bottleneck = forked || !numbers_.areIndices()
+                                    ? diagnoseSince(*resumed_, result_.report, prediction_)
+                                    : diagnose(result_.report, prediction_);
     if (classBottleneck_) result_.report.bottleneck = *classBottleneck_;
     if (classStepRatio_) result_.report.predicted[kClassStepRatioKey] = *classStepRatio_;
     if (options_.phones) {
@@ -562,6 +566,9 @@ void RunFrame::publishStart() {
                                    std::chrono::system_clock::now().time_since_epoch())
                                    .count();
     sink_.publish(started);
+    if (const auto& numbers = numbers_.first(); !numbers.empty())
+        sink_.publish(WorkersPlaced{stamp(), numbers, std::vector<std::uint32_t>(numbers.size()),
+                                    std::vector<std::int32_t>(numbers.size())});
     if (auto preview = previewOf(previewedSamples(*data_, traits_.hasClients()))) {
         preview->stamp = stamp();
         sink_.publish(*std::move(preview));

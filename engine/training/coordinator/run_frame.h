@@ -15,6 +15,7 @@
 #include "engine/data/client_split.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/notice_log.h"
+#include "engine/results/worker_numbers.h"
 #include "engine/training/checkpoint/checkpoint_files.h"
 #include "engine/training/coordinator/training_run.h"
 
@@ -78,7 +79,8 @@ class RunFrame {
     const Checkpoint* resumed_;
     const int ranks_;    // workers
     const int servers_;  // their ranks follow those of the workers
-    const Step first_;   ///< that the run begins or continues with
+    const WorkerNumbers numbers_;
+    const Step first_;  ///< that the run begins or continues with
     EventSequence sequence_;
     std::shared_ptr<const Dataset> data_;
     ClientSplit split_;  ///< samples of clients

@@ -39,9 +39,19 @@ bool StepGrants::expects(Rank rank, Step step) const {
     return !progress.left && step.value == progress.reported + 1 && step.value <= progress.granted;
 }
 
-bool StepGrants::isAllowed(Rank rank, Step step) const {
+void StepGrants::stopBefore(Rank rank, Step step) {
+    Progress& progress = ranks_[rank.index()];
+    progress.stopsBefore = std::min(progress.stopsBefore, std::max(step.value, progress.sent + 1));
+}
+
+bool StepGrants::hasStoppedBefore(Rank rank, Step step) const {
     const Progress& progress = ranks_[rank.index()];
-    return !progress.left && step.value > progress.reported && step.value <= progress.granted;
+    return progress.waitsBefore >= std::max(step.value, progress.stopsBefore) &&
+           progress.granted >= progress.stopsBefore;
+}
+
+void StepGrants::releaseAll() {
+    for (Progress& progress : ranks_) progress.stopsBefore = kNever;
 }
 
 void StepGrants::waits(Rank rank, Step before) {
@@ -72,6 +82,7 @@ std::optional<StepGrants::Grant> StepGrants::next(Rank rank) {
     std::int64_t most = std::int64_t{progress.reported} + ahead(progress) + underWay_;
     if (planned_ > 0) most = std::min(most, planned_ - 1);
     if (meetEvery_ > 0 && underWay_ == 0) most = std::min(most, met_ + meetEvery_ - 1);
+    most = std::min<std::int64_t>(most, progress.stopsBefore);
     if (gathers_) most = std::min<std::int64_t>(most, furthest().value);
     while (progress.granted < most && !(held_ && progress.granted >= *held_)) {
         const RunControl::Gate gate = control_.tryEnter(rank, Step{progress.granted + 1});
@@ -82,13 +93,14 @@ std::optional<StepGrants::Grant> StepGrants::next(Rank rank) {
         }
         ++progress.granted;
     }
-    const bool news = progress.granted > progress.sent;
+    const std::int32_t upTo = std::min(progress.granted, progress.stopsBefore - 1);
+    const bool news = upTo > progress.sent;
     const bool soon = progress.waitsBefore.has_value() ||
                       progress.sent - progress.reported <= ahead(progress) / 2 + underWay_;
     if (!progress.over && !(news && soon)) return std::nullopt;
     if (news) progress.waitsBefore.reset();
-    progress.sent = progress.granted;
-    return Grant{Step{progress.granted}, progress.over};
+    progress.sent = upTo;
+    return Grant{Step{upTo}, progress.over};
 }
 
 bool StepGrants::allWait() const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <vector>
 
@@ -37,8 +38,6 @@ class StepGrants {
     Step lastReported(Rank rank) const { return Step{ranks_[rank.index()].reported}; }
     /// The last step that the rank may make.
     Step granted(Rank rank) const { return Step{ranks_[rank.index()].granted}; }
-    /// Whether the rank may begin the step, and has not reported it yet.
-    bool isAllowed(Rank rank, Step step) const;
     /// The evaluation after `stepsDone` steps is over.
     void met(std::int64_t stepsDone) { met_ = std::max(met_, stepsDone); }
 
@@ -51,6 +50,12 @@ class StepGrants {
     /// No rank may pass that step until letGo(). May be called by the RunControl while next() runs.
     void hold(Step last) { held_ = last.value; }
     void letGo() { held_.reset(); }
+    /// Keeps the rank waiting before that step. The run still crosses that border for it, so checkpoints are
+    /// taken there. It has no effect on a step that the rank may already begin.
+    void stopBefore(Rank rank, Step step);
+    /// True once the rank waits where stopBefore() keeps it, and nothing else does.
+    bool hasStoppedBefore(Rank rank, Step step) const;
+    void releaseAll();
     /// Lets all ranks stop before the same step, where the next world begins.
     void gather() { gathers_ = true; }
 
@@ -67,6 +72,7 @@ class StepGrants {
     std::optional<Step> commonBorder() const;
 
   private:
+    static constexpr std::int32_t kNever = std::numeric_limits<std::int32_t>::max();
     struct Progress {
         std::int32_t reported;  ///< last step ended or skipped
         std::int32_t granted;   ///< last step it may begin
@@ -75,6 +81,7 @@ class StepGrants {
         Nanoseconds ended{0};
         bool left = false, over = false;
         double stepSeconds = 0;  ///< of its last step, on the real clock; 0 if unknown
+        std::int32_t stopsBefore = kNever;
     };
     std::int32_t ahead(const Progress& rank) const;
 

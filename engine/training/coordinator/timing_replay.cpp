@@ -37,7 +37,7 @@ bool mayReplay(const Checkpoint& checkpoint, const RunSpec& spec, std::int64_t p
 
 std::vector<FaultSpec> faultsForReplay(const Checkpoint& checkpoint, const RunSpec& spec) {
     std::vector<FaultSpec> all = spec.faults, listed = spec.faults, saved = checkpoint.spec.faults;
-    for (const FaultHappened& event : faultsOf(checkpoint.progress))
+    for (const FaultHappened& event : faultsOf(checkpoint))
         if (!takeCause(listed, event)) all.push_back(takeCause(saved, event).value_or(planOf(event)));
     return all;
 }

@@ -136,7 +136,7 @@ class WorkerPool {
     virtual std::int32_t processOf(MemberId /*member*/) { return 0; }
     /// True if that process has ended. Call it for a lost member only: it may wait for up to a second.
     virtual bool hasExited(MemberId /*member*/) { return false; }
-    /// Kills that process.
+    /// Kills that process, and returns once the member is no longer among workers().
     virtual void endProcess(MemberId /*member*/) {}
     /// Fills in how ranks reach each other: member i gets world[i].
     virtual void arrange(std::span<const MemberId> members, std::span<BeginWorld> world) = 0;
@@ -167,8 +167,12 @@ class WorkerPool {
     virtual std::vector<float> weightsOf(MemberId server) = 0;
     /// Sends a command. Never blocks; does nothing for a member that is gone.
     virtual void order(MemberId member, RankCommand order) = 0;
-    /// Starts another member, if the pool can, to replace a lost one. Returns how long to wait for it.
-    virtual std::chrono::seconds replaceMember() { return std::chrono::seconds(0); }
+    /// True if the members are processes that the pool starts itself.
+    virtual bool startsMembers() { return false; }
+    /// Starts a member, if the pool can: `lost` again, or else a new one. Returns how long to wait for one.
+    virtual std::chrono::seconds startMember(std::optional<MemberId> /*lost*/) {
+        return std::chrono::seconds(0);
+    }
     /// How long to wait for lost workers to reconnect, however their connections ended; 0 if none can.
     virtual std::chrono::seconds returnTimeout() { return std::chrono::seconds(0); }
     /// True if the host has just woken from a suspension.

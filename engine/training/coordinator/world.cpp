@@ -27,6 +27,13 @@ constexpr std::chrono::seconds kNewsWithin{6};
 constexpr std::chrono::seconds kSilentFor{60};
 constexpr int kMaxStallsInARow = 3;
 
+/// The coordinator kills workers itself. Only the server of a federated run removes its clients.
+RunSpec withoutKills(RunSpec spec) {
+    if (!clientsOf(spec))
+        std::erase_if(spec.faults, [](const FaultSpec& fault) { return fault.kind == FaultKind::Kill; });
+    return spec;
+}
+
 }  // namespace
 
 World::World(RunContext& run, const WorldStart& start)
@@ -41,6 +48,8 @@ World::World(RunContext& run, const WorldStart& start)
     plan(start);
     beginRanks(start);
     beginMonitoring(start);
+    for (const FaultSpec& fault : spec_.faults)
+        if (fault.kind == FaultKind::Kill && !traits_.hasClients()) planKill(fault);
 }
 
 World::~World() {
@@ -85,7 +94,7 @@ void World::beginRanks(const WorldStart& start) {
     std::vector<MemberId> all = start.workers;
     all.insert(all.end(), start.servers.begin(), start.servers.end());
     std::vector<BeginWorld> orders;
-    const std::string spec = boost::json::serialize(toJson(settingsForWorkers(spec_)));
+    const std::string spec = boost::json::serialize(toJson(settingsForWorkers(withoutKills(spec_))));
     for (std::size_t i = 0; i < all.size(); ++i) {
         Member member;
         member.id = all[i];
@@ -175,23 +184,14 @@ bool World::workersEnded() const {
     return std::all_of(members_.begin(), members_.end(), [](const Member& m) { return m.server || m.ended; });
 }
 
-bool World::mayGrow() const {
-    RunSpec larger = spec_;
-    for (std::size_t more = 0; more < run_.joined.size(); ++more) {
-        if (ownOrders_) {  // each worker needs a free part of the data
-            if (larger.missingParts.empty()) return false;
-            larger.missingParts.pop_back();
-        }
-        ++larger.workers;
-        if (validate(larger).empty()) return true;
-    }
-    return false;
-}
-
 World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
     for (;;) {
         takeNext();
-        allowSteps();
+        if (hasBegun()) {
+            takeCommands();
+            allowSteps();
+            strikeKills();
+        }
         loseSilentMembers();
         meanwhile();
 
@@ -205,20 +205,16 @@ World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
         // Members lost after all workers have ended don't matter.
         if (any([](const Member& m) { return m.lost && !m.ended; }) && !workersEnded())
             return Outcome::Regroup;
-        // During local steps, no message fails that would reveal a killed worker.
-        if (traits_.stepsPerRound > 1 && !workersEnded() && any([](const Member& m) { return m.killed; }))
-            return Outcome::Regroup;
         if (!stages_ && !workersEnded() && mayGrow()) {
             grants_->gather();
             if (grants_->commonBorder() || !traits_.lockStep()) return Outcome::Regroup;
         }
-        // A rank can't reach another one. Waits for news of which member is lost, unless a planned fault has
-        // killed one. Without news the connections themselves have failed.
+        // A rank can't reach another one. Waits for news of which member is lost. Without news the
+        // connections themselves have failed.
         if (!any([](const Member& m) { return m.failed.has_value(); })) continue;
         if (!failedAt_) failedAt_ = awake_;
-        const bool known = any([](const Member& m) { return m.killed; });
-        if (!known && awake_ - *failedAt_ <= kNewsWithin) continue;
-        if (!stages_ || (!known && run_.pool.wasSuspended())) return Outcome::Regroup;
+        if (awake_ - *failedAt_ <= kNewsWithin) continue;
+        if (!stages_ || run_.pool.wasSuspended()) return Outcome::Regroup;
         for (const Member& member : members_)
             if (member.failed)
                 throw CommError(*member.failed->lost,
@@ -226,14 +222,17 @@ World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
     }
 }
 
-void World::allowSteps() {
+bool World::hasBegun() {
     // The first steps begin when all ranks are ready. A run that is stopped before doesn't wait for samples
     // that are still being sent.
     const bool stops = run_.control.stopToken().stop_requested();
     begun_ = begun_ || grants_->allWait();
     if (stops && !begun_ && generation_ == 0 && !run_.dataSha256.empty()) throw DataCancelled{};
     begun_ = begun_ || stops;
-    if (!begun_) return;
+    return begun_;
+}
+
+void World::allowSteps() {
     if (run_.control.paused() && grants_->allWait()) run_.clock.pause();
     for (int r = 0; r < static_cast<int>(remote_.size()); ++r) {
         const auto grant = grants_->next(Rank{r});
@@ -265,16 +264,22 @@ std::optional<Nanoseconds> World::began() const {
 void World::lose(Member& member, const std::string& why) {
     if (member.lost) return;
     member.lost = true;
+    run_.leftOut.insert(member.id);
     addWhy(run_.pool.nameOf(member.id) + why);
 }
 
 void World::loseSilentMembers() {
-    const auto done = [](const Member& m) { return m.server || m.ended || m.killed; };
+    const auto done = [](const Member& m) { return m.server || m.ended; };
     if (std::none_of(members_.begin(), members_.end(), [](const Member& m) { return !m.server && m.ended; }))
         return;
     for (Member& member : members_)
         if (!done(member) && awake_ - std::max(member.lastMessage, progressAt_) > kSilentFor)
             lose(member, " has sent nothing for " + std::to_string(kSilentFor.count()) + " s");
+}
+
+void World::warn(std::string text) {
+    run_.sink.publish(Notice{
+        .stamp = run_.sequence.stampAfterLast(), .kind = Notice::Kind::Warning, .text = std::move(text)});
 }
 
 void World::addWhy(const std::string& text) {

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -25,28 +25,11 @@
 #include "engine/training/coordinator/step_grants.h"
 #include "engine/training/coordinator/training_monitor.h"
 #include "engine/training/coordinator/worker_pool.h"
+#include "engine/training/coordinator/worker_roster.h"
 #include "engine/training/ranks/state_validator.h"
 #include "engine/training/ranks/step_reporter.h"
 
 namespace rondo {
-
-/// Faults that the user has injected, for the settings of the next world. Thread: any.
-class InjectedFaults {
-  public:
-    void add(FaultSpec fault, double now) {
-        if (!fault.atStep) fault.atSecond = now;
-        const std::lock_guard lock(mutex_);
-        faults_.push_back(fault);
-    }
-    std::vector<FaultSpec> take() {
-        const std::lock_guard lock(mutex_);
-        return std::exchange(faults_, {});
-    }
-
-  private:
-    std::mutex mutex_;
-    std::vector<FaultSpec> faults_;
-};
 
 /// The most recent weights that the host has itself, usually those of the last evaluation.
 struct LatestWeights {
@@ -65,6 +48,14 @@ inline bool hasDriver(const RunSpec& spec) {
     return std::holds_alternative<MapReduceAlgorithm>(spec.algorithm);
 }
 
+inline bool hasOptimizerState(const RunSpec& spec) {
+    const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
+    return !sgd || sgd->momentum > 0;
+}
+
+/// True if the run waits for a missing worker, or starts a process for it, instead of training with fewer.
+bool needsEveryWorker(const RunSpec& spec, WorkerPool& pool);
+
 /// Shared by all worlds of a run; outlives them.
 struct RunContext {
     const RunSpec& spec;  ///< settings at the beginning of the run
@@ -80,7 +71,7 @@ struct RunContext {
     BubbleMeter& bubbles;
     EpochOrders& orders;  ///< used unless workers have samples of their own
     EventSequence& sequence;
-    InjectedFaults& injected;
+    WorkerRoster& roster;
     std::uint32_t run = 0;
     std::string dataSha256;          ///< of the samples that members request; empty: they make them
     std::span<const float> initial;  ///< weights of the whole model; empty when modelled
@@ -90,11 +81,16 @@ struct RunContext {
     std::span<const std::int64_t> clientSamples;    ///< of each federated client
     std::vector<WorldFigures> finishedWorlds = {};  ///< figures of earlier worlds
     std::vector<MemberId> joined = {};              ///< members that wait for a place
-    std::vector<MemberId> spares = {};              ///< members that the first world did not need
+    std::vector<MemberId> spares = {};  ///< members that stay idle while the run has all its workers
+    std::set<MemberId> leftOut = {};    ///< members that were killed or have failed, and so are no spares
+    std::set<MemberId> starting = {};   ///< lost members whose new processes have not joined yet
     LatestWeights latest = {};
     std::vector<Picoseconds> replacementsDue = {};  ///< when to start a process for each killed worker
     int stallsInARow = 0;  ///< worlds that a dead link has ended since the last completed step
 };
+
+/// The warning for a generation that has another number of workers than the one before, or than was planned.
+std::string describeResizing(const RunSpec& before, const RunSpec& now, Step first, const std::string& why);
 
 struct WorldStart {
     RunSpec spec = {};  ///< of this world
@@ -109,7 +105,7 @@ struct WorldStart {
     const Checkpoint* resumed = nullptr;  ///< has the state of each rank; null: `state` counts
     std::vector<MemberId> keepStates = {};         ///< members that keep the state they have
     std::map<MemberId, RankState> ownStates = {};  ///< replace `state` for these members
-    bool rolledBack = false;                       ///< to older weights, without any other state
+    bool rolledBack = false;                       ///< to a checkpoint or to older weights
     bool owesEvaluation = false;                   ///< the last world ended during an evaluation
     std::string why = {};                          ///< reason for the change; empty for the first world
     std::vector<std::string> warnings = {};        ///< sentences about what the change alters or loses
@@ -135,20 +131,15 @@ class World {
     /// second.
     Outcome carryOut(FunctionRef<void()> meanwhile);
     /// Ends all ranks after Regroup. It waits for lost workers to reconnect if none is left, if the host was
-    /// suspended, or if they hold a part of the model and the run has no checkpoint. Throws
-    /// WorkersDidNotReturn if it then has no worker at all.
-    void interrupt(bool hasCheckpoint);
+    /// suspended, or if only they have a part of the model. Throws WorkersDidNotReturn if it then has no
+    /// worker at all.
+    void interrupt();
     /// After interrupt(): true if the remaining stages or shards do not make up the model of one step.
     bool lostPart() const { return lostPart_; }
-    /// After interrupt(): true if connections were lost rather than machines.
-    bool hadOutage() const { return outage_; }
-    /// After interrupt(): the step, state and members of the next world. Throws CommError if no worker can
+    /// After interrupt(): the step, state and members of the next world. After lostPart(), it goes back to
+    /// `checkpoint`, or to the host's latest weights if that is null. Throws CommError if the run cannot
     /// continue.
-    WorldStart end();
-    /// After interrupt(): goes back to a checkpoint with the same number of workers. Present members keep
-    /// their ranks; members that have joined, or join in time, take the free ones. Throws CommError if there
-    /// are too few. The checkpoint must outlive the next world.
-    WorldStart goBack(const Checkpoint& checkpoint);
+    WorldStart end(const Checkpoint* checkpoint);
     /// The members that were lost or joined, as a text.
     const std::string& why() const { return why_; }
     /// Ends the world after a failure and collects the figures of members that still answer.
@@ -183,11 +174,12 @@ class World {
     struct Member {
         MemberId id = 0;
         bool server = false;
-        bool ended = false;      ///< at the end of the run
-        bool killed = false;     ///< by a fault
-        bool lost = false;       ///< its messages are ignored
-        bool mayReturn = false;  ///< it is lost because its connection ended
-        bool returned = false;   ///< after an outage, in which its last reports may have been lost
+        bool ended = false;         ///< at the end of the run
+        bool killed = false;        ///< by a fault; it is also lost
+        bool lost = false;          ///< its messages are ignored
+        bool mayReturn = false;     ///< it is lost because its connection ended
+        bool mayKeepState = false;  ///< its program has not said that it exits
+        bool returned = false;      ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
         Step first{0};  ///< the step it begins with
         std::optional<StateAtEnd> endState;
@@ -197,7 +189,7 @@ class World {
         Nanoseconds lastMessage{0};  ///< by awake_
 
         /// Once the world is over: it can pass its state on to the next one.
-        bool survived() const { return !lost && !killed && endState.has_value(); }
+        bool survived() const { return !lost && endState.has_value(); }
     };
 
     void plan(const WorldStart& start);
@@ -211,26 +203,38 @@ class World {
     void take(const MemberMessage& news);
     void takeJoined(MemberId joined, Rank rank);
     void takeLost(Member& member, Rank rank, const MemberLost& lost);
-    /// Reports a process that was killed from outside like one that a fault has killed.
-    void publishKill(Member& member, Rank rank);
     void takeStall(MemberId member, const LinkStalled& stall);
     void take(Member& member, Rank rank, RankReport report);
     // Reports of a worker. An impossible report makes it a lost member.
     void takeStep(Member& member, Rank rank, const StepEnded& step);
     void takeSkipped(Member& member, Rank rank, const StepsSkipped& steps);
-    void takeKilled(Member& member, Rank rank, const KilledByFault& killed);
     void takeReady(Member& member, Rank rank, ReadyForEvaluation ready);
     void takeEnded(Member& member, Rank rank, RankEnded ended);
     void takeFailed(Member& member, RankFailed failed);
     void takeSavedState(Member& member, Rank rank, const StateSaved& saved);
     /// A checkpoint of that border, without states and figures of this world.
     Checkpoint progressAt(Step border) const;
-    /// Checkpoints no longer wait for a worker of a parameter server that has ended or was killed.
+    /// Checkpoints no longer wait for a worker of a parameter server that has ended.
     void leaveCheckpoints(Rank worker);
     /// Stands for such a worker in a checkpoint. It has only the frozen weights, which servers lack.
     StateSaved stateOfLeaver(Rank worker) const;
     void publishCompleted(const StepTotals::Completed& completed);
+    /// True once all ranks are ready for their first step.
+    bool hasBegun();
     void allowSteps();
+    void warn(std::string text);
+
+    // Faults, and workers that the user starts (world_faults.cpp).
+    void takeCommands();
+    void inject(const FaultSpec& byPlace);
+    void planKill(const FaultSpec& kill);
+    bool isDue(const FaultSpec& kill) const;
+    void strikeKills();
+    /// Reports a kill, whether a fault or another program has ended the process.
+    void publishKill(Rank rank, const FaultSpec& kill);
+    void noteStruckFaults();
+    void startWorker(std::optional<std::int64_t> place);
+
     /// Sends the length of all pauses to servers, which need it for their clocks. Before the workers
     /// continue.
     void sendTimeToServers();
@@ -256,7 +260,7 @@ class World {
     /// Members that claim a step they cannot have reached are lost.
     void checkStepCounts();
     bool noWorkerAnswered() const;
-    /// True if every stage, or a replica of every shard, has survived.
+    /// True if a replica of every stage or shard has survived.
     bool hasAllParts() const;
     /// Waits for the workers to reconnect. Those that bring their state are no longer lost; the others wait
     /// for a place like new members.
@@ -267,6 +271,9 @@ class World {
     /// The state and progress of the next world: from the workers' states, or without them.
     WorldStart startFromWorkers();
     WorldStart startFromLatestWeights();
+    WorldStart startFromCheckpoint(const Checkpoint& checkpoint);
+    /// Says which steps and which optimiser state a run loses by going back to the latest weights.
+    std::string describeRollback() const;
     /// Makes the servers' model the latest one, and returns it as a state for the workers.
     std::optional<RankState> takeModelOfServers();
     DataPlace placeAfter(std::int64_t stepsDone) const;
@@ -276,7 +283,9 @@ class World {
     std::vector<float> frozenWeights() const;
     std::optional<RankState> stateOfServers(std::int64_t done) const;
     RankState stateOfWorkerAfter(std::int64_t done);
-    /// True if all stages have stopped after the same update.
+    /// The rank itself if it has survived, or else the one with the same layers in another replica.
+    std::optional<Rank> holderOfStage(Rank rank) const;
+    /// True if all stages have stopped after the same update. Sets copiedStages_.
     bool stagesFit();
     /// Sets joinedShards_. False if a shard is missing.
     bool joinRemainingShards();
@@ -302,17 +311,25 @@ class World {
     void warnOfLostState(WorldStart& next) const;
     void warnOfSkippedWork(WorldStart& next) const;
     StepTotals::Before progressAfter(std::int64_t done);
+
+    // Who trains in the next world (world_places.cpp).
+    std::vector<MemberId> lostWorkers() const;
+    /// Connected members that have no rank, do not wait for one, and have not been left out.
+    std::vector<MemberId> idleMembers() const;
+    /// Finds a successor for each lost worker: a member that has joined or returned, a spare, or else, if the
+    /// run needs every worker, one that it starts or waits for. False if there are too few.
+    bool findSuccessors();
+    /// The survivors in their order, and the members that have joined. Successors of a sharded run's workers
+    /// get their ranks.
+    std::vector<MemberId> lineUpCandidates();
     void choosePlaces(WorldStart& next);
+    /// Sorts the workers as takeOverParts() does.
+    RunSpec settingsFor(std::vector<MemberId>& workers) const;
     /// Where workers have samples of their own: workers that stay keep their part of the data, new ones get a
     /// free part. Sorts the workers by part and returns the parts that remain free.
     std::vector<std::int64_t> takeOverParts(std::vector<MemberId>& workers) const;
-    /// Lets all connected members without a rank wait for a place.
-    void enlistSpares();
     /// False once `due` has passed or the run is stopped. Postpones `due` while a member downloads the data.
     bool mayWaitForJoin(Nanoseconds& due);
-    /// Waits until `missing` members have joined. False: too few did in time.
-    bool awaitJoined(std::size_t missing);
-    RunSpec settingsWithFaults();
     std::optional<Nanoseconds> began() const;
 
     RunContext& run_;
@@ -326,6 +343,8 @@ class World {
     std::unique_ptr<const StagePlan> stages_;  ///< null without model parallelism
     std::optional<ShardLayout> shards_;        ///< empty without ZeRO
     std::optional<RankState> joinedShards_;    ///< set by interrupt()
+    std::map<Rank, RankState> copiedStages_;   ///< for lost ranks, from another replica
+    std::vector<FaultSpec> kills_;             ///< that have yet to strike
     std::optional<EvaluationSchedule> times_;
     std::optional<EpochOrders> ownOrders_;  ///< where workers have samples of their own
     std::optional<BatchPlan> batches_;
@@ -349,8 +368,9 @@ class World {
     std::optional<Nanoseconds> serversStoodStill_;  ///< last value sent; the first one starts their clocks
     bool begun_ = false;                            ///< the first steps are allowed
     bool outage_ = false, lostPart_ = false, stalled_ = false;
-    bool evaluating_ = false;  ///< the clock is paused for an evaluation
-    bool over_ = false;        ///< EndWorld was sent to all
+    bool waitedInVain_ = false;  ///< for lost workers or their successors
+    bool evaluating_ = false;    ///< the clock is paused for an evaluation
+    bool over_ = false;          ///< EndWorld was sent to all
 };
 
 }  // namespace rondo

@@ -1,10 +1,9 @@
 #include <algorithm>
-#include <numeric>
 
 #include "engine/algorithms/updates/client_choice.h"
-#include "engine/comm/control/world_settings.h"
 #include "engine/results/step_meters.h"
-#include "engine/settings/validate.h"
+#include "engine/training/branch/branch_state.h"
+#include "engine/training/checkpoint/resume.h"
 #include "engine/training/coordinator/world.h"
 
 // The end of a world: the beginning of the next one, or the final weights.
@@ -71,9 +70,7 @@ std::int64_t World::stepsDone() const {
     return done;
 }
 
-void World::interrupt(bool hasCheckpoint) {
-    for (const Member& member : members_)
-        if (member.killed) addWhy(run_.pool.nameOf(member.id) + " was killed");
+void World::interrupt() {
     halt(why_, run_.pool.maxWaitWithoutProgress());
     const std::chrono::seconds timeout = run_.pool.returnTimeout();
     const auto isLost = [](const Member& m) { return !m.server && m.lost; };
@@ -81,9 +78,10 @@ void World::interrupt(bool hasCheckpoint) {
     if (timeout.count() > 0 && std::ranges::any_of(members_, isLost) &&
         (suspended || std::ranges::any_of(members_, &Member::mayReturn))) {
         const bool allCutOff = suspended || noWorkerAnswered();
-        if (allCutOff || (!hasAllParts() && !hasCheckpoint)) awaitReturn(timeout);
+        if (allCutOff || !hasAllParts()) awaitReturn(timeout);
         outage_ = allCutOff || std::ranges::none_of(members_, isLost);
     }
+    noteStruckFaults();
     checkStepCounts();
     const bool fit = stages_ ? stagesFit() : !shards_ || joinRemainingShards();
     const bool allSurvived = std::ranges::all_of(members_, &Member::survived);
@@ -105,44 +103,53 @@ void World::checkStepCounts() {
     }
 }
 
-WorldStart World::end() {
-    const bool killed = std::ranges::any_of(members_, &Member::killed);
-    const auto gone = [](const Member& m) { return m.lost || !m.endState; };
+WorldStart World::end(const Checkpoint* checkpoint) {
+    const auto gone = [](const Member& m) { return !m.survived(); };
     for (const Member& member : members_)
         if (member.server && gone(member))
             throw CommError(CommError::Kind::PeerGone,
                             why_ + ", and the run cannot continue without a parameter server");
-    if (!outage_ && noWorkerAnswered())
-        throw CommError(CommError::Kind::PeerGone, why_ + ", and no workers are left");
     // All members answer, but can't reach each other. The same would happen in the next world.
     const auto failed =
         std::find_if(members_.begin(), members_.end(), [](const Member& m) { return m.failed; });
-    if (failed != members_.end() && !killed && !outage_ && run_.joined.empty() &&
-        std::none_of(members_.begin(), members_.end(), gone))
+    if (failed != members_.end() && !outage_ && run_.joined.empty() && std::ranges::none_of(members_, gone))
         throw CommError(*failed->failed->lost, run_.pool.nameOf(failed->id) + ": " + failed->failed->why);
 
+    const bool hasSuccessors = findSuccessors();
+    if (noWorkerAnswered() && run_.joined.empty())
+        throw CommError(CommError::Kind::PeerGone, why_ + ", and no workers are left");
+    if (!hasSuccessors && (stages_ || lostPart_) && (checkpoint || !outage_ || !lostPart_))
+        throw CommError(CommError::Kind::PeerGone,
+                        why_ + ", and no other worker has taken over its part of the model");
     if (why_.empty() && outage_) addWhy("the host was suspended");
-    WorldStart next = noWorkerAnswered() || lostPart_ ? startFromLatestWeights() : startFromWorkers();
+    WorldStart next;
+    if (checkpoint)
+        next = startFromCheckpoint(*checkpoint);
+    else
+        next = noWorkerAnswered() || lostPart_ ? startFromLatestWeights() : startFromWorkers();
     const bool remembers = traits_.hasClients() && clientsRemember(spec_) && next.first.value > 0;
     auto memories = remembers ? gatherMemories(next.first.value) : std::nullopt;
-    // Slowed clients cannot take turns on the remaining processes.
-    if (traits_.hasClients() && isSlowed(spec_))
-        awaitJoined(static_cast<std::size_t>(std::ranges::count_if(members_, gone)));
     choosePlaces(next);
-    // Killed workers have answered, but don't continue.
-    if (next.workers.empty()) throw CommError(CommError::Kind::PeerGone, why_ + ", and no workers are left");
-    if (ownOrders_ && next.place.used > 0) {
-        // With other data an epoch has another number of samples: continues at the same share of it.
-        const ClientSplit own = splitAmongWorkers(next.spec, run_.train);
-        const std::int64_t samples =
-            std::accumulate(own.amounts().begin(), own.amounts().end(), std::int64_t{0});
-        next.place.used = next.place.used * samples / ownOrders_->samples();
-    }
+    for (auto& [rank, state] : std::exchange(copiedStages_, {}))
+        next.ownStates[next.workers.at(rank.index())] = std::move(state);
+    next.place = placeForWorkers(next.place, spec_, next.spec, run_.train);
     warnOfChanges(next);
     if (remembers) dealMemories(std::move(memories), next);
     next.why = why_;
-    for (const Member& member : members_)
-        if (member.killed) run_.pool.endProcess(member.id);
+    if (checkpoint)
+        next.why += "; resuming from the checkpoint at step " + std::to_string(checkpoint->stepsDone);
+    return next;
+}
+
+WorldStart World::startFromCheckpoint(const Checkpoint& checkpoint) {
+    WorldStart next;
+    next.generation = generation_ + 1;
+    next.resumed = &checkpoint;
+    next.rolledBack = true;
+    next.first = Step{static_cast<std::int32_t>(checkpoint.stepsDone)};
+    next.place = checkpoint.place;
+    next.before = totalsBefore(checkpoint);
+    next.runBegan = began();
     return next;
 }
 
@@ -215,145 +222,12 @@ StepTotals::Before World::progressAfter(std::int64_t done) {
     return before;
 }
 
-void World::choosePlaces(WorldStart& next) {
-    std::vector<MemberId> candidates;
-    for (const Member& member : members_) {
-        if (member.server)
-            next.servers.push_back(member.id);
-        else if (member.survived())
-            candidates.push_back(member.id);
-    }
-    const RunSpec before = settingsWithFaults();
-    const double now = secondsOf(run_.clock.now());
-    const std::size_t stayed = candidates.size();
-    const std::vector<MemberId> order = run_.pool.workers();
-    std::ranges::stable_sort(run_.joined, {},
-                             [&](MemberId member) { return std::ranges::find(order, member); });
-    candidates.insert(candidates.end(), run_.joined.begin(), run_.joined.end());
-    const auto stays = [&](MemberId member) {
-        const auto end = candidates.begin() + static_cast<std::ptrdiff_t>(stayed);
-        return std::find(candidates.begin(), end, member) != end;
-    };
-    const std::size_t most = ownOrders_ || stages_
-                                 ? static_cast<std::size_t>(spec_.workers) + spec_.missingParts.size()
-                                 : candidates.size();
-    // As many members as the settings allow. Those that have stayed keep their order.
-    for (std::size_t n = std::min(candidates.size(), most); n > 0; --n) {
-        next.workers.assign(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(n));
-        std::vector<std::int64_t> missing;
-        if (ownOrders_) missing = takeOverParts(next.workers);
-        NextPlaces places(members_.size());
-        for (std::size_t i = 0; i < n; ++i)
-            if (stays(next.workers[i]))
-                places[rankOf(next.workers[i]).index()] = Rank{static_cast<std::int32_t>(i)};
-        for (std::size_t server = remote_.size(); server < members_.size(); ++server)
-            places[server] = Rank{static_cast<std::int32_t>(server - remote_.size() + n)};
-        next.spec = settingsOfNextWorld(before, places, static_cast<std::int64_t>(n), next.first, now);
-        next.spec.missingParts = std::move(missing);
-        if (n > 1 && !validate(next.spec).empty()) continue;
-        for (std::size_t i = stayed; i < n; ++i) addWhy(run_.pool.nameOf(candidates[i]) + " joined");
-        for (std::size_t i = n; i < stayed; ++i)
-            addWhy(run_.pool.nameOf(candidates[i]) +
-                   " is on standby because the settings do not allow that many workers");
-        run_.joined.assign(candidates.begin() + static_cast<std::ptrdiff_t>(n), candidates.end());
-        return;
-    }
-}
-
-std::vector<std::int64_t> World::takeOverParts(std::vector<MemberId>& workers) const {
-    const std::vector<std::int64_t> parts = partsOfWorkers(spec_);
-    std::vector<std::optional<MemberId>> owners(parts.size() + spec_.missingParts.size());
-    std::vector<MemberId> joined;
-    for (const MemberId worker : workers) {
-        const Rank rank = rankOf(worker);
-        if (rank.value == kNone)
-            joined.push_back(worker);
-        else
-            owners[static_cast<std::size_t>(parts[rank.index()])] = worker;
-    }
-    workers.clear();
-    std::vector<std::int64_t> missing;
-    auto newcomer = joined.begin();
-    for (std::size_t part = 0; part < owners.size(); ++part) {
-        if (!owners[part] && newcomer != joined.end()) owners[part] = *newcomer++;
-        if (owners[part])
-            workers.push_back(*owners[part]);
-        else
-            missing.push_back(static_cast<std::int64_t>(part));
-    }
-    return missing;
-}
-
-RunSpec World::settingsWithFaults() {
-    RunSpec settings = spec_;
-    for (FaultSpec& fault : run_.injected.take()) settings.faults.push_back(std::move(fault));
-    return settings;
-}
-
-void World::enlistSpares() {
-    for (const MemberId member : run_.pool.workers())
-        if (rankOf(member).value == kNone &&
-            std::find(run_.joined.begin(), run_.joined.end(), member) == run_.joined.end())
-            run_.joined.push_back(member);
-}
-
-bool World::mayWaitForJoin(Nanoseconds& due) {
-    if (!run_.pool.downloading().empty()) due = std::max<Nanoseconds>(due, awake_ + std::chrono::seconds(2));
-    return awake_ < due && !run_.control.stopToken().stop_requested();
-}
-
-bool World::awaitJoined(std::size_t missing) {
-    enlistSpares();
-    Nanoseconds due = awake_;
-    for (std::size_t i = run_.joined.size(); i < missing; ++i) due = awake_ + run_.pool.replaceMember();
-    while (run_.joined.size() < missing && mayWaitForJoin(due)) takeNext();
-    return run_.joined.size() >= missing;
-}
-
-WorldStart World::goBack(const Checkpoint& checkpoint) {
-    Step reached{furthestAtHalt_.value + 1};
-    // A kill strikes at the start of a step, which no worker then reports.
-    for (Rank rank{0}; rank.index() < remote_.size(); ++rank.value)
-        if (members_[rank.index()].killed)
-            reached = std::max(reached, Step{grants_->lastReported(rank).value + 2});
-    const auto isThere = [](const Member& m) { return !m.lost && m.endState; };
-    const auto missing = static_cast<std::size_t>(
-        std::count_if(members_.begin(), members_.end(), [&](const Member& m) { return !isThere(m); }));
-    if (!awaitJoined(missing))
-        throw CommError(CommError::Kind::PeerGone,
-                        why_ + ", and no other worker has taken over its part of the model");
-    WorldStart next;
-    next.generation = generation_ + 1;
-    next.numbers = numbers_;  // a member that takes over continues as the lost worker
-    next.resumed = &checkpoint;
-    next.first = Step{static_cast<std::int32_t>(checkpoint.stepsDone)};
-    next.place = checkpoint.place;
-    next.before = totalsBefore(checkpoint);
-    next.runBegan = began();
-    // All ranks are taken again. Faults planned for the lost steps don't strike a second time.
-    NextPlaces places(members_.size());
-    for (std::size_t r = 0; r < members_.size(); ++r) {
-        places[r] = Rank{static_cast<std::int32_t>(r)};
-        if (isThere(members_[r])) {
-            next.workers.push_back(members_[r].id);
-            continue;
-        }
-        next.workers.push_back(run_.joined.front());
-        run_.joined.erase(run_.joined.begin());
-        addWhy(run_.pool.nameOf(next.workers.back()) + " took over");
-    }
-    next.spec = settingsOfNextWorld(settingsWithFaults(), places, spec_.workers, reached,
-                                    secondsOf(run_.clock.now()));
-    next.why = why_ + "; resuming from the checkpoint at step " + std::to_string(checkpoint.stepsDone);
-    return next;
-}
-
 FiguresOfRanks World::figures() const {
     FiguresOfRanks figures;
     for (std::size_t r = 0; r < members_.size(); ++r) {
         RankFigures own = members_[r].figures;
-        // Of a lost worker only the times of its steps are known.
-        if (r < remote_.size() && own.lastStepEnded.count() == 0) {
+        // A lost worker may have reported steps after its last figures.
+        if (r < remote_.size() && own.lastStepEnded < remote_[r]->lastStepEnded()) {
             own.firstStepBegan = remote_[r]->firstStepBegan();
             own.lastStepEnded = remote_[r]->lastStepEnded();
         }

@@ -138,22 +138,25 @@ void World::dealMemories(std::optional<GatheredMemories> gathered, WorldStart& n
     next.keepStates.clear();
 }
 
+std::string describeResizing(const RunSpec& before, const RunSpec& now, Step first, const std::string& why) {
+    const AlgorithmTraits traits = traitsOf(before);
+    std::string text = std::string(traits.hasClients() ? "From round " : "From step ") +
+                       std::to_string(first.value + 1) + " on, the run has " +
+                       counted(now.workers, "worker") + " instead of " + std::to_string(before.workers) +
+                       " (" + why + ").";
+    const std::int64_t batchBefore = before.batch * meshOf(before).data,
+                       batchNow = now.batch * meshOf(now).data;
+    if (!traits.hasClients() && traits.lockStep() && batchBefore != batchNow)
+        text += " The global batch size changes from " + std::to_string(batchBefore) + " to " +
+                std::to_string(batchNow) + ".";
+    if (!now.missingParts.empty())
+        text += " The samples of " + counted(now.missingParts.size(), "missing worker") + " are left out.";
+    return text;
+}
+
 void World::warnOfChanges(WorldStart& next) const {
-    if (next.spec.workers != spec_.workers) {
-        std::string text = std::string(traits_.hasClients() ? "From round " : "From step ") +
-                           std::to_string(next.first.value + 1) + " on, the run has " +
-                           counted(next.spec.workers, "worker") + " instead of " +
-                           std::to_string(spec_.workers) + " (" + why_ + ").";
-        const std::int64_t before = spec_.batch * meshOf(spec_).data,
-                           now = next.spec.batch * meshOf(next.spec).data;
-        if (!traits_.hasClients() && traits_.lockStep() && before != now)
-            text += " The global batch size changes from " + std::to_string(before) + " to " +
-                    std::to_string(now) + ".";
-        if (!next.spec.missingParts.empty())
-            text += " The samples of " + counted(next.spec.missingParts.size(), "missing worker") +
-                    " are left out.";
-        next.warnings.push_back(std::move(text));
-    }
+    if (next.spec.workers != spec_.workers)
+        next.warnings.push_back(describeResizing(spec_, next.spec, next.first, why_));
     warnOfLostData(next);
     if (next.rolledBack || next.first.value == 0) return;
     warnOfLostState(next);

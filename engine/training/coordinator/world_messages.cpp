@@ -50,22 +50,15 @@ void World::take(const MemberMessage& news) {
                news.news);
 }
 
-void World::publishKill(Member& member, Rank rank) {
-    FaultHappened kill{.stamp = run_.sequence.stamp(nanosecondsOf(run_.clock.now())),
-                       .kind = FaultKind::Kill,
-                       .step = grants_->lastReported(rank).value + 1};
-    kill.stamp.rank = rank;
-    member.figures.faults.push_back(kill);
-    run_.sink.publish(kill);
-}
-
 void World::takeLost(Member& member, Rank rank, const MemberLost& lost) {
     using How = MemberLost::How;
     if (member.lost) return;
     // The faults of a federated run are those of its clients.
-    const bool wasTraining = !member.killed && !member.ended && !traits_.hasClients();
-    if (wasTraining && lost.how != How::Removed && run_.pool.hasExited(member.id)) publishKill(member, rank);
+    const bool wasTraining = !member.ended && !traits_.hasClients();
+    if (wasTraining && lost.how != How::Removed && run_.pool.hasExited(member.id))
+        publishKill(rank, {.kind = FaultKind::Kill, .factor = 1});
     member.mayReturn = lost.how != How::Removed;
+    member.mayKeepState = lost.how == How::Lost;
     lose(member, lost.how == How::Left   ? " has left"
                  : lost.how == How::Lost ? " was lost: " + lost.why
                                          : " was removed: " + lost.why);
@@ -77,15 +70,13 @@ void World::takeStall(MemberId member, const LinkStalled& stall) {
     const std::string link =
         "link between " + run_.pool.nameOf(member) + " and " + run_.pool.nameOf(stall.peer);
     addWhy("the " + link + " stalled");
-    run_.sink.publish(Notice{
-        .stamp = run_.sequence.stampAfterLast(),
-        .kind = Notice::Kind::Warning,
-        .text =
-            "The " + link +
-            " has stalled, although both still reach the host. Reconnecting them through the host's relay."});
+    warn("The " + link +
+         " has stalled, although both still reach the host. Reconnecting them through the host's relay.");
 }
 
 void World::takeJoined(MemberId joined, Rank rank) {
+    run_.starting.erase(joined);
+    run_.leftOut.erase(joined);
     if (std::ranges::count(run_.joined, joined) > 0) return;
     if (rank.value != kNone && !members_[rank.index()].lost) return;
     // A spare machine that merely reconnects, as all do after a suspension of the host, stays a spare.
@@ -110,8 +101,10 @@ void World::take(Member& member, Rank rank, RankReport report) {
                    [&](const StepsSkipped& steps) {
                        if (worker) takeSkipped(member, rank, steps);
                    },
-                   [&](const KilledByFault& killed) {
-                       if (worker) takeKilled(member, rank, killed);
+                   [&](const KilledByFault&) { lose(member, " reported a kill that it was not given"); },
+                   [&](FiguresSoFar& soFar) {
+                       if (worker && !member.ended && !member.endState)
+                           member.figures = std::move(soFar.figures);
                    },
                    [&](const WaitingForStep& border) {
                        if (worker) grants_->waits(rank, border.step);
@@ -157,7 +150,7 @@ void World::takeStep(Member& member, Rank rank, const StepEnded& step) {
 void World::pauseForEvaluation(Step step) {
     if (over_ || !times_->meetsAfter(std::int64_t{step.value} + 1)) return;
     for (Rank rank{0}; rank.index() < remote_.size(); ++rank.value)
-        if (!members_[rank.index()].killed && grants_->lastReported(rank) < step) return;
+        if (grants_->lastReported(rank) < step) return;
     evaluating_ = true;
     run_.clock.pause();
 }
@@ -183,25 +176,6 @@ void World::takeSkipped(Member& member, Rank rank, const StepsSkipped& steps) {
     for (const auto& whole : totals_->skip(rank, steps.first, steps.next)) publishCompleted(whole);
 }
 
-void World::takeKilled(Member& member, Rank rank, const KilledByFault& killed) {
-    if (!grants_->isAllowed(rank, killed.first))
-        return lose(member, " reported being killed at a step it has not reached");
-    member.killed = true;
-    const auto fault = std::ranges::find_if(spec_.faults, [&](const FaultSpec& one) {
-        return one.kind == FaultKind::Kill && one.worker == rank.value && one.forSeconds;
-    });
-    if (fault != spec_.faults.end())
-        run_.replacementsDue.push_back(run_.clock.now() + picosecondsOf(fault->forSeconds.value_or(0)));
-    grants_->leaves(rank);
-    if (overlapsServerSteps(spec_))
-        leaveCheckpoints(rank);
-    else
-        collector_->drop();
-    grants_->letGo();
-    for (const auto& whole : totals_->leave(rank, killed.first)) publishCompleted(whole);
-    evaluateIfAllReady();
-}
-
 void World::takeReady(Member& member, Rank rank, ReadyForEvaluation ready) {
     if (ready.stepsDone != std::int64_t{grants_->lastReported(rank).value} + 1)
         return lose(member, " requested an evaluation at the wrong step");
@@ -223,8 +197,7 @@ void World::evaluateIfAllReady() {
     std::optional<std::int64_t> stepsDone;
     for (std::size_t r = 0; r < remote_.size(); ++r) {
         const Member& member = members_[r];
-        if (member.killed && traits_.stepsPerRound > 1) return;  // its weights are missing from the mean
-        if (!member.readyForEvaluation && !member.killed && !member.ended) return;
+        if (!member.readyForEvaluation && !member.ended) return;
         if (member.readyForEvaluation)
             stepsDone = std::int64_t{grants_->lastReported(Rank{static_cast<std::int32_t>(r)}).value} + 1;
     }
@@ -294,8 +267,6 @@ void World::leaveCheckpoints(Rank worker) {
 void World::requestState(Rank worker, const Save& save) {
     // A pipeline must run ahead to end a step, and RunControl holds the workers of a server.
     if (overlapsSteps(spec_)) return collector_->request(worker, save);
-    // A killed worker never reaches the border, so the checkpoint would be incomplete.
-    if (std::any_of(members_.begin(), members_.end(), [](const Member& m) { return m.killed; })) return;
     collector_->request(worker, save);
     // No rank may reach the next border before all have sent their states of this one.
     grants_->hold(save.border);
@@ -324,6 +295,7 @@ Checkpoint World::progressAt(Step border) const {
         run_.monitor.progressAt(border, run_.monitor.history(), totals_->payloadBytes(), run_.bubbles);
     if (overlapsServerSteps(spec_)) checkpoint.progress.payloadBytes = totals_->payloadBytes();
     checkpoint.progress.worlds = run_.finishedWorlds;
+    checkpoint.progress.numbers = WorkerNumbers(numbers_).first();
     checkpoint.progress.wallSeconds = run_.wallSeconds();
     return checkpoint;
 }
@@ -347,7 +319,7 @@ std::optional<Checkpoint> World::atEnd() {
     for (std::size_t r = 0; r < members_.size(); ++r) {
         Member& member = members_[r];
         const Rank rank{static_cast<std::int32_t>(r)};
-        if (member.lost || (member.killed && !ownBorders)) return std::nullopt;
+        if (member.lost) return std::nullopt;
         run_.pool.order(member.id, EndWorld{generation_, true, "the run is over"});
         await({rank}, run_.pool.maxWaitWithoutProgress());
         if (!member.endState || validator_->wrongWith(rank, member.endState->state)) return std::nullopt;

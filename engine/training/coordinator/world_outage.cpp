@@ -14,6 +14,9 @@ namespace {
 
 /// Workers dial every 8 s, so the others are not far behind the first. Later ones join like new workers.
 constexpr std::chrono::seconds kOthersReturnWithin{20};
+/// How long a spare waits for the worker that still has the state of a lost part. That worker dials again
+/// after 1, 3 and 7 s.
+constexpr std::chrono::seconds kStateReturnsWithin{10};
 
 }  // namespace
 
@@ -28,25 +31,28 @@ void World::awaitReturn(std::chrono::seconds timeout) {
     const std::string cause = noWorkerAnswered() ? "No worker is left"
                               : hasAllParts()    ? "Some workers are cut off"
                                                  : "A part of the model is out of reach";
-    run_.sink.publish(Notice{.stamp = run_.sequence.stampAfterLast(),
-                             .kind = Notice::Kind::Warning,
-                             .text = cause + " (" + why_ + "). The run waits up to " +
-                                     std::to_string(timeout.count()) + " s for " + counted(lost, "worker") +
-                                     " to reconnect."});
+    const auto hasSuccessors = [&] { return std::ssize(run_.joined) + std::ssize(idleMembers()) >= lost; };
+    const bool lostPartOnly = !noWorkerAnswered() && !run_.pool.wasSuspended();
+    const auto patience = lostPartOnly && hasSuccessors() ? std::min(timeout, kStateReturnsWithin) : timeout;
+    warn(cause + " (" + why_ + "). The run waits up to " + std::to_string(patience.count()) + " s for " +
+         counted(lost, "worker") + " to reconnect.");
     run_.clock.pause();
 
     const auto hadRank = [this](MemberId member) { return rankOf(member).value != kNone; };
     const auto hasCandidate = [&] {
-        return !noWorkerAnswered() || !run_.joined.empty() ||
-               !std::ranges::all_of(run_.pool.workers(), hadRank);
+        return !noWorkerAnswered() || !run_.joined.empty() || !idleMembers().empty();
     };
-    Nanoseconds due = awake_ + timeout;
+    const Nanoseconds since = awake_;
+    const bool mayGetState = std::ranges::any_of(members_, &Member::mayKeepState);
+    Nanoseconds due = since + timeout;
     while (mayWaitForJoin(due)) {
         if (std::ranges::count_if(run_.joined, hadRank) >= lost) break;
-        if (!stages_ && !shards_ && hasCandidate())
+        if (lostPartOnly && hasSuccessors() && (!mayGetState || awake_ >= since + kStateReturnsWithin)) break;
+        if (stages_ || shards_ ? hasSuccessors() : hasCandidate())
             due = std::min<Nanoseconds>(due, awake_ + kOthersReturnWithin);
         takeNext();
     }
+    waitedInVain_ = !hasSuccessors();
     collectReturnedStates();
     run_.clock.resume();
     if (!hasCandidate()) throw WorkersDidNotReturn(why_ + ", and no worker has reconnected");
@@ -110,7 +116,8 @@ void World::keepLastModel() {
     const auto keep = [this](const RankState& state) {
         const std::vector<float>* weights = findFloats(state, "weights");
         if (!weights || std::ssize(*weights) != run_.model.parameters()) return;
-        if (state.stepsDone > run_.latest.totals.steps) run_.latest = {*weights, {state.stepsDone}};
+        if (state.stepsDone > run_.latest.totals.steps)
+            run_.latest = {*weights, progressAfter(state.stepsDone), placeAfter(state.stepsDone)};
     };
     if (members_.back().server) {
         const auto servers = std::span(members_).subspan(remote_.size());
@@ -176,6 +183,7 @@ std::optional<Checkpoint> World::checkpointWithoutWorkers() {
                                        latest.totals.payloadBytes, run_.bubbles);
     progress.samples = latest.totals.samples;
     progress.worlds = run_.finishedWorlds;
+    progress.numbers = WorkerNumbers(numbers_).first();
     progress.worlds.push_back(numberedFigures());
     const StepTimes times = stepTimes(progress);
     progress.seconds = secondsOf(times.ended - times.began);
@@ -183,11 +191,37 @@ std::optional<Checkpoint> World::checkpointWithoutWorkers() {
     return checkpoint;
 }
 
+std::string World::describeRollback() const {
+    const std::int64_t kept = run_.latest.totals.steps, done = std::max(kept, totals_->stepsCompleted());
+    std::string text =
+        outage_ ? "The workers did not return with the complete training state of one step"
+                : "A part of the training state was lost (" + why_ + "), and there is no checkpoint";
+    if (done == kept) {
+        text += ", so the run continues with the weights from step " + std::to_string(kept) + '.';
+    } else {
+        text += kept == 0 ? ", so the run rolls back to the initial weights"
+                          : ", so the run rolls back to the weights from step " + std::to_string(kept);
+        text += done == kept + 1 ? " and repeats step "
+                                 : " and repeats steps " + std::to_string(kept + 1) + " to ";
+        text += std::to_string(done) + '.';
+    }
+    if (kept == 0) return text;
+    if (hasOptimizerState(spec_))
+        text += std::holds_alternative<SgdOptimizer>(spec_.optimizer)
+                    ? " The optimiser's momentum restarts from zero."
+                    : " The optimiser's moment estimates restart from zero.";
+    if (!std::holds_alternative<NoCompression>(spec_.compression))
+        text += " The compression's state, such as its error feedback, is lost.";
+    if (!traits_.replicasAgree) text += " All workers continue from the mean of their weights.";
+    return text;
+}
+
 WorldStart World::startFromLatestWeights() {
     // Servers run on the host, so they have lost nothing.
     const bool fromServers = members_.back().server;
     WorldStart next;
     next.generation = generation_ + 1;
+    if (!fromServers) keepLastModel();  // in ZeRO's stages 1 and 2, every survivor has all weights
     if (fromServers) {
         next.state = takeModelOfServers();
         for (const Member& member : members_)
@@ -197,15 +231,8 @@ WorldStart World::startFromLatestWeights() {
     } else if (run_.fromFile) {
         next.state = stateOfInitial(run_.initial);
     }
-    const std::string step = "step " + std::to_string(run_.latest.totals.steps);
-    enlistSpares();
-    if (!fromServers) {
-        next.rolledBack = true;
-        next.warnings.push_back(
-            "The workers did not return with the complete training state of one step, so the run rolls back "
-            "to the weights from " +
-            step + ". The optimiser and all other training state restart from zero.");
-    }
+    next.rolledBack = !fromServers;
+    if (next.rolledBack) next.warnings.push_back(describeRollback());
     next.runBegan = began();
     next.before = run_.latest.totals;
     next.first = Step{static_cast<std::int32_t>(run_.latest.totals.steps)};

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/sharded_state.h"
 #include "engine/training/coordinator/world.h"
 #include "engine/training/ranks/interrupted_state.h"
@@ -20,8 +21,19 @@ void putOwnChunks(std::span<const float> weights, const ShardLayout& layout, Ran
 
 }  // namespace
 
+std::optional<Rank> World::holderOfStage(Rank rank) const {
+    if (members_[rank.index()].survived()) return rank;
+    MeshPlace place = placeOf(stages_->mesh, rank);
+    for (place.data = 0; place.data < stages_->mesh.data; ++place.data)
+        if (const Rank twin = rondo::rankOf(stages_->mesh, place); members_[twin.index()].survived())
+            return twin;
+    return std::nullopt;
+}
+
 bool World::hasAllParts() const {
-    if (!shards_) return !stages_ || std::ranges::all_of(members_, &Member::survived);
+    for (Rank rank{0}; stages_ && rank.index() < members_.size(); ++rank.value)
+        if (!holderOfStage(rank)) return false;
+    if (!shards_) return true;
     std::vector<bool> held(static_cast<std::size_t>(shards_->groupSize()));
     for (std::size_t rank = 0; rank < members_.size(); ++rank)
         if (members_[rank].survived()) held[rank % held.size()] = true;
@@ -32,13 +44,20 @@ bool World::stagesFit() {
     if (!traits_.flushes || !hasAllParts()) return false;
     const std::int64_t done = stepsDone();
     std::set<std::int64_t> updates;
+    std::map<Rank, RankState> copies;
     for (Rank rank{0}; rank.index() < members_.size(); ++rank.value) {
-        const auto state = fetchState(rank);
+        const auto holder = holderOfStage(rank);
+        auto state = holder ? fetchState(*holder) : std::nullopt;
         if (!state || state->stepsDone != done) return false;
         for (const auto& [name, count] : state->counts)
             if (name == "stage.updates") updates.insert(count);
+        if (holder != rank) copies[rank] = *std::move(state);
     }
-    return updates.size() <= 1;
+    if (updates.size() > 1) return false;
+    // The error feedback of compression is each replica's own.
+    for (auto& [rank, state] : copies) dropCompressionState(state);
+    copiedStages_ = std::move(copies);
+    return true;
 }
 
 bool World::joinRemainingShards() {

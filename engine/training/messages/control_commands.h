@@ -26,6 +26,7 @@ namespace rondo {
 //     {"do":"speed","factor":0.1}
 //     {"do":"fault","fault":{"kind":"slow","worker":2,"factor":4}}          as in the settings, but
 //                                                                           without at_…: it begins now
+//     {"do":"start_worker","worker":1}                                      without worker: a new one
 //     {"do":"checkpoint","file":"<file>"}
 //     {"do":"model","file":"<file>","error_file":"<file>"}                  error_file may be left out
 //     {"do":"ask","question":7,"sample":[0,0.5,…],"text":"…"}               one of the last two
@@ -93,12 +94,20 @@ struct SetSpeed {
     static void fields(auto& io, auto& c) { io("factor", c.factor, 0); }
     bool operator==(const SetSpeed&) const = default;
 };
-/// Ignored when no run is under way.
+/// Ignored when no run is under way. It names workers and servers by their places (results/rank_places.h).
 struct InjectFault {
     static constexpr std::string_view kind = "fault";
     FaultSpec fault;
     static void fields(auto& io, auto& c) { io("fault", c.fault); }
     bool operator==(const InjectFault&) const = default;
+};
+/// Starts a lost worker of a run on processes or in a class again, or adds one. A Notice says why if it
+/// cannot.
+struct StartWorker {
+    static constexpr std::string_view kind = "start_worker";
+    std::int64_t worker = -1;  ///< its place; −1 for a new one
+    static void fields(auto& io, auto& c) { io.defaulted("worker", c.worker); }
+    bool operator==(const StartWorker&) const = default;
 };
 /// Written at the next step border that all ranks share. A Notice names the file, or says why there is none.
 struct WriteCheckpoint {
@@ -240,7 +249,7 @@ struct Quit {
 using ControlCommand =
     std::variant<StartRun, PauseRun, ResumeRun, StepRun, StopRun, SetSpeed, InjectFault, WriteCheckpoint,
                  WriteModel, AskModel, ExamineModel, ReconstructPicture, OpenRoom, CloseRoom, RenameMember,
-                 RemoveMember, ShowPoll, AllowBrowsers, InvitePhones, OrderWorkers, Quit>;
+                 RemoveMember, ShowPoll, AllowBrowsers, InvitePhones, OrderWorkers, StartWorker, Quit>;
 
 /// Without the line end; no line end is inside.
 std::string toLine(const ControlCommand& command);

@@ -29,6 +29,7 @@ struct LaunchStatus {
     std::string text;         ///< the progress, the reason or the question
     std::string detail = {};  ///< what ssh or the machine has printed about a failure
     bool retries = false;     ///< the launcher will try this failed machine again
+    bool awaitsUser = false;  ///< it has failed for want of an answer, which Start will ask for
     bool operator==(const LaunchStatus&) const = default;
 
     bool isOver() const { return kind == Kind::Failed || kind == Kind::Ended; }
@@ -39,8 +40,17 @@ struct LaunchStatus {
         io("text", s.text);
         io("detail", s.detail);
         io("retries", s.retries);
+        io.defaulted("awaits_user", s.awaitsUser);
     }
 };
+
+/// True for a server's prompt that only waits for the Enter key. Any other would take an empty answer for a
+/// wrong password, and a few of those lock an account.
+inline bool takesEmptyAnswer(std::string prompt) {
+    for (char& c : prompt) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    const auto has = [&](const char* words) { return prompt.find(words) != std::string::npos; };
+    return !has("pass") && (has("press enter") || has("hit enter") || has("press return"));
+}
 
 /// To the launcher.
 struct LaunchRequest {

@@ -102,6 +102,7 @@ struct ReportCheck {
     void operator()(const WaitingForStep& report) { step(report.step); }
     void operator()(const ReadyForEvaluation& report) { stepsDone(report.stepsDone, bounds.first.value); }
     void operator()(const RankEnded& report) { figures(report.figures); }
+    void operator()(const FiguresSoFar& report) { figures(report.figures); }
     void operator()(const RankFailed& report) { figures(report.figures); }
     void operator()(const StateAtEnd& report) {
         stepsDone(report.state.stepsDone, 0);

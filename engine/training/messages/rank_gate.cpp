@@ -37,6 +37,10 @@ std::optional<Step> RankGate::takeWanted() {
     return wanted;
 }
 
+void RankGate::tellPostponed() {
+    if (auto report = std::exchange(postponed_, std::nullopt)) tell_(*std::move(report));
+}
+
 bool RankGate::enterStep(Step step) {
     std::unique_lock lock(mutex_);
     for (bool waits = false;;) {
@@ -51,6 +55,7 @@ bool RankGate::enterStep(Step step) {
         waits = true;
         lock.unlock();
         beforeWaits_();
+        tellPostponed();
         tell_(WaitingForStep{step});
         lock.lock();
     }
@@ -62,6 +67,7 @@ void RankGate::meet(ReadyForEvaluation meeting) {
         meetingOver_ = false;
     }
     beforeWaits_();
+    tellPostponed();
     tell_(std::move(meeting));
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return over_ || meetingOver_; });

@@ -51,6 +51,10 @@ class RankGate {
     /// All waits, present and later, throw Cancelled.
     void cancel(const std::string& why);
     void tell(RankReport report) const { tell_(std::move(report)); }
+    /// Postpones a report until the rank waits for its coordinator. It replaces the one that was postponed
+    /// before. Thread: the rank's.
+    void tellBeforeWaiting(RankReport report) { postponed_ = std::move(report); }
+    void tellPostponed();
 
   private:
     void throwIfOver() const;  // mutex held
@@ -76,6 +80,7 @@ class RankGate {
     bool end_ = false, meetingOver_ = false;
     std::deque<Step> wanted_;  ///< borders for which the coordinator wants the rank's state
     std::optional<std::string> over_;
+    std::optional<RankReport> postponed_;
 };
 
 }  // namespace rondo

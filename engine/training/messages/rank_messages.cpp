@@ -209,6 +209,12 @@ void fields(Io& io, In<Io, RankEnded>& m) {
     newerFields(io, figures);
 }
 template <class Io>
+void fields(Io& io, In<Io, FiguresSoFar>& m) {
+    auto& [figures] = m;
+    fields(io, figures);
+    newerFields(io, figures);
+}
+template <class Io>
 void fields(Io& io, In<Io, RankFailed>& m) {
     auto& [lost, why, figures] = m;
     optional(io, lost, [&](auto& kind) { io.value(kind); });

@@ -40,7 +40,8 @@ struct StepsSkipped {
     Step first, next;
     bool operator==(const StepsSkipped&) const = default;
 };
-/// A planned fault takes it out of the run before step `first`.
+/// A planned fault takes it out of the run before step `first`. Only a host of Rondo 0.6 or earlier leaves
+/// kills to its workers.
 struct KilledByFault {
     Step first;
     bool operator==(const KilledByFault&) const = default;
@@ -94,8 +95,14 @@ struct InferenceResponse {
     std::vector<std::uint8_t> answers;
     bool operator==(const InferenceResponse&) const = default;
 };
-using RankReport = std::variant<StepEnded, StepsSkipped, KilledByFault, WaitingForStep, ReadyForEvaluation,
-                                RankEnded, RankFailed, StateAtEnd, StateSaved, InferenceResponse>;
+/// What a worker has measured so far, for the report if the worker is lost.
+struct FiguresSoFar {
+    RankFigures figures;
+    bool operator==(const FiguresSoFar&) const = default;
+};
+using RankReport =
+    std::variant<StepEnded, StepsSkipped, KilledByFault, WaitingForStep, ReadyForEvaluation, RankEnded,
+                 RankFailed, StateAtEnd, StateSaved, InferenceResponse, FiguresSoFar>;
 
 // To a rank.
 

@@ -212,13 +212,12 @@ FaultHappened ClientRegistry::eventOf(const ClientFault& fault) const {
 void ClientRegistry::tellFaults(const std::vector<ClientFault>& begun) {
     for (const ClientFault& fault : begun) {
         state_.faults.push_back(fault);
-        if (data_.clock) {
-            FaultHappened event = eventOf(fault);
-            event.stamp.sequence = eventCounts_[event.stamp.rank.index()]++;
-            shared_.sink.publish(event);
-            continue;
-        }
-        // In real time the ranks of events are workers, so a FaultHappened would blame one of them.
+        FaultHappened event = eventOf(fault);
+        event.stamp.sequence =
+            data_.clock ? eventCounts_[event.stamp.rank.index()]++ : sequence_.stamp(event.stamp.at).sequence;
+        shared_.sink.publish(event);
+        if (data_.clock) continue;
+        // In real time the ranks of all other events are workers, so exports leave the fault out.
         notice(Notice::Kind::Warning, "A " + std::string(nameOf(fault.spec.kind)) + " fault hit client " +
                                           std::to_string(fault.spec.worker) + " in round " +
                                           std::to_string(fault.round + 1) + ".");

@@ -1,5 +1,7 @@
 #include "engine/training/ranks/remote_step_reporter.h"
 
+#include <algorithm>
+
 #include "engine/training/ranks/torch_worker.h"
 
 namespace rondo {
@@ -20,7 +22,22 @@ std::vector<float> RemoteStepReporter::weightsFor(TorchWorker& worker) const {
     return spec_.weights.modelled ? std::vector<float>() : worker.copyOfWeights();
 }
 
+void RemoteStepReporter::reportFigures(TorchWorker& worker) {
+    // Limits what a large class sends to its host.
+    const Nanoseconds interval = std::chrono::milliseconds(20) * std::max<std::int64_t>(1, spec_.workers / 8);
+    gate_.tellBeforeWaiting(FiguresSoFar{worker.figures()});
+    if (steadyNow() < figuresDue_) return;
+    figuresDue_ = steadyNow() + interval;
+    gate_.tellPostponed();
+}
+
+void RemoteStepReporter::faultStruck(TorchWorker& worker) {
+    figuresDue_ = {};
+    reportFigures(worker);
+}
+
 void RemoteStepReporter::endStep(TorchWorker& worker, Step step, std::int64_t payloadBytes) {
+    reportFigures(worker);
     gate_.tell(StepEnded{step, lossSum_, samples_, payloadBytes, nanosecondsOf(worker.firstStepBegan()),
                          nanosecondsOf(worker.lastStepEnded()), std::exchange(share_, {}),
                          worker.takeCoreWait()});

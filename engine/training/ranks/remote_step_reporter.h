@@ -17,12 +17,15 @@ class RemoteStepReporter final : public StepReporter, public StageObserver {
     void endStep(TorchWorker& worker, Step step, std::int64_t payloadBytes) override;
     void skip(TorchWorker& worker, Step first, Step next) override;
     void leave(TorchWorker& worker, Step first) override;
+    void faultStruck(TorchWorker& worker) override;
     void add(std::int64_t step, const StageShare& stage) override;
 
     /// This worker's weights, if the coordinator needs them for the weights of the run; else none.
     std::vector<float> weightsFor(TorchWorker& worker) const;
 
   private:
+    void reportFigures(TorchWorker& worker);
+
     const RunSpec& spec_;
     RankGate& gate_;
     const EvaluationSchedule times_;
@@ -30,6 +33,7 @@ class RemoteStepReporter final : public StepReporter, public StageObserver {
     double lossSum_ = 0;
     std::int64_t samples_ = 0;
     std::optional<StageShare> share_;
+    Nanoseconds figuresDue_{0};  ///< on the real clock
 };
 
 }  // namespace rondo

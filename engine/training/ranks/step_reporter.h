@@ -26,6 +26,8 @@ class StepReporter {
     virtual void skip(TorchWorker& worker, Step first, Step next) = 0;
     /// The worker takes no part in steps from `first` on.
     virtual void leave(TorchWorker& worker, Step first) = 0;
+    /// A fault has struck the worker at the start of a step.
+    virtual void faultStruck(TorchWorker& /*worker*/) {}
 };
 
 /// A worker as TrainingMonitor sees it, in this process or another.

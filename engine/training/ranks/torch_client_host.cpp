@@ -37,6 +37,7 @@ class TorchClientHost final : public TorchWorker, public ClientHost {
     ClientTrainer& trainer() override {
         return shared_.clients->remote ? static_cast<ClientTrainer&>(phones_) : clients_;
     }
+    Picoseconds now() const override { return shared_.runtime.now(); }
     Values weights() override { return trainedWeights(); }
     void reportRoundLoss(double lossSum, std::int64_t samples) override {
         shared_.reporter.addLoss(rank_, step_, lossSum, samples);

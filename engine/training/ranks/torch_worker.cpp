@@ -245,6 +245,7 @@ void TorchWorker::charge(Picoseconds begin, Picoseconds modelled) {
 bool TorchWorker::applyFaults() {
     for (const FaultPlan::Struck& struck : shared_.faults.enter(rank_, step_, shared_.runtime.now())) {
         publish(struck);
+        shared_.reporter.faultStruck(*this);
         const double seconds = struck.fault.forSeconds.value_or(0);
         if (struck.fault.kind == FaultKind::Pause)
             compute_.span(Phase::Wait, [&] { shared_.runtime.idle(picosecondsOf(seconds)); });

@@ -182,7 +182,7 @@ RemoteReplicas::RemoteReplicas(const ServingInputs& run, WorkerPool& pool, Worke
     spares_ = pool.workers();
     // A member may have left just now, and its part of the model needs a replacement.
     for (std::size_t present = spares_.size(); isModelParallel() && present < slots_.size(); ++present)
-        replacementDeadline_ = Wall::now() + pool_.replaceMember();
+        replacementDeadline_ = Wall::now() + pool_.startMember({});
     fillSlots();
     for (const MemberId member : spares_)
         pool_.order(member,
@@ -344,7 +344,7 @@ void RemoteReplicas::take(const MemberMessage& message) {
     } else if (const auto* lost = std::get_if<MemberLost>(&message.news)) {
         removeMember(slot, "was lost: " + lost->why);
         if (++at(replicaOf(slot)).lostMembers <= kMaxRestarts)
-            replacementDeadline_ = Wall::now() + pool_.replaceMember();
+            replacementDeadline_ = Wall::now() + pool_.startMember({});
         fillSlots();
     } else if (const auto* stall = std::get_if<LinkStalled>(&message.news)) {
         take(slot, RankFailed{CommError::Kind::PeerGone,

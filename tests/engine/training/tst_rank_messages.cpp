@@ -106,8 +106,8 @@ class TestRankMessages : public QObject {
         QTest::addColumn<QString>("says");
         QTest::newRow("report, empty") << true << QList<int>{} << "rank message: empty";
         QTest::newRow("command, empty") << false << QList<int>{} << "rank command: empty";
-        QTest::newRow("report, type=10")
-            << true << QList<int>{10, 0} << "type 10 is unknown, expected 0 to 9";
+        QTest::newRow("report, type=11")
+            << true << QList<int>{11, 0} << "type 11 is unknown, expected 0 to 10";
         QTest::newRow("command, type=8") << false << QList<int>{8, 0} << "type 8 is unknown, expected 0 to 7";
         QTest::newRow("command, type=255") << false << QList<int>{255} << "type 255 is unknown";
         QTest::newRow("weights=4 GB of 4 bytes")

@@ -76,6 +76,7 @@ class Engine {
     std::map<std::uint32_t, MemberChanged> members;
     std::vector<RunEnded> ends;
     std::vector<WorldChanged> worlds;
+    std::vector<WorkersPlaced> placed;
     std::vector<ModelAnswered> answers;
     std::vector<ModelExamined> looks;
     std::vector<std::string> notices;
@@ -92,6 +93,7 @@ class Engine {
             if (const auto* e = std::get_if<MemberChanged>(&event)) members[e->member] = *e;
             if (const auto* e = std::get_if<RunEnded>(&event)) ends.push_back(*e);
             if (const auto* e = std::get_if<WorldChanged>(&event)) worlds.push_back(*e);
+            if (const auto* e = std::get_if<WorkersPlaced>(&event)) placed.push_back(*e);
             if (const auto* e = std::get_if<ModelAnswered>(&event)) answers.push_back(*e);
             if (const auto* e = std::get_if<ModelExamined>(&event)) looks.push_back(*e);
             if (const auto* e = std::get_if<Notice>(&event)) notices.push_back(e->text);

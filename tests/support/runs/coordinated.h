@@ -161,7 +161,12 @@ class ThreadWorkerPool final : public WorkerPool {
 
     /// Replaces a lost member, or not; returns how long the coordinator waits for the new one.
     std::function<std::chrono::seconds()> onReplace = [] { return std::chrono::seconds(0); };
-    std::chrono::seconds replaceMember() override { return onReplace(); }
+    std::chrono::seconds startMember(std::optional<MemberId>) override { return onReplace(); }
+    /// Whether a kill fault ends its member, as on local processes. In a class, the member stays connected.
+    bool endsProcesses = false;
+    void endProcess(MemberId member) override {
+        if (endsProcesses) kill(member);
+    }
 
     std::vector<MemberId> workers() override {
         const std::lock_guard lock(mutex_);

@@ -139,6 +139,7 @@ inline std::vector<RankReport> rankReports() {
             ReadyForEvaluation{},
             RankEnded{fullFigures(), {0.5f}},
             RankEnded{},
+            FiguresSoFar{fullFigures()},
             RankFailed{CommError::Kind::TimeOver, "waited for \"desk 7\"\n", fullFigures()},
             RankFailed{},
             StateAtEnd{std::numeric_limits<std::uint32_t>::max(), fullState(), fullFigures()},

@@ -4,6 +4,7 @@
 #include <QDialogButtonBox>
 #include <QLineEdit>
 #include <QPlainTextEdit>
+#include <QPushButton>
 #include <algorithm>
 
 #include "engine/base/json/json_line.h"
@@ -74,8 +75,17 @@ void WorkerStarter::start(std::vector<ListedHost> hosts) {
 }
 
 void WorkerStarter::retry(const ListedHost& host) {
-    room_.setLaunchStatus(connectingTo(host));
-    pending_.push_back(host);
+    std::vector<ListedHost> hosts{host};
+    // One question serves all machines that wait for an answer.
+    const std::vector<RoomStore::Listed>& listed = room_.listed();
+    const auto own = std::ranges::find(listed, host, &RoomStore::Listed::host);
+    for (const RoomStore::Listed& other : listed)
+        if (own != listed.end() && own->status.awaitsUser && other.status.awaitsUser && other.host != host)
+            hosts.push_back(other.host);
+    for (const ListedHost& one : hosts) {
+        room_.setLaunchStatus(connectingTo(one));
+        pending_.push_back(one);
+    }
     launchPending();
 }
 
@@ -154,9 +164,19 @@ void WorkerStarter::ask(const LaunchStatus& question) {
         keys->setAccessibleName(tr("Fingerprints"));
         column->insertWidget(1, keys);
     }
-    buttons->addButton(secret ? tr("Log in") : tr("Trust and connect"), QDialogButtonBox::AcceptRole);
-    if (!secret) buttons->button(QDialogButtonBox::Cancel)->setDefault(true);
+    QPushButton* accept =
+        buttons->addButton(secret ? tr("Log in") : tr("Trust and connect"), QDialogButtonBox::AcceptRole);
+    QPushButton* cancel = buttons->button(QDialogButtonBox::Cancel);
     column->addWidget(buttons);
+    // Enter never trusts a key, and never sends an empty password.
+    (secret ? cancel : accept)->setAutoDefault(false);
+    (secret ? accept : cancel)->setDefault(true);
+    (secret ? static_cast<QWidget*>(secret) : cancel)->setFocus();
+    if (secret && !takesEmptyAnswer(question.text)) {
+        accept->setEnabled(false);
+        connect(secret, &QLineEdit::textChanged, accept,
+                [accept](const QString& text) { accept->setEnabled(!text.isEmpty()); });
+    }
     connect(buttons, &QDialogButtonBox::accepted, question_, &QDialog::accept);
     connect(buttons, &QDialogButtonBox::rejected, question_, &QDialog::reject);
     connect(question_, &QDialog::accepted, this, [this, secret] {

@@ -222,8 +222,9 @@ BranchChoice BranchSheet::changes() const {
 
 namespace {
 
-QString changesInWords(const RunSpec& parent, const BranchChoice& chosen, const RunSpec& branch) {
-    Fork fork{.parent = parent};
+QString changesInWords(const RunSpec& parent, const WorkerNumbers& numbers, const BranchChoice& chosen,
+                       const RunSpec& branch) {
+    Fork fork{.parent = parent, .parentNumbers = numbers.first()};
     if (!clientsOf(parent)) fork.killed = chosen.killed;
     return branchWords(fork, branch).join(QStringLiteral(", "));
 }
@@ -234,7 +235,8 @@ BranchChoice BranchSheet::choice() const {
     BranchChoice chosen = changes();
     const RunSpec parent = parentSpec();
     const auto branch = branchSettings(parent, chosen);
-    const QString words = branch ? changesInWords(parent, chosen, *branch) : QString();
+    const WorkerNumbers numbers = subject_.lineage.upTo(step()).numbers();
+    const QString words = branch ? changesInWords(parent, numbers, chosen, *branch) : QString();
     constexpr qsizetype kMaxWords = 60;
     const QString suffix =
         words.isEmpty() || words.size() > kMaxWords ? tr("branch at %1").arg(step()) : words;
@@ -250,9 +252,11 @@ void BranchSheet::offerWorkers(const RunSpec& parent) {
     slowLabel_->setText(tr("Make %1× slower").arg(kQuickSlowdown));
     killBox_->setAccessibleName(killLabel_->text());
     slowBox_->setAccessibleName(slowLabel_->text());
-    if (killBox_->count() != count + 1) {
-        QStringList names{tr("None")};
-        for (int i = 0; i < count; ++i) names << (clients ? tr("Client %1") : tr("Worker %1")).arg(i);
+    const WorkerNumbers numbers = subject_.lineage.upTo(step()).numbers();
+    QStringList names{tr("None")};
+    for (int i = 0; i < count; ++i)
+        names << (clients ? tr("Client %1").arg(i) : tr("Worker %1").arg(numbers.numberOf(i)));
+    if (killBox_->count() != names.size()) {
         for (QComboBox* box : {killBox_, slowBox_}) {
             box->clear();
             box->addItems(names);
@@ -296,7 +300,8 @@ void BranchSheet::showOutcome(const RunSpec& parent, const BranchChoice& chosen)
         const Problem& problem = branch.problems().front();
         text = problem.where == "kill" ? problemSentence(problem) : labelledProblem(problem, chosen.spec);
     } else {
-        const QString words = changesInWords(parent, chosen, *branch);
+        const QString words =
+            changesInWords(parent, subject_.lineage.upTo(step()).numbers(), chosen, *branch);
         text = words.isEmpty() ? tr("Without changes, the branch repeats its parent.")
                                : tr("Branch: %1.").arg(words);
         if (branch->workers < parent.workers) text += u' ' + tr("The survivors are renumbered from 0.");

@@ -150,7 +150,9 @@ bool Brancher::explainKill() {
     for (const FaultHappened& fault : store.faults())
         if (fault.kind == FaultKind::Kill) choice.step = std::min<std::int64_t>(choice.step, fault.step);
     const bool one = killed.size() == 1;
-    const QString who = one ? tr("Worker %1").arg(killed.front()) : tr("%1 workers").arg(killed.size());
+    const QString who =
+        one ? tr("Worker %1").arg(store.places().numbers().numberOf(static_cast<int>(killed.front())))
+            : tr("%1 workers").arg(killed.size());
     killMessage_ = (one ? tr("%1 was killed, so the others cannot finish step %2.")
                         : tr("%1 were killed, so the others cannot finish step %2."))
                        .arg(who, countText(choice.step + 1));

@@ -240,6 +240,10 @@ void RunController::injectFault(const FaultSpec& fault) {
     if (live()) engine_.send(InjectFault{fault});
 }
 
+void RunController::startWorker(int place) {
+    if (live()) engine_.send(StartWorker{place});
+}
+
 bool RunController::openRecording(const QString& file, bool play) {
     if (live()) {
         Q_EMIT message(Severity::Warning, tr("A run is in progress. Stop it before opening a recording."));

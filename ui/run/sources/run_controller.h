@@ -85,6 +85,8 @@ class RunController final : public QObject {
     /// Injects a fault into the live run, now or at the worker's next step. A message says so when the run
     /// refuses it.
     void injectFault(const FaultSpec& fault);
+    /// Starts the live run's lost worker at this place again; with kNone, a new one.
+    void startWorker(int place);
 
     /// Reads in the background. `play`: plays it from its start, else shows all of it at once. False if that
     /// isn't possible now; a message gives the reason.

@@ -107,18 +107,19 @@ void LinkHistory::add(const Message& message, const LinkCapacities& capacities, 
 }
 
 std::optional<NetworkLink> LinkHistory::busiest(const LinkCapacities& capacities,
-                                                std::optional<NetworkLink> current) const {
+                                                std::optional<NetworkLink> current,
+                                                const std::function<bool(NetworkLink)>& hasLeft) const {
     constexpr double kMargin = 1.05, kUnknownCapacity = 1e18;
     std::optional<NetworkLink> found;
     double highest = 0;
     for (const auto& [direction, curve] : curves_) {
         double seconds = curve.total() / capacities.of(direction).value_or(kUnknownCapacity);
         if (direction.link == current) seconds *= kMargin * kMargin * kMargin;
-        if (seconds <= kMargin * highest) continue;
+        if (seconds <= kMargin * highest || (hasLeft && hasLeft(direction.link))) continue;
         highest = seconds;
         found = direction.link;
     }
-    return found;
+    return found || !hasLeft ? found : busiest(capacities, current);
 }
 
 std::vector<double> LinkHistory::rates(LinkDirection direction, double begin, double end, int count,

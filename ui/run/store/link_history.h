@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -43,9 +44,11 @@ class LinkHistory {
     void add(const Message& message, const LinkCapacities& capacities, double slowdown);
 
     /// The link whose traffic takes the largest fraction of its capacity. `current` stays, unless another one
-    /// is clearly busier. Empty without traffic.
+    /// is clearly busier. A link whose worker `hasLeft` is only chosen if no other has traffic. Empty without
+    /// traffic.
     std::optional<NetworkLink> busiest(const LinkCapacities& capacities,
-                                       std::optional<NetworkLink> current = {}) const;
+                                       std::optional<NetworkLink> current = {},
+                                       const std::function<bool(NetworkLink)>& hasLeft = {}) const;
     /// The mean bytes per second in each of `count` equal parts of an interval. Only each message's mean rate
     /// is known, so what would exceed the capacity moves on to the next part.
     std::vector<double> rates(LinkDirection direction, double begin, double end, int count,

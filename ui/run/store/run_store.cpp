@@ -13,6 +13,7 @@
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/origin_traits.h"
+#include "ui/run/store/client_lanes.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/span_lane.h"
@@ -27,17 +28,6 @@ constexpr int kMostRanks = 20'001;
 
 double secondsAt(const Stamp& stamp) {
     return secondsOf(stamp.at);
-}
-
-/// A fault that goes on in the next world is published again there, with the time at which it began: the part
-/// of it that lies in the latest world.
-FaultHappened inLatestWorld(FaultHappened fault, const std::vector<WorldChanged>& worlds) {
-    if (worlds.size() < 2) return fault;
-    const double since = secondsAt(worlds.back().stamp), before = since - secondsAt(fault.stamp);
-    if (before <= 0 || fault.seconds <= before) return fault;
-    fault.stamp.at = worlds.back().stamp.at;
-    fault.seconds -= before;
-    return fault;
 }
 
 template <class Kind>
@@ -64,22 +54,30 @@ void RunStore::apply(std::span<const Event> batch) {
         changes.kinds |= std::uint64_t{1} << event.index();
         std::visit(
             [&]<class Kind>(const Kind& one) {
-                if constexpr (std::is_same_v<Kind, FaultHappened>) {
-                    // In a federated run it strikes a client, not a rank.
-                    const FaultHappened fault = inLatestWorld(one, worlds());
-                    take(clientsOf(spec()) ? fault : run_.places.placed(fault), changes);
-                } else if constexpr (Kind::facts.ranksSendIt || std::is_same_v<Kind, GradientApplied>) {
+                if constexpr (RankPlaces::kHasRanks<Kind>)
                     take(run_.places.placed(one), changes);
-                } else {
+                else
                     take(one, changes);
-                }
             },
             event);
         run_.signs.take(event);
+        if (run_.clientLanes) run_.clientLanes->take(event);
         run_.duration = std::max(run_.duration, secondsAt(stampOf(event)));
     }
     run_.eventsSeen += batch.size();
+    if (run_.clientLanes) run_.clientLanes->flush();
     Q_EMIT changed(changes);
+    formerClientLanes_.reset();
+}
+
+const RunStore& RunStore::byClient() const {
+    const RunStore* lanes = run_.clientLanes ? run_.clientLanes->store() : nullptr;
+    return lanes ? *lanes : *this;
+}
+
+void RunStore::forget() {
+    if (!formerClientLanes_) formerClientLanes_ = run_.clientLanes;
+    run_ = OfRun(most_.steps);
 }
 
 double RunStore::reached() const {
@@ -92,11 +90,13 @@ void RunStore::clear() {
     Changes changes;
     changes.reset = true;
     Q_EMIT changed(changes);
+    formerClientLanes_.reset();
 }
 
 void RunStore::interrupt() {
     if (!hasRun() || over()) return;
     run_.interrupted = true;
+    if (run_.clientLanes) run_.clientLanes->interrupt();
     Changes changes;
     changes.state = true;
     Q_EMIT changed(changes);
@@ -110,7 +110,8 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     auto parsed = parseRecordedSpec(event.spec);
     if (parsed) run_.resolved = resolveStoredRun(std::move(*parsed));
     if (parsed && !isRealJob(spec().origin)) run_.capacities = LinkCapacities(spec());
-    run_.places = RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()));
+    run_.places =
+        RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()), clientsOf(spec()) != nullptr);
     // The run knows the size of its data, which the settings alone may not tell.
     const JsonText sent = readJson(event.prediction);
     const auto* predicted = sent.value.if_object();
@@ -120,6 +121,8 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
         if (predicted) readPrediction(*predicted, run_.prediction);
     }
     run_.prediction.machines = clientTitles(spec(), resolved().data().clientNames);
+    if (clientsOf(spec()) && spec().runOn != RunOn::Virtual && !ranksAreClients_)
+        run_.clientLanes = std::make_shared<ClientLanes>(event, resolved(), most_);
     changes.reset = changes.state = true;
 }
 
@@ -190,21 +193,38 @@ void RunStore::take(const FaultHappened& event, Changes&) {
     if (event.kind == FaultKind::Kill) faults.back().seconds = std::numeric_limits<double>::infinity();
 }
 
+void RunStore::take(const WorkersPlaced& event, Changes&) {
+    run_.places.take(event);
+    nameWorkers();
+}
+
+void RunStore::nameWorkers() {
+    const RankPlaces& places = run_.places;
+    const bool arePlaces = places.numbers().areIndices() && places.joined() == 0;
+    if (arePlaces || spec().runOn == RunOn::Lab || clientsOf(spec())) return;
+    std::vector<std::string>& names = run_.prediction.machines;
+    names.clear();
+    for (int place = 0; place < workers() + places.servers() + places.joined(); ++place)
+        names.push_back(places.isServer(place) ? "" : places.numbers().nameOf(places.indexAt(place)));
+}
+
 void RunStore::take(const WorldChanged& event, Changes&) {
     if (event.workers > kMostRanks) return;
     if (worlds().size() >= most_.notices) return;
     listOf<WorldChanged>().push_back(event);
     run_.places.take(event, faults());
+    nameWorkers();
     // A viewer that joins late hears of the machines first, with the ranks that they have by then.
     for (MemberChanged& entry : listOf<MemberChanged>())
         if (const Rank place = run_.places.placeOfMember(entry);
             entry.stamp.at.count() == 0 && place.value != kNone && run_.places.isAnnounced())
             entry.rank = place;
     listOf<ModelAnswered>().clear();  // some may be of workers that have left
-    // Ranks are numbered anew, so every fault ends here; one that goes on is published again.
+    // Ranks are numbered anew, so their faults end here; one that goes on is published again.
     for (FaultHappened& fault : listOf<FaultHappened>())
-        fault.seconds =
-            std::min(fault.seconds, std::max(0.0, secondsAt(event.stamp) - secondsAt(fault.stamp)));
+        if (!clientsOf(spec()))
+            fault.seconds =
+                std::min(fault.seconds, std::max(0.0, secondsAt(event.stamp) - secondsAt(fault.stamp)));
     run_.relayed.clear();  // all ranks reconnect
 }
 
@@ -227,7 +247,7 @@ void RunStore::take(const ClassMeasured& event, Changes&) {
     for (Rank rank{0}; rank.index() < byRank.size() && rank.value < places.workersAt(duration());
          ++rank.value) {
         const Rank place = places.placeOf(rank, duration());
-        const auto number = static_cast<std::size_t>(places.numberAt(place.value));
+        const auto number = static_cast<std::size_t>(places.indexAt(place.value));
         measured.machines.resize(std::max(measured.machines.size(), number + 1));
         measured.machines[number] = byRank[rank.index()];
         names.resize(std::max(names.size(), place.index() + 1));

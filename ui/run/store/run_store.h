@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -17,16 +18,18 @@
 #include "engine/estimate/predict.h"
 #include "engine/events/event.h"
 #include "engine/model/resolved_run.h"
+#include "engine/results/rank_places.h"
 #include "engine/results/report.h"
 #include "ui/run/store/client_history.h"
 #include "ui/run/store/link_history.h"
-#include "ui/run/store/rank_places.h"
 #include "ui/run/store/serving_history.h"
 #include "ui/run/store/span_lane.h"
 #include "ui/run/store/step_history.h"
 #include "ui/run/store/trust_history.h"
 
 namespace rondo::ui {
+
+class ClientLanes;
 
 /// How much of a run is remembered. When a limit is reached, the older half is forgotten; notices, faults and
 /// changes of the world are refused from there on, so that their places stay valid.
@@ -137,6 +140,10 @@ class RunStore final : public QObject {
     const std::optional<DataPreview>& preview() const { return run_.preview; }
     /// Lanes in drawing order: rank 0 compute, rank 0 communication (if it has spans), rank 1 compute …
     const std::vector<SpanLane>& lanes() const { return run_.lanes; }
+    /// This run with a rank for each of its clients, if its ranks host them (ClientLanes); else this store.
+    /// It lives until the next reset.
+    const RunStore& byClient() const;
+    bool ranksAreClients() const { return ranksAreClients_; }  ///< true for such a copy
     const std::map<LinkId, LinkCounter>& links() const { return run_.links; }
     /// The two ends can't reach each other, and the host passes their messages on.
     bool isRelayed(LinkId link) const;
@@ -163,6 +170,7 @@ class RunStore final : public QObject {
     void changed(const rondo::ui::RunStore::Changes& changes);
 
   private:
+    friend class ClientLanes;
     struct OfRank {
         int lanes[2] = {kNone, kNone};  ///< indices in `lanes`, by Lane
     };
@@ -194,6 +202,7 @@ class RunStore final : public QObject {
         RankPlaces places;
         std::vector<OfRank> ranks;  ///< by rank
         std::vector<SpanLane> lanes;
+        std::shared_ptr<ClientLanes> clientLanes;
         std::size_t spans = 0;     ///< in all lanes
         std::uint32_t phases = 0;  ///< a bit for each
         bool splitBackward = false, transferIncludesWaiting = false;
@@ -235,7 +244,7 @@ class RunStore final : public QObject {
     void take(const LiarsDescribed& event, Changes&) { run_.trust.take(event); }
     void take(const UpdatesJudged& event, Changes&) { run_.trust.take(event); }
     void take(const ServingMeasured& event, Changes&) { run_.serving.take(event); }
-    void take(const WorkersPlaced& event, Changes&) { run_.places.take(event); }
+    void take(const WorkersPlaced& event, Changes& changes);
     void take(const MemberChanged& event, Changes& changes);
     void take(const RoomChanged&, Changes&) {}    // RoomStore has it
     void take(const PhonesChanged&, Changes&) {}  // RoomKeeper has these three
@@ -246,13 +255,18 @@ class RunStore final : public QObject {
     std::vector<Kind>& listOf() {
         return std::get<std::vector<Kind>>(run_.events);
     }
-    void forget() { run_ = OfRun(most_.steps); }
+    void forget();
+    /// Lets the diagnosis call workers by their numbers, where those differ from their places.
+    void nameWorkers();
     void forgetOldSpans();
     SpanLane& laneOf(int rank, Lane lane);
     OfRank& dataOf(int rank);
 
     const Remembered most_;
     OfRun run_;
+    bool ranksAreClients_ = false;
+    /// Those of the run before, which views refer to until they hear of the reset.
+    std::shared_ptr<ClientLanes> formerClientLanes_;
 };
 
 /// Steps of an epoch, counted up to the end of the first epoch that is known; before that computed from the

@@ -70,7 +70,8 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
 
 void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& report) {
     // A report has the totals of all generations, in which a worker that left has mostly waited.
-    if (!report.timeSplit.empty() && store.worlds().size() <= 1) verdict.timeSplit = report.timeSplit;
+    if (!report.timeSplit.empty() && store.worlds().size() <= 1 && store.places().numbers().areIndices())
+        verdict.timeSplit = report.timeSplit;
     if (report.steps <= 0 || !(report.seconds > 0)) return;
     verdict.stepSeconds = report.seconds / static_cast<double>(report.steps);
     if (const TimeShares shares = timeSharesOf(report); shares.compute) verdict.shares = shares;
@@ -180,7 +181,8 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
 VerdictEvidence evidenceIn(const RunStore& store, const RunVerdict& measured) {
     VerdictEvidence evidence = store.result() ? evidenceIn(*store.result()) : evidenceIn(store.prediction());
     evidence.bottleneck = measured.bottleneck;
-    if (store.worlds().size() > 1) evidence.machines = store.prediction().machines;
+    if (store.worlds().size() > 1 || !store.places().numbers().areIndices())
+        evidence.machines = store.prediction().machines;
     evidence.compressionRatio = measured.compressionRatio;
     evidence.epsilon = measured.epsilon;
     evidence.signs.diverged |= hasDiverged(store);

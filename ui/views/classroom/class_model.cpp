@@ -10,7 +10,7 @@ namespace rondo::ui {
 namespace {
 
 QVariant alignmentOf(int column) {
-    const bool figure = column >= ClassModel::RankColumn && column <= ClassModel::Clock;
+    const bool figure = column >= ClassModel::RankColumn && column < ClassModel::Address;
     return QVariant((figure ? Qt::AlignRight : Qt::AlignLeft) | Qt::AlignVCenter);
 }
 
@@ -44,7 +44,8 @@ ClassModel::Row ClassModel::rowOf(const MachineRow& machine) const {
     row.texts[Name] = machine.name();
     row.texts[State] = machine.stateText();
     if (!row.connected) {
-        if (row.listed && row.listed->status.isOver()) row.texts[Path] = tr("Try now");
+        if (row.listed && row.listed->status.isOver())
+            row.texts[Path] = row.listed->status.awaitsUser ? tr("Log in…") : tr("Try now");
         return row;
     }
     const RoomStore::Member& first = *machine.workers.front();
@@ -54,7 +55,6 @@ ClassModel::Row ClassModel::rowOf(const MachineRow& machine) const {
     row.texts[Speed] = speedWords(first.known);
     row.texts[RoundTrip] = roundTripWords(first.known);
     if (first.known.cores > 0) row.texts[Cores] = QString::number(first.known.cores);
-    row.texts[Clock] = clockWords(first.known);
     row.texts[Address] = QString::fromStdString(first.known.address);
     row.texts[Path] = machine.pathText();
     std::ranges::replace(row.texts, QString(), QStringLiteral("–"));
@@ -170,10 +170,6 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
                 return tr("The slower direction of the machine's link, measured at the start of each run");
             case RoundTrip:
                 return tr("The shortest recent round-trip time to the machine");
-            case Clock:
-                return tr(
-                    "The offset of the machine's clock from the host's, and its uncertainty. All times are "
-                    "shown on the host's clock.");
             case Address:
                 return tr("As seen from this computer, or the machine's own if it uses an SSH tunnel");
             case Path:
@@ -199,8 +195,6 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
             return tr("Bandwidth");
         case RoundTrip:
             return tr("Round trip");
-        case Clock:
-            return tr("Clock offset");
         case Address:
             return tr("Address");
         case Path:

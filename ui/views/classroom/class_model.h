@@ -14,19 +14,7 @@ namespace rondo::ui {
 class ClassModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
-    enum Column {
-        Name,
-        State,
-        RankColumn,
-        Bandwidth,
-        Speed,
-        RoundTrip,
-        Cores,
-        Clock,
-        Address,
-        Path,
-        kColumns
-    };
+    enum Column { Name, State, RankColumn, Bandwidth, Speed, RoundTrip, Cores, Address, Path, kColumns };
     explicit ClassModel(RoomKeeper& keeper, QObject* parent = nullptr);
 
     int rowCount(const QModelIndex& parent = {}) const override;

@@ -114,8 +114,8 @@ void MachineTable::fitColumns() {
         width = std::max(width, std::min(needed + em * 3 / 2 + 2, 14 * em));
         spare -= width;
     }
-    for (const Column column : {Column::Clock, Column::Cores, Column::Address, Column::RoundTrip,
-                                Column::RankColumn, Column::Speed, Column::Bandwidth}) {
+    for (const Column column : {Column::Cores, Column::Address, Column::RoundTrip, Column::RankColumn,
+                                Column::Speed, Column::Bandwidth}) {
         const bool isMinor = column > Column::Speed;
         const bool givesWay = spare < (isMinor ? 18 : 9) * em;
         setColumnHidden(column, givesWay);

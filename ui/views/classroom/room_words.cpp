@@ -22,15 +22,6 @@ double secondsOf(Nanoseconds time) {
     return std::chrono::duration<double>(time).count();
 }
 
-/// A clock counts from when its machine was switched on, so a difference of days is normal.
-QString longText(double seconds) {
-    const double size = std::abs(seconds);
-    if (size < 120) return durationText(size);
-    if (size < 7200) return tr("%1 min").arg(size / 60, 0, 'f', 1);
-    if (size < 172'800) return tr("%1 h").arg(size / 3600, 0, 'f', 1);
-    return tr("%1 days").arg(size / 86'400, 0, 'f', 1);
-}
-
 QString machines(int count) {
     return count == 1 ? tr("1 machine") : tr("%1 machines").arg(count);
 }
@@ -55,14 +46,6 @@ QString stateWords(const RoomStore::Member& member) {
             return tr("removed");
     }
     return {};
-}
-
-QString clockWords(const MemberChanged& member) {
-    if (member.clockUncertainty.count() == 0 && member.clockOffset.count() == 0) return kUnknown;
-    const double offset = secondsOf(member.clockOffset);
-    const QString sign = offset < 0 ? QString(QChar(0x2212)) : QStringLiteral("+");
-    return QStringLiteral("%1%2 ± %3")
-        .arg(sign, longText(offset), durationText(secondsOf(member.clockUncertainty)));
 }
 
 QString roundTripWords(const MemberChanged& member) {
@@ -163,7 +146,12 @@ LabOffer labOfferOf(const RunSpec& spec, int ready) {
     there.runOn = RunOn::Lab;
     if (spec.cluster.paced) runAtFullSpeed(there);
     if (!there.cluster.shaped) dropSharedNetwork(there.cluster);
-    there.workers = std::min<std::int64_t>(spec.workers, ready);
+    // A machine beyond the clients would have none to train.
+    const ClientsSpec* clients = clientsOf(spec);
+    const std::int64_t most =
+        std::min<std::int64_t>(ready, clients ? std::max(clients->clients, spec.workers) : ready);
+    const std::int64_t fewest = std::min<std::int64_t>(spec.workers, ready);
+    for (there.workers = most; there.workers > fewest && !validate(there).empty();) --there.workers;
     std::erase_if(there.cluster.overrides,
                   [&](const WorkerOverride& own) { return own.worker >= there.workers; });
     if (const Problems problems = validate(there); !problems.empty())
@@ -172,11 +160,13 @@ LabOffer labOfferOf(const RunSpec& spec, int ready) {
                     tr("It can't run there: %1").arg(QString::fromStdString(problems.front().text()))};
     const QString machines = countedText(ready, tr("One machine in the class is ready."),
                                          tr("%1 machines in the class are ready."));
-    if (there.workers == spec.workers) return {there, machines + QLatin1Char(' ') + tr("Train on them?")};
-    return {there, machines + QLatin1Char(' ') +
-                       countedText(there.workers, tr("Train there, with 1 worker instead of %2?"),
-                                   tr("Train there, with %1 workers instead of %2?"))
-                           .arg(spec.workers)};
+    const QString question = there.workers != spec.workers
+                                 ? countedText(there.workers, tr("Train there, with 1 worker instead of %2?"),
+                                               tr("Train there, with %1 workers instead of %2?"))
+                                       .arg(spec.workers)
+                             : there.workers < ready ? tr("Train on %1 of them?").arg(there.workers)
+                                                     : tr("Train on them?");
+    return {there, machines + QLatin1Char(' ') + question};
 }
 
 QString elsewhereWords(const RunSpec& spec, int ready) {

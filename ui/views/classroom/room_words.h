@@ -11,9 +11,6 @@ namespace rondo::ui {
 // The room and its members in words. Pure functions, tested without a window.
 
 QString stateWords(const RoomStore::Member& member);
-/// The clock of a member relative to the host's, with its uncertainty: "−2.1 h ± 80 µs"; a dash until it is
-/// measured.
-QString clockWords(const MemberChanged& member);
 QString roundTripWords(const MemberChanged& member);
 QString speedWords(const MemberChanged& member);  ///< of one core
 

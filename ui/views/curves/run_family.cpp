@@ -17,8 +17,8 @@ QString addedFaultWords(const FaultSpec& fault, const QString& who) {
     return tr("%1 slowed %2×").arg(who, significantText(fault.factor));
 }
 
-/// The number that a survivor had before the fork, which is the one that the user chose.
-std::int64_t numberInParent(std::int64_t worker, std::vector<std::int64_t> killed) {
+/// The rank that a survivor had before the fork.
+std::int64_t rankInParent(std::int64_t worker, std::vector<std::int64_t> killed) {
     std::ranges::sort(killed);
     for (const std::int64_t gone : killed) worker += gone <= worker ? 1 : 0;
     return worker;
@@ -52,12 +52,14 @@ Lineage lineageOf(const RunStore& store) {
 QStringList branchWords(const Fork& fork, const RunSpec& spec) {
     const QString who = clientsOf(spec) ? tr("client %1") : tr("worker %1");
     QStringList words;
-    for (const std::int64_t worker : fork.killed) words << tr("without %1").arg(who.arg(worker));
+    for (const std::int64_t worker : fork.killed)
+        words << tr("without %1").arg(who.arg(fork.numberOf(worker)));
     const RunSpec before = withoutWorkers(fork.parent, fork.killed);
     RunSpec rest = spec;
     std::erase_if(rest.faults, [&](const FaultSpec& fault) {
         if (std::ranges::count(before.faults, fault) > 0) return false;
-        const QString said = addedFaultWords(fault, who.arg(numberInParent(fault.worker, fork.killed)));
+        const QString said =
+            addedFaultWords(fault, who.arg(fork.numberOf(rankInParent(fault.worker, fork.killed))));
         if (!said.isEmpty()) words << said;
         return !said.isEmpty();
     });

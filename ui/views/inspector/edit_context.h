@@ -15,9 +15,10 @@ struct EditContext {
 
     /// True if this window's own run is in progress, so that faults can be injected into it.
     bool isLive() const { return controller.source() == RunController::Source::Live && controller.busy(); }
-    /// The current rank of the worker or server at a place in the picture, which changes when workers leave
-    /// or join. kNone if it has left.
-    int rankAt(int place) const { return store.places().rankAt(place, store.duration()).value; }
+    /// True if the worker or server at a place in the picture is in the run now. Clients always are.
+    bool isPresent(int place) const {
+        return clientsOf(store.spec()) || store.places().rankAt(place, store.duration()).value != kNone;
+    }
 };
 
 }  // namespace rondo::ui

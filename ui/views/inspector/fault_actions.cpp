@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/comm/control/world_settings.h"
 #include "engine/results/step_preview.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/toast.h"
@@ -31,12 +32,53 @@ std::vector<FaultChoice> FaultActions::choices() const {
     const bool live = context_.isLive() && context_.store.hasRun();
     RunSpec spec = live ? context_.store.spec() : context_.document.validSpec();
     if (live) spec.workers = context_.store.places().workersAt(context_.store.duration());
-    const auto rankOf = [&](int place) {
-        return live && context_.rankAt(place) != kNone ? context_.rankAt(place) : place;
-    };
     const FaultSituation situation{spec, live, whyNothing(), stepSeconds(), nextStep()};
-    return link ? faultChoices(LinkId{rankOf(link->from), rankOf(link->to)}, situation)
-                : faultChoices(rankOf(*rank), situation);
+    // A fault is checked with the ranks of this moment, but names places, which last.
+    const bool hasPlaces = live && !clientsOf(spec);
+    const RankPlaces& places = context_.store.places();
+    const double now = context_.store.duration();
+    const auto rankOf = [&](int place) {
+        return hasPlaces && context_.isPresent(place) ? places.rankAt(place, now).value : place;
+    };
+    std::vector<FaultChoice> all = link
+                                       ? faultChoices(LinkId{rankOf(link->from), rankOf(link->to)}, situation)
+                                       : faultChoices(rankOf(*rank), situation);
+    const auto placeOf = [&](std::int64_t of) {
+        return places.placeOf(Rank{static_cast<std::int32_t>(of)}, now).value;
+    };
+    for (FaultChoice& choice : all) {
+        if (!hasPlaces || !choice.possible) continue;
+        choice.fault.worker = placeOf(choice.fault.worker);
+        if (choice.fault.peer) choice.fault.peer = placeOf(*choice.fault.peer);
+    }
+    return all;
+}
+
+bool FaultActions::canAddWorker() const {
+    const RunSpec& spec = context_.store.spec();
+    using State = RunController::State;
+    const State state = context_.controller.state();
+    return context_.isLive() && context_.store.hasRun() && state != State::Preparing &&
+           state != State::Stopping && workersCanChange(spec) && !traitsOf(spec).shardsModel() &&
+           traitsOf(spec).layout != RankLayout::Alone;
+}
+
+bool FaultActions::canStartAgain() const {
+    const auto place = context_.focus.rank();
+    return place && canAddWorker() && !context_.isPresent(*place);
+}
+
+void FaultActions::addWorker() {
+    if (!canAddWorker()) return;
+    context_.controller.startWorker(kNone);
+    showToast(*this, tr("Adding a worker to this run"));
+}
+
+void FaultActions::startAgain() {
+    if (!canStartAgain()) return;
+    const int place = *context_.focus.rank();
+    context_.controller.startWorker(place);
+    showToast(*this, tr("Starting %1 again").arg(rankWord(place, RankNames::of(context_.store))));
 }
 
 QString FaultActions::heading() const {
@@ -44,9 +86,10 @@ QString FaultActions::heading() const {
     const int highest = link ? std::max(link->from, link->to) : *context_.focus.rank();
     // A fault for the next run names its ranks, which may differ from those of the run on the screen.
     const RunSpec& next = context_.document.validSpec();
-    const bool ofRun = context_.isLive() || highest >= watchedRanks(next) + serversOf(next);
+    const bool ofRun =
+        context_.isLive() || highest >= RankNames::of(next).ofClients().workers + serversOf(next);
     const RankNames names =
-        context_.store.hasRun() && ofRun ? RankNames::of(context_.store) : RankNames::of(next);
+        (context_.store.hasRun() && ofRun ? RankNames::of(context_.store) : RankNames::of(next)).ofClients();
     const QString target =
         link && link->from != link->to
             ? tr("Link between %1 and %2").arg(rankWord(link->from, names), rankWord(link->to, names))
@@ -57,6 +100,8 @@ QString FaultActions::heading() const {
 }
 
 void FaultActions::fill(QMenu& menu) {
+    if (canStartAgain()) menu.addAction(tr("Start again"), this, &FaultActions::startAgain);
+    if (canAddWorker()) menu.addAction(tr("Add a worker"), this, &FaultActions::addWorker);
     const std::vector<FaultChoice> all = choices();
     if (all.empty()) return;
     if (!menu.isEmpty()) menu.addSeparator();
@@ -68,13 +113,9 @@ void FaultActions::fill(QMenu& menu) {
     title->setEnabled(false);
     menu.setToolTipsVisible(true);
     for (const FaultChoice& choice : all) {
-        const auto position = static_cast<std::size_t>(&choice - all.data());
-        QAction* action = menu.addAction(choice.text, this, [this, choice, position] {
+        QAction* action = menu.addAction(choice.text, this, [this, choice] {
             const std::size_t index = context_.document.validSpec().faults.size();
-            // The worker may have got another rank while the menu was open.
-            const std::vector<FaultChoice> now = choices();
-            const bool isStillLive = !choice.fault.atStep && context_.isLive() && position < now.size();
-            apply(isStillLive ? now[position] : choice);
+            apply(choice);
             if (context_.document.validSpec().faults.size() > index)
                 Q_EMIT added(QStringLiteral("faults.%1").arg(index));
         });
@@ -91,22 +132,15 @@ QString FaultActions::whyNothing() const {
     const auto link = context_.focus.link();
     for (const int place :
          link ? std::vector{link->from, link->to} : std::vector{context_.focus.rank().value_or(0)})
-        if (context_.rankAt(place) == kNone ||
-            isGone(context_.store.faults(), place, context_.store.duration()))
-            return tr("%1 has left the run").arg(rankName(place, RankNames::of(context_.store)));
+        if (!context_.isPresent(place) || isGone(context_.store.faults(), place, context_.store.duration()))
+            return tr("%1 has left the run").arg(rankName(place, RankNames::of(context_.store).ofClients()));
     return {};
 }
 
-QString FaultActions::nameOfLiveFault(FaultSpec fault) const {
-    const RunStore& store = context_.store;
-    const auto placeOf = [&store](std::int64_t rank) {
-        return store.places().placeOf(Rank{static_cast<std::int32_t>(rank)}, store.duration()).value;
-    };
-    fault.worker = placeOf(fault.worker);
-    if (fault.peer) fault.peer = placeOf(*fault.peer);
-    RankNames names = RankNames::of(store);
-    names.moment = store.duration();
-    return faultName(fault, names);
+RankNames FaultActions::liveNames() const {
+    RankNames names = RankNames::of(context_.store);
+    names.moment = context_.store.duration();
+    return names;
 }
 
 double FaultActions::stepSeconds() const {
@@ -136,8 +170,9 @@ void FaultActions::apply(const FaultChoice& choice) {
     if (!choice.possible || context_.isLive() == choice.fault.atStep.has_value()) return;
     if (context_.isLive()) {
         context_.controller.injectFault(choice.fault);
-        showToast(*this, tr("From the next %1: %2")
-                             .arg(faultStepNoun(context_.store.spec()), nameOfLiveFault(choice.fault)));
+        showToast(*this,
+                  tr("From the next %1: %2")
+                      .arg(faultStepNoun(context_.store.spec()), faultName(choice.fault, liveNames())));
         return;
     }
     context_.document.modify("faults", [&](RunSpec& spec) { spec.faults.push_back(choice.fault); });

@@ -13,7 +13,7 @@ class QMenu;
 namespace rondo::ui {
 
 /// Offers faults for the selected worker or link. They are injected into the run in progress, or else added
-/// to the settings of the next run. Thread: GUI only.
+/// to the settings of the next run. It also starts workers for the run in progress. Thread: GUI only.
 class FaultActions final : public QObject {
     Q_OBJECT
   public:
@@ -26,6 +26,13 @@ class FaultActions final : public QObject {
     /// Why the selection of the run in progress cannot be changed now; empty if it can.
     QString whyNothing() const;
 
+    /// True if the run in progress can take another worker.
+    bool canAddWorker() const;
+    /// True if the selected worker has left such a run.
+    bool canStartAgain() const;
+    void addWorker();
+    void startAgain();
+
   Q_SIGNALS:
     /// The menu has added a fault to the settings, at this path.
     void added(const QString& path);
@@ -33,7 +40,7 @@ class FaultActions final : public QObject {
   private:
     void onStore(const RunStore::Changes& changes);
     QString heading() const;
-    QString nameOfLiveFault(FaultSpec fault) const;  ///< which has the ranks of this moment
+    RankNames liveNames() const;
     double stepSeconds() const;
     std::int64_t nextStep() const;
 

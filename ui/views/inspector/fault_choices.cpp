@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/comm/control/world_settings.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
@@ -36,9 +37,6 @@ FaultDuration faultDuration(const FaultSituation& situation, double wallSeconds,
 }
 
 QString whyImpossibleForClient(const RunSpec& spec, const FaultSpec& fault) {
-    if (spec.runOn != RunOn::Virtual)
-        return tr(
-            "Workers only host the clients. Add a client's fault under Faults, or set Cluster to Simulated");
     if (fault.worker >= clientsOf(spec)->clients)
         return tr("The server cannot fail. Select a client instead");
     return QString::fromStdString(textOf(validate(spec, fault, "fault")));
@@ -54,7 +52,8 @@ QString whyImpossible(const FaultSituation& situation, const FaultSpec& fault) {
         return spec.workers == 1 ? tr("The next run has only one worker")
                                  : tr("The next run has only %1 workers").arg(spec.workers);
     if (fault.worker >= spec.workers) return tr("Servers cannot fail. Cut the link of a worker instead");
-    if (fault.kind == FaultKind::Kill && fault.worker == 0)
+    if (fault.kind == FaultKind::Kill && spec.workers == 1) return tr("A run needs at least one worker");
+    if (fault.kind == FaultKind::Kill && fault.worker == 0 && !workersCanChange(spec))
         return tr("The first worker cannot be killed, because it evaluates the model and reports the steps");
     if (isOfLink(fault.kind) && spec.runOn == RunOn::Threads)
         return tr("Threads have no links that could fail. Set Cluster to Simulated");

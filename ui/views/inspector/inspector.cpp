@@ -78,7 +78,15 @@ void Inspector::connectStructureEdits() {
     };
     offerWorkerButtons();
     connect(document, &SettingsDocument::changed, this, offerWorkerButtons);
-    connect(&picture_, &TopologyView::addWorkerWanted, this, [=] { document->setWorkers(workers() + 1); });
+    const auto offerGrowth = [this] { picture_.setRunCanGrow(faults_->canAddWorker()); };
+    connect(&context_.controller, &RunController::stateChanged, this, offerGrowth);
+    connect(&context_.store, &RunStore::changed, this, offerGrowth);
+    connect(&picture_, &TopologyView::addWorkerWanted, this, [this, document, workers] {
+        if (faults_->canAddWorker())
+            faults_->addWorker();
+        else
+            document->setWorkers(workers() + 1);
+    });
     connect(&picture_, &TopologyView::removeWorkerWanted, this, [this, document, workers](int rank) {
         close();
         document->removeWorker(rank == kNone || rank >= workers() ? workers() - 1 : rank);
@@ -96,10 +104,18 @@ void Inspector::connectStructureEdits() {
 Part Inspector::inspectedPart() const {
     RunSpec shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
     const LinkCapacities& network = context_.store.capacities();
-    const bool isMeasured = picture_.showsRun() && network.measured().hasLinks();
+    const bool isMeasured = picture_.showsRun() && network.measured().hasLinks() && !clientsOf(shown);
     if (isMeasured) shown.cluster = network.cluster();
     Part part = inspectedLink_ ? Part::ofLink(shown, *inspectedLink_) : Part::ofRank(shown, *inspectedRank_);
     const int rank = inspectedRank_.value_or(part.worker);
+    // Only the run knows the numbers and names of its workers.
+    if (picture_.showsRun() && part.worker != kNone) {
+        const RankNames names = RankNames::of(context_.store).ofClients();
+        if (part.kind == Part::Kind::Worker || part.kind == Part::Kind::Clients)
+            part.title = rankName(part.worker, names);
+        if (part.kind == Part::Kind::WorkerLink)
+            part.title = tr("Link of %1").arg(rankWord(part.worker, names));
+    }
     if (const MeasuredMachine* machine = isMeasured ? network.machineOf(rank) : nullptr;
         machine && part.kind != Part::Kind::Uplink) {
         part.measured = *machine;

@@ -70,10 +70,9 @@ void LiveSlowdowns::set(Target target, double factor) {
 
 void LiveSlowdowns::inject(Target target, double factor) {
     const bool ofLink = target.peer != kNone;
-    FaultSpec fault{.kind = ofLink ? FaultKind::DegradeLink : FaultKind::Slow,
-                    .worker = context_.rankAt(target.worker)};
-    if (ofLink) fault.peer = context_.rankAt(target.peer);
-    if (fault.worker == kNone || fault.peer == kNone) return;
+    FaultSpec fault{.kind = ofLink ? FaultKind::DegradeLink : FaultKind::Slow, .worker = target.worker};
+    if (ofLink) fault.peer = target.peer;
+    if (!context_.isPresent(target.worker) || (ofLink && !context_.isPresent(target.peer))) return;
     const auto send = [&](double value) {
         fault.factor = value;
         context_.controller.injectFault(fault);

@@ -94,12 +94,12 @@ QString linkAdjustmentIn(const RunSpec& spec) {
 }
 
 Part Part::ofRank(const RunSpec& shown, int rank) {
-    const RankNames names = RankNames::of(shown);
+    const RankNames names = RankNames::of(shown).ofClients();
     if (names.clients && !names.isServer(rank))
         return {.kind = Kind::Clients, .worker = rank, .title = rankName(rank, names)};
-    if (names.clients) return {.kind = Kind::ServerLink, .worker = rank, .title = tr("Link of the server")};
-    if (clientsOf(shown))
-        return {.kind = Kind::Clients, .worker = kNone, .title = tr("Links of all clients")};
+    if (names.clients && shown.runOn == RunOn::Virtual)
+        return {.kind = Kind::ServerLink, .worker = rank, .title = tr("Link of the server")};
+    if (names.clients) return {.kind = Kind::Clients, .worker = kNone, .title = tr("Links of all clients")};
     if (rank >= shown.workers && rank < shown.workers + serversOf(shown)) return ofLink(shown, {rank, rank});
     return {.kind = Kind::Worker, .worker = rank, .title = rankName(rank, names)};
 }

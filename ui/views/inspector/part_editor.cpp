@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/comm/control/world_settings.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/toast.h"
@@ -140,7 +141,10 @@ QString PartEditor::noteText() const {
     const RunSpec& spec = context_.document.validSpec();
     const bool ofWorker = part_->kind == Part::Kind::Worker;
     if (liveTarget(PartSetting::Speed) && ofWorker)
-        return tr("A lower speed applies to this run. Kill cannot be undone.");
+        return workersCanChange(context_.store.spec())
+                   ? tr("A lower speed applies to this run.")
+                   : tr("A lower speed applies to this run. Kill cannot be undone.");
+    if (ofWorker && faults_.canStartAgain()) return faults_.whyNothing() + u'.';
     if (liveTarget(PartSetting::Bandwidth))
         return tr("A lower bandwidth applies to this run, other changes to the next. A cut ends by itself.");
     if (QString why = part_->whyFixed(spec); !why.isEmpty()) return why;
@@ -185,7 +189,7 @@ void PartEditor::showSlider(PartSetting quantity) {
     const bool hasDevices = part_->kind == Part::Kind::Clients && !spec.cluster.devices.empty();
     const QString why = isLive ? QString() : part_->whyFixed(spec);
     ValueSlider& slider = popover_.slider(quantity);
-    slider.setVisible(quantity == PartSetting::Speed ? ofWorker
+    slider.setVisible(quantity == PartSetting::Speed ? ofWorker && !faults_.canStartAgain()
                       : quantity == PartSetting::Memory
                           ? ofWorker && (!compact || (hasCapacity(spec) && !sawRun_))
                           : hasLinks && !hasDevices);
@@ -219,7 +223,11 @@ void PartEditor::showActions() {
     const RunSpec& spec = context_.document.validSpec();
     const bool ofWorker = part_->kind == Part::Kind::Worker;
     const std::vector<FaultChoice> choices = faults_.choices();
-    const bool canFail = ofWorker || (part_->kind == Part::Kind::Clients && part_->worker != kNone);
+    const bool hasLeft = ofWorker && faults_.canStartAgain();
+    const bool canFail =
+        (ofWorker && !hasLeft) || (part_->kind == Part::Kind::Clients && part_->worker != kNone);
+    popover_.showAction(Action::StartAgain, hasLeft, true,
+                        tr("It joins the run again, with the weights that the others have by then"));
     showFault(Action::Pause, canFail, choices);
     showFault(Action::Kill, canFail, choices);
     showFault(Action::Cut, part_->link && part_->kind != Part::Kind::ServerLink, choices);
@@ -292,6 +300,10 @@ void PartEditor::perform(Action action) {
     switch (action) {
         case Action::Reset:
             return reset();
+        case Action::StartAgain:
+            faults_.startAgain();
+            Q_EMIT finished();
+            return;
         case Action::RemoveEdge:
             Q_EMIT finished();
             return setGossipEdge(context_.document, *part.link, false);

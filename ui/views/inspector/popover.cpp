@@ -74,8 +74,9 @@ QLayout* Popover::makeHead() {
 }
 
 QLayout* Popover::makeActions() {
-    const QStringList texts{tr("Pause"),           tr("Kill"),   tr("Cut link"), tr("Remove edge"),
-                            tr("Client devices…"), tr("Remove"), tr("Reset")};
+    const QStringList texts{tr("Pause"),    tr("Kill"),        tr("Start again"),
+                            tr("Cut link"), tr("Remove edge"), tr("Client devices…"),
+                            tr("Remove"),   tr("Reset")};
     auto* row = new QHBoxLayout;
     for (const Action action : kActions) {
         const auto index = static_cast<int>(action);

@@ -21,10 +21,10 @@ class ValueSlider;
 class Popover final : public Themed<QWidget> {
     Q_OBJECT
   public:
-    enum class Action { Pause, Kill, Cut, RemoveEdge, Devices, RemoveWorker, Reset };
-    static constexpr std::array kActions{Action::Pause,      Action::Kill,    Action::Cut,
-                                         Action::RemoveEdge, Action::Devices, Action::RemoveWorker,
-                                         Action::Reset};
+    enum class Action { Pause, Kill, StartAgain, Cut, RemoveEdge, Devices, RemoveWorker, Reset };
+    static constexpr std::array kActions{Action::Pause,        Action::Kill,       Action::StartAgain,
+                                         Action::Cut,          Action::RemoveEdge, Action::Devices,
+                                         Action::RemoveWorker, Action::Reset};
     static constexpr std::array kQuantities{PartSetting::Speed, PartSetting::Bandwidth, PartSetting::Latency,
                                             PartSetting::Memory};
 

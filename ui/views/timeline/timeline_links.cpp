@@ -34,7 +34,7 @@ QString capacityText(const LinkCapacities& capacities, NetworkLink link) {
 /// link reaches up to the highest mean over an eighth of a step. Empty for other links.
 std::optional<double> sustainedPeak(const TimelineScene& scene, NetworkLink link) {
     constexpr double kPartsOfStep = 8;
-    const RunStore& store = *scene.store;
+    const RunStore& store = *scene.network;
     const auto step = stepIndexAt(store.steps(), scene.window.begin);
     if (!step || hasModelledLinks(store.spec()) || store.spec().runOn == RunOn::Lab ||
         isOutside(store.spec()))
@@ -52,10 +52,10 @@ std::optional<double> sustainedPeak(const TimelineScene& scene, NetworkLink link
 
 /// One value for each pixel.
 std::vector<double> visibleRates(const TimelineScene& scene, LinkDirection direction) {
-    const std::optional<double> capacity = scene.store->capacities().of(direction);
-    return scene.store->linkHistory().rates(direction, scene.window.begin, scene.window.end,
-                                            scene.lanes().width(),
-                                            capacity ? capacity : sustainedPeak(scene, direction.link));
+    const std::optional<double> capacity = scene.network->capacities().of(direction);
+    return scene.network->linkHistory().rates(direction, scene.window.begin, scene.window.end,
+                                              scene.lanes().width(),
+                                              capacity ? capacity : sustainedPeak(scene, direction.link));
 }
 
 /// `reach` is the height of `full`, negative for bars that go up from `origin`.
@@ -83,7 +83,7 @@ bool limitsRun(const TimelineScene& scene, NetworkLink link) {
 void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink link, const QRect& box,
                     const QRect& dirty) {
     const Theme& theme = scene.theme;
-    const LinkCapacities& capacities = scene.store->capacities();
+    const LinkCapacities& capacities = scene.network->capacities();
     const std::vector<double> out = visibleRates(scene, {link, true}),
                               in = visibleRates(scene, {link, false});
     const double peak = std::max(std::ranges::max(out), std::ranges::max(in));
@@ -113,7 +113,7 @@ void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink l
     }
     painter.setFont(linkNameFont(theme));
     painter.setPen(limitsRun(scene, link) ? theme.faultText : theme.text);
-    drawCachedText(painter, upper, Qt::AlignLeft | Qt::AlignVCenter, linkName(link, *scene.store));
+    drawCachedText(painter, upper, Qt::AlignLeft | Qt::AlignVCenter, linkName(link, *scene.network));
 }
 
 }  // namespace
@@ -122,10 +122,10 @@ int linkNamesWidth(const TimelineScene& scene) {
     const QFontMetrics plain(captionFont(scene.theme)), strong(linkNameFont(scene.theme));
     int widest = 0;
     for (const NetworkLink link : scene.tracks) {
-        const QString capacity = capacityText(scene.store->capacities(), link);
+        const QString capacity = capacityText(scene.network->capacities(), link);
         widest = std::max(
             {widest,
-             strong.horizontalAdvance(linkName(link, *scene.store)) + plain.horizontalAdvance(tr("out")),
+             strong.horizontalAdvance(linkName(link, *scene.network)) + plain.horizontalAdvance(tr("out")),
              plain.horizontalAdvance((capacity.isEmpty() ? tr("peak 44.4 Mbit/s") : capacity) + tr("in"))});
     }
     return widest + scene.theme.space(5);
@@ -141,7 +141,7 @@ void paintLinkTracks(QPainter& painter, const TimelineScene& scene, const QRect&
 }
 
 QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x) {
-    const RunStore& store = *scene.store;
+    const RunStore& store = *scene.network;
     if (x < scene.lanes().left())
         return tr("%1: outgoing traffic goes up, incoming traffic goes down, and dashed lines mark a known "
                   "capacity.\n"

@@ -22,7 +22,7 @@ QFont rankNameFont(const TimelineScene& scene) {
 
 std::set<int> markedRanks(const TimelineScene& scene) {
     std::set<int> ranks;
-    if (scene.verdict.bottleneck.rank) ranks.insert(*scene.verdict.bottleneck.rank);
+    if (const auto slowest = scene.slowestRank()) ranks.insert(*slowest);
     for (const FaultHappened* fault : visibleFaults(scene)) ranks.insert(fault->stamp.rank.value);
     return ranks;
 }

@@ -21,8 +21,9 @@ namespace rondo::ui {
 struct TimelineScene {
     const QWidget& widget;
     const Focus& focus;
-    const RunStore* store = nullptr;  ///< the run, or the predicted step
-    std::unique_ptr<AreaSums> sums;   ///< of `store`
+    const RunStore* store = nullptr;    ///< the run, or the predicted step
+    const RunStore* network = nullptr;  ///< has the links; differs only where `store` is RunStore::byClient()
+    std::unique_ptr<AreaSums> sums;     ///< of `store`
     SpeedVerdict verdict;
     // Both need the pipeline's schedule, which takes too long to make for every frame.
     std::optional<double> textbookBubble;
@@ -61,6 +62,10 @@ struct TimelineScene {
     QRectF placeOf(const PlacedSpan& span, RowPart part = RowPart::Lane) const;
     /// columnEdges() of the window.
     std::vector<std::int64_t> columns() const;
+    /// Of the lanes. The verdict of a run with hosted clients names one of their hosts.
+    std::optional<int> slowestRank() const {
+        return store == network ? verdict.bottleneck.rank : std::nullopt;
+    }
     RankNames names() const { return RankNames::of(*store); }
     /// The name of a phase in this run.
     QString nameOf(Phase phase) const;

@@ -21,8 +21,7 @@ QString rulerTip(const TimelineScene& scene, double seconds) {
 }
 
 QString bottleneckTip(const TimelineScene& scene, int rank) {
-    return scene.verdict.bottleneck.rank == rank ? QString::fromStdString(scene.verdict.bottleneck.text())
-                                                 : QString();
+    return scene.slowestRank() == rank ? QString::fromStdString(scene.verdict.bottleneck.text()) : QString();
 }
 
 QString columnTip(const TimelineScene& scene, const SpanLane& lane, double seconds) {

@@ -11,6 +11,7 @@
 #include "ui/kit/chart_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/strokes.h"
+#include "ui/run/store/fault_times.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/timeline/shown_ranks.h"
 
@@ -111,8 +112,9 @@ void TimelineView::onShownChanged() {
 }
 
 void TimelineView::showStore(const RunStore& store) {
-    scene_.store = &store;
-    scene_.sums = std::make_unique<AreaSums>(store);
+    scene_.network = &store;
+    scene_.store = &store.byClient();
+    scene_.sums = std::make_unique<AreaSums>(*scene_.store);
     scene_.predicted = &store != &run_;
     scene_.verdict = scene_.predicted ? prediction_->verdict : SpeedVerdict(verdicts_->verdict());
     scene_.textbookBubble = textbookBubble(store.resolved());
@@ -144,28 +146,36 @@ std::vector<int> TimelineView::ranksToShow() const {
         if (!active.empty()) ranks = std::move(active);
     }
     if (ranks.size() <= static_cast<std::size_t>(height / minPitchIn(scene_.theme))) return ranks;
-    return sampleOfRanks(ranks, notableRanks(store, focus_.rank(), scene_.verdict.bottleneck.rank), named);
+    return sampleOfRanks(ranks, notableRanks(store, focus_.rank(), scene_.slowestRank()), named);
 }
 
 bool TimelineView::findBusiestLink() {
-    const RunStore& store = *scene_.store;
+    const RunStore& store = *scene_.network;
     // The messages of such runs take no bandwidth.
     if (store.spec().cluster.times.messageMs || traitsOf(store.spec()).represented) return false;
+    const auto hasLeft = [&store](NetworkLink link) {
+        const RankPlaces& places = store.places();
+        const bool isWorkers = link.kind == NetworkLink::Kind::Machine && !places.isServer(link.index) &&
+                               link.index < places.workers() + places.servers() + places.joined();
+        const bool faultsAreOfRanks = RankNames::of(store).hostedClients == 0;
+        return isWorkers && (places.rankAt(link.index, store.duration()).value == kNone ||
+                             (faultsAreOfRanks && isGone(store.faults(), link.index, store.duration())));
+    };
     const auto before =
-        std::exchange(busiestLink_, store.linkHistory().busiest(store.capacities(), busiestLink_));
+        std::exchange(busiestLink_, store.linkHistory().busiest(store.capacities(), busiestLink_, hasLeft));
     return before != busiestLink_;
 }
 
 void TimelineView::addSelectedLink() {
     std::optional<LinkId> arrow = focus_.link();
     // The picture of a federated run has devices to click instead of arrows.
-    if (const auto rank = focus_.rank(); rank && clientsOf(scene_.store->spec()) && !hasFocus())
+    if (const auto rank = focus_.rank(); rank && RankNames::of(*scene_.network).clients && !hasFocus())
         arrow = {*rank, *rank};
     // The selection may be left over from another strategy.
-    const int ranks =
-        scene_.store->workers() + serversOf(scene_.store->spec()) + scene_.store->places().joined();
+    const RunStore& store = *scene_.network;
+    const int ranks = store.workers() + serversOf(store.spec()) + store.places().joined();
     if (!arrow || !busiestLink_ || std::max(arrow->from, arrow->to) >= ranks) return;
-    const NetworkLink link = scene_.store->capacities().behind(*arrow);
+    const NetworkLink link = store.capacities().behind(*arrow);
     std::erase(addedLinks_, link);
     addedLinks_.push_back(link);
 }
@@ -221,13 +231,15 @@ void TimelineView::resizeEvent(QResizeEvent*) {
 
 void TimelineView::onChanged(const RunStore::Changes& changes) {
     if (scene_.predicted) return;
-    if (changes.reset) return showStore(run_);
+    if (changes.reset || scene_.store != &run_.byClient()) return showStore(run_);
     if (changes.has<MemberChanged>() && rankNamesWidth(scene_, stages_) != scene_.gutter) layoutLanes();
     if (changes.has<MemberChanged>()) update();
-    if ((changes.has<Message, ClassMeasured>() && findBusiestLink()) || changes.has<ClassMeasured>())
+    if ((changes.has<Message, ClassMeasured, WorldChanged, FaultHappened>() && findBusiestLink()) ||
+        changes.has<ClassMeasured>())
         layoutLanes();
     if (changes.has<Message>()) update(0, scene_.links().top(), width(), scene_.links().height());
-    const bool more = changes.has<Span, StepCompleted>(), faults = changes.has<FaultHappened>();
+    const bool more = changes.has<Span, StepCompleted, ClientReturned>(),
+               faults = changes.has<FaultHappened>();
     if (!more && !faults && !changes.state) return;
     if (stages_.follow()) scene_.lanesChanged = true;
     if (scene_.following) followNow();
@@ -236,7 +248,7 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     const bool nearTheEnd = scene_.window.end + scene_.window.length() >= settledUntil_;
     if (!run_.steps().empty()) settledUntil_ = run_.steps().back().begin;
     if (nearTheEnd) scene_.lanesChanged = true;
-    if (faults || changes.state || lanesLaidOut_ != run_.lanes().size() ||
+    if (faults || changes.state || lanesLaidOut_ != scene_.store->lanes().size() ||
         (nearTheEnd && scene_.names().clients))
         layoutLanes();
     if (scene_.lanesChanged) update();
@@ -287,9 +299,8 @@ void TimelineView::followNow() {
 }
 
 void TimelineView::showBottleneckFault() {
-    if (!scene_.following || !scene_.store->result() || !scene_.verdict.bottleneck.rank) return;
-    if (const auto window = stepsAtFirstFault(*scene_.store, *scene_.verdict.bottleneck.rank))
-        moveTo(*window);
+    if (!scene_.following || !scene_.store->result() || !scene_.slowestRank()) return;
+    if (const auto window = stepsAtFirstFault(*scene_.store, *scene_.slowestRank())) moveTo(*window);
 }
 
 void TimelineView::follow() {

@@ -114,7 +114,7 @@ QString DiagramScene::nameOf(int rank) const {
 }
 
 bool DiagramScene::isPresent(int rank) const {
-    return !hasRun() || rankAt(rank) != kNone;
+    return !hasRun() || clientsOf(spec()) || rankAt(rank) != kNone;
 }
 
 bool DiagramScene::isByzantine(int rank) const {

@@ -24,9 +24,10 @@ QString markedIfPredicted(const DiagramScene& scene, const QString& text) {
 }
 
 QString nodeTipTitle(const DiagramScene& scene, const DiagramNode& node) {
+    const RankNames names = scene.names().ofClients();
     if (node.count > 1)
-        return tr("%1 to %2")
-            .arg(rankName(node.rank, scene.names()), rankWord(node.rank + node.count - 1, scene.names()));
+        return tr("%1 to %2").arg(rankName(node.rank, names), rankWord(node.rank + node.count - 1, names));
+    if (names.clients) return rankName(node.rank, names);
     const auto stages = node.rank < scene.workers() ? StageWords::of(scene.resolved()) : std::nullopt;
     return stages ? stages->tip(node.rank) : scene.nameOf(node.rank);
 }
@@ -35,6 +36,13 @@ QString nodeTipTitle(const DiagramScene& scene, const DiagramNode& node) {
 
 QString describeNode(const DiagramScene& scene, const DiagramNode& node, const QString& heading) {
     QStringList lines{heading.isEmpty() ? nodeTipTitle(scene, node) : heading};
+    // The lanes and machines of such a run are those of the clients' hosts.
+    const bool isHosted = scene.names().hostedClients > 0;
+    if (node.count == 1 && isHosted) {
+        if (scene.isByzantine(node.rank)) lines << tr("Byzantine");
+        lines << faultTipLines(scene, scene.faultOf(node.rank));
+    }
+    if (isHosted) return lines.join(QLatin1Char('\n'));
     if (node.count == 1) {
         if (!scene.isPresent(node.rank)) lines << tr("Not in the run at this time");
         if (const MeasuredMachine* machine = scene.machineOf(node.rank))

@@ -157,9 +157,7 @@ class FederatedDiagram final : public Diagram {
         server_ = QRectF(area.center().x() - 0.625 * serverHeight, top, 1.25 * serverHeight, serverHeight);
         chooseShownClients();
         DiagramLayout layout;
-        layout.nodes.push_back({scene_.workers(), server_, 1, false});
-        // In real time, the ranks are the workers that host the clients.
-        if (!scene_.names().clients) return layout;
+        layout.nodes.push_back({clients_, server_, 1, false});
         for (const int client : shown_) layout.nodes.push_back({client, boxOf(client), 1, false});
         // The group comes last, so it only answers for the clients in its range that have no node of their
         // own.

@@ -119,6 +119,7 @@ void TopologyView::keyPressEvent(QKeyEvent* event) {
     const int key = event->key();
     if (event->modifiers() & (Qt::ControlModifier | Qt::AltModifier | Qt::MetaModifier))
         return event->ignore();
+    if (runCanGrow_ && (key == Qt::Key_Plus || key == Qt::Key_Equal)) return addWorker_->click();
     if (scene().editable && handleEditingKey(key)) return describeForScreenReaders();
     switch (key) {
         case Qt::Key_Left:

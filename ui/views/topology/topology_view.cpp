@@ -87,10 +87,16 @@ void TopologyView::setPaused(bool on) {
 }
 
 void TopologyView::setWorkerButtons(bool canAdd, bool canRemove) {
-    addWorker_->setEnabled(canAdd);
+    canAddWorker_ = canAdd;
     removeWorker_->setEnabled(canRemove);
     placeButtons();
     update();
+}
+
+void TopologyView::setRunCanGrow(bool can) {
+    if (std::exchange(runCanGrow_, can) == can) return;
+    placeButtons();
+    refresh();
 }
 
 void TopologyView::mirror(const TopologyView& shown) {
@@ -228,12 +234,11 @@ void TopologyView::placeButtons() {
     const int side = place.height();
     removeWorker_->setGeometry(place.left(), place.top(), side, side);
     addWorker_->setGeometry(place.right() + 1 - side, place.top(), side, side);
-    const bool offered =
-        !compact_ && scene().editable && (addWorker_->isEnabled() || removeWorker_->isEnabled());
-    for (QToolButton* button : {removeWorker_, addWorker_}) {
-        button->setIconSize(QSize(side, side) * 0.6);
-        button->setVisible(offered);
-    }
+    addWorker_->setEnabled(canAddWorker_ || runCanGrow_);
+    const bool edits = !runCanGrow_ && scene().editable && (canAddWorker_ || removeWorker_->isEnabled());
+    for (QToolButton* button : {removeWorker_, addWorker_}) button->setIconSize(QSize(side, side) * 0.6);
+    removeWorker_->setVisible(!compact_ && edits);
+    addWorker_->setVisible(!compact_ && (edits || runCanGrow_));
 }
 
 void TopologyView::describeForScreenReaders() {

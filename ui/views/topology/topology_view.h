@@ -36,6 +36,8 @@ class TopologyView final : public Themed<QWidget> {
     /// Messages can be selected while the run is paused.
     void setPaused(bool on);
     void setWorkerButtons(bool canAdd, bool canRemove);
+    /// Offers the plus while the picture shows a run in progress that can take another worker.
+    void setRunCanGrow(bool can);
     /// Leaves out the banner, which the caller shows, and the buttons for the number of workers.
     void setCompact(bool on);
     /// Shows the formula of a step below the picture, for runs that have one.
@@ -169,6 +171,7 @@ class TopologyView final : public Themed<QWidget> {
     std::optional<HeldBoundary> heldBoundary_;
     bool pressedOnSelection_ = false;
     std::optional<Message> selectedMessage_;
+    bool canAddWorker_ = true, runCanGrow_ = false;
 };
 
 }  // namespace rondo::ui

@@ -136,6 +136,36 @@ class TestRankPlaces : public QObject {
                                        StepCompleted{.stamp = at(5)}});
         QCOMPARE(secondsOfStep(store.steps(), 0), 3.0);
     }
+
+    void hostedClients_getLanesOfTheirOwn_onceTheirTasksAreTimed() {
+        using std::chrono::seconds;
+        RunStore store;
+        store.apply(
+            std::vector<Event>{startOf(RunOn::Processes, FederatedAlgorithm{.clients = {.clients = 20}}),
+                               Span{.stamp = at(2, 3), .step = 0},
+                               ClientReturned{.stamp = at(2),
+                                              .client = 5,
+                                              .begin = seconds(1),
+                                              .received = seconds(1),
+                                              .trained = seconds(2)}});
+        QCOMPARE(&store.byClient(), &store);
+        store.apply(std::vector<Event>{ClientReturned{.stamp = at(9),
+                                                      .client = 7,
+                                                      .round = 1,
+                                                      .begin = seconds(3),
+                                                      .received = seconds(4),
+                                                      .trained = seconds(7)}});
+        const RunStore& clients = store.byClient();
+        QCOMPARE(clients.lanes().size(), std::size_t{1});
+        const SpanLane* lane = laneOf(clients, 7, Lane::Compute);
+        QVERIFY(lane);
+        QCOMPARE(lane->at(5'000'000'000)->phase, Phase::Forward);
+        QVERIFY(lane->at(5'000'000'000)->isLocalTraining());
+        QCOMPARE(lane->at(3'500'000'000)->phase, Phase::Synchronise);
+        QCOMPARE(lane->at(8'000'000'000)->phase, Phase::Synchronise);
+        QCOMPARE(rankName(7, RankNames::of(clients)), "Client 7");
+        QCOMPARE(rankName(3, RankNames::of(store)), "Worker 3");
+    }
 };
 
 RONDO_TEST(TestRankPlaces)

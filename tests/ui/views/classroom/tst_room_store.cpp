@@ -184,16 +184,26 @@ class tst_room_store final : public QObject {
 
     void figures_areFormatted() {
         MemberChanged member = madeMember(1, "a");
-        QCOMPARE(clockWords(member).replace(QChar(0xa0), ' '), QString("−2.1 h ± 80 µs"));
         QCOMPARE(roundTripWords(member).replace(QChar(0xa0), ' '), QString("740 µs"));
         QCOMPARE(speedWords(member), QString("52 GFLOP/s"));
-        member.clockOffset = std::chrono::microseconds(1250);
-        QCOMPARE(clockWords(member).replace(QChar(0xa0), ' '), QString("+1.25 ms ± 80 µs"));
         member.gflops = 0;
-        member.roundTrip = member.clockOffset = member.clockUncertainty = Nanoseconds{0};
+        member.roundTrip = Nanoseconds{0};
         QCOMPARE(speedWords(member), QString("–"));
         QCOMPARE(roundTripWords(member), QString("–"));
-        QCOMPARE(clockWords(member), QString("–"));
+    }
+
+    void offer_usesAllMachinesThatTheStrategyCanTake() {
+        RunSpec spec;
+        spec.workers = 4;
+        spec.stop.steps = 10;
+        QCOMPARE(labOfferOf(spec, 11).settings->workers, 11);
+        QVERIFY(labOfferOf(spec, 11).words.endsWith("with 11 workers instead of 4?"));
+        QCOMPARE(labOfferOf(spec, 3).settings->workers, 3);
+        spec.model = MlpModel{{8, 8, 8, 8}};
+        spec.algorithm = PipelineAlgorithm{};
+        QCOMPARE(labOfferOf(spec, 11).settings->workers, 5);
+        spec.workers = 5;
+        QVERIFY(labOfferOf(spec, 11).words.endsWith("Train on 5 of them?"));
     }
 
     void missingMachinesOfALabRun_areCounted_data() {

@@ -47,7 +47,7 @@ class TestFaultChoices : public QObject {
                  "the link of client 7 is cut");
         QVERIFY(faultChoices(100, situation).front().tip.startsWith("The server cannot fail"));
         spec.runOn = RunOn::Threads;
-        QVERIFY(faultChoices(1, situation).front().tip.startsWith("Workers only host the clients"));
+        QVERIFY(faultChoices(1, situation).front().possible);
     }
 
     void offeredFaults_areThoseTheRunAccepts_data() {
@@ -186,7 +186,8 @@ class TestFaultChoices : public QObject {
             }
             for (const RunOn runOn : {RunOn::Processes, RunOn::Lab}) {
                 const QString text = whatFollows(specOf(runOn, algorithm), FaultKind::Kill, false);
-                QVERIFY2(text.contains("restart without it"), qPrintable(text));
+                QVERIFY2(text.contains(runOn == RunOn::Lab ? "a spare machine" : "restart without it"),
+                         qPrintable(text));
             }
         }
     }

@@ -67,6 +67,17 @@ class TestTimelineLinks : public QObject {
         QCOMPARE(image.pixel(shown.inTrack(0.2, 0.8)), idle);
     }
 
+    void track_leavesADeadWorker() {
+        ShownClass shown;
+        const Stamp now{.at = std::chrono::seconds(10)};
+        shown.store.apply(std::vector<Event>{
+            WorldChanged{.workers = 4},
+            WorkersPlaced{.numbers = {0, 1, 3}, .members = {1, 2, 4}, .processes = {0, 0, 0}},
+            WorldChanged{.stamp = now, .workers = 3}});
+        QCOMPARE(shown.view.tracks().size(), std::size_t{1});
+        QVERIFY(shown.view.tracks().front().index != 2);
+    }
+
     void selectedLink_staysUntilItsNameIsClicked() {
         ShownClass shown;
         shown.focus.selectLink(LinkId{0, 1});

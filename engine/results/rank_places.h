@@ -7,10 +7,11 @@
 #include <vector>
 
 #include "engine/events/event.h"
+#include "engine/results/worker_numbers.h"
 
-namespace rondo::ui {
+namespace rondo {
 
-/// Gives each worker one place on the screen for a whole run. A rank is only a position in one generation:
+/// Gives each worker one place for a whole run. A rank is only a position in one generation:
 /// when worker 1 of four is lost, workers 2 and 3 continue as ranks 1 and 2. The first workers have their
 /// first ranks as places, the servers follow them, and then come the workers that joined later.
 ///
@@ -19,11 +20,12 @@ namespace rondo::ui {
 class RankPlaces {
   public:
     RankPlaces() = default;
-    /// Counts at the beginning of the run.
-    RankPlaces(int workers, int servers) : workers_(std::max(workers, 0)), servers_(servers) {
+    /// Counts at the beginning of the run. The faults of a run with clients name those instead of ranks.
+    RankPlaces(int workers, int servers, bool hasClients = false)
+        : workers_(std::max(workers, 0)), servers_(servers), hasClients_(hasClients) {
         generations_.front().workers = generations_.front().numbered = workers_;
     }
-    void take(const WorkersPlaced& placed) { announced_ = placed; }
+    void take(const WorkersPlaced& placed);
     /// `faults` are those of the run so far, with places.
     void take(const WorldChanged& world, std::span<const FaultHappened> faults);
     /// Notes which machine holds a rank of the latest generation, unless WorkersPlaced has said so.
@@ -51,32 +53,47 @@ class RankPlaces {
     /// In the latest generation; kNone if it does not train.
     Rank placeOfMember(const MemberChanged& member) const;
 
-    Rank placeOfNumber(int number) const;
-    int numberAt(int place) const { return place < workers_ ? place : place - servers_; }
+    bool isServer(int place) const { return place >= workers_ && place - workers_ < servers_; }
+    /// Counts the workers without the servers.
+    int indexAt(int place) const { return place < workers_ ? place : place - servers_; }
+    const WorkerNumbers& numbers() const { return numbers_; }
+    /// kNone for a worker that was lost before this run.
+    Rank placeOfNumber(int number) const { return placeOfIndex(numbers_.indexOf(number)); }
+
+    /// Kinds of events whose ranks are positions in one generation.
+    template <class Kind>
+    static constexpr bool kHasRanks = Kind::facts.ranksSendIt || std::is_same_v<Kind, GradientApplied>;
 
     /// The same event with places instead of its ranks.
-    template <class Event>
-    Event placed(Event event) const {
+    template <class Kind>
+    Kind placed(Kind event) const {
+        if constexpr (std::is_same_v<Kind, FaultHappened>) event = inLatestGeneration(event);
         const double seconds = secondsOf(event.stamp.at);
-        const auto place = [&](Rank& rank) { rank = placeOf(rank, seconds); };
-        place(event.stamp.rank);
-        if constexpr (requires { event.peer = Rank{}; }) place(event.peer);
-        if constexpr (requires { event.worker = Rank{}; }) place(event.worker);
-        if constexpr (requires { event.from = event.to = Rank{}; }) {
-            place(event.from);
-            place(event.to);
-        }
-        if constexpr (std::is_same_v<Event, UpdatesJudged>)
-            for (std::int32_t& worker : event.workers) worker = placeOf(Rank{worker}, seconds).value;
+        replaceRanks(event, [&](Rank rank) { return placeOf(rank, seconds); });
         return event;
+    }
+    template <class Kind>
+    void replaceRanks(Kind& event, const auto& replacement) const {
+        if (std::is_same_v<Kind, FaultHappened> && hasClients_) return;
+        const auto replace = [&](Rank& rank) { rank = replacement(rank); };
+        replace(event.stamp.rank);
+        if constexpr (requires { event.peer = Rank{}; }) replace(event.peer);
+        if constexpr (requires { event.worker = Rank{}; }) replace(event.worker);
+        if constexpr (requires { event.from = event.to = Rank{}; }) {
+            replace(event.from);
+            replace(event.to);
+        }
+        if constexpr (std::is_same_v<Kind, UpdatesJudged>)
+            for (std::int32_t& worker : event.workers) worker = replacement(Rank{worker}).value;
     }
 
   private:
     struct Generation {
-        double seconds = 0;
+        Nanoseconds at{0};
+        double seconds = 0;  ///< the same time
         int workers = 0;
         int numbered = 0;                        ///< the workers that have taken part up to here
-        std::vector<std::int32_t> numbers = {};  ///< by rank; empty if each is its rank
+        std::vector<std::int32_t> numbers = {};  ///< workers' indices by rank; empty if each is its rank
         // Empty unless WorkersPlaced has announced this generation.
         std::vector<std::uint32_t> members = {};
         std::vector<std::int32_t> processes = {};
@@ -85,13 +102,17 @@ class RankPlaces {
         std::vector<std::int32_t> allNumbers() const;
     };
     const Generation& at(double seconds) const;
+    Rank placeOfIndex(int index) const;
+    FaultHappened inLatestGeneration(FaultHappened fault) const;
     std::vector<std::int32_t> inferNumbers(int workers, std::span<const FaultHappened> faults) const;
     void numberLatest(std::vector<std::int32_t> numbers);
 
     int workers_ = 0, servers_ = 0;
+    bool hasClients_ = false;
+    WorkerNumbers numbers_;
     std::vector<Generation> generations_ = std::vector<Generation>(1);  ///< the settings', then the events'
     WorkersPlaced announced_;
     std::map<std::string, std::int32_t> machines_;  ///< their numbers, where those are inferred
 };
 
-}  // namespace rondo::ui
+}  // namespace rondo

@@ -1,11 +1,11 @@
-#include "ui/run/store/rank_places.h"
+#include "engine/results/rank_places.h"
 
 #include <limits>
 #include <numeric>
 #include <set>
 #include <utility>
 
-namespace rondo::ui {
+namespace rondo {
 
 namespace {
 
@@ -34,12 +34,31 @@ std::vector<std::int32_t> RankPlaces::Generation::allNumbers() const {
     return ranks;
 }
 
+void RankPlaces::take(const WorkersPlaced& placed) {
+    const bool isFirst = generations_.size() == 1 && std::ssize(placed.numbers) == workers_;
+    if (isFirst && WorkerNumbers::areValid(placed.numbers)) numbers_ = WorkerNumbers(placed.numbers);
+    announced_ = placed;
+    for (std::int32_t& number : announced_.numbers) number = numbers_.indexOf(number);
+}
+
+/// A fault that continues in the next generation is published again there, with the time at which it began.
+FaultHappened RankPlaces::inLatestGeneration(FaultHappened fault) const {
+    const Generation& latest = generations_.back();
+    const double before = latest.seconds - secondsOf(fault.stamp.at);
+    if (generations_.size() <= 2 || before <= 0 || fault.seconds <= before) return fault;
+    fault.stamp.at = latest.at;
+    fault.seconds -= before;
+    return fault;
+}
+
 void RankPlaces::take(const WorldChanged& world, std::span<const FaultHappened> faults) {
     WorkersPlaced placed = std::exchange(announced_, {});
     if (world.workers < 1) return;
     if (!numbersWorld(placed, world)) placed = {.numbers = inferNumbers(world.workers, faults)};
     // Changes must be in order of time, even if a damaged stream says otherwise.
-    generations_.push_back({.seconds = std::max(secondsOf(world.stamp.at), generations_.back().seconds),
+    const Nanoseconds since = std::max(world.stamp.at, generations_.back().at);
+    generations_.push_back({.at = since,
+                            .seconds = secondsOf(since),
                             .workers = world.workers,
                             .members = std::move(placed.members),
                             .processes = std::move(placed.processes)});
@@ -55,7 +74,7 @@ std::vector<std::int32_t> RankPlaces::inferNumbers(int workers, std::span<const 
     for (const FaultHappened& fault : faults)
         if (fault.kind == FaultKind::Kill && secondsOf(fault.stamp.at) >= before.seconds &&
             std::ssize(numbers) > workers)
-            std::erase(numbers, numberAt(fault.stamp.rank.value));
+            std::erase(numbers, indexAt(fault.stamp.rank.value));
     const std::set<std::int32_t> taken(numbers.begin(), numbers.end());
     for (std::int32_t number = 0; std::ssize(numbers) < workers; ++number)
         if (!taken.contains(number)) numbers.push_back(number);
@@ -101,25 +120,25 @@ const RankPlaces::Generation& RankPlaces::at(double seconds) const {
                          [](double time, const Generation& one) { return time < one.seconds; }));
 }
 
-Rank RankPlaces::placeOfNumber(int number) const {
-    return number < workers_ ? Rank{number} : moved(number, servers_);
+Rank RankPlaces::placeOfIndex(int index) const {
+    return index < workers_ ? Rank{index} : moved(index, servers_);
 }
 
 Rank RankPlaces::placeOf(Rank rank, double seconds) const {
-    if (generations_.size() <= 2 || rank.value < 0) return rank;
+    const bool isUnchanged = generations_.size() <= 2 && generations_.back().workers == workers_;
+    if (isUnchanged || rank.value < 0) return rank;
     const Generation& generation = at(seconds);
-    if (rank.value < generation.workers) return placeOfNumber(generation.numberOf(rank));
+    if (rank.value < generation.workers) return placeOfIndex(generation.numberOf(rank));
     // Without servers, this is a late event of a larger generation.
     return servers_ == 0 ? rank : moved(rank.value, std::int64_t{workers_} - generation.workers);
 }
 
 Rank RankPlaces::rankAt(int place, double seconds) const {
     const Generation& generation = at(seconds);
-    if (place >= workers_ && place < workers_ + servers_)
-        return moved(place, std::int64_t{generation.workers} - workers_);
+    if (isServer(place)) return moved(place, std::int64_t{generation.workers} - workers_);
     const std::vector<std::int32_t>& numbers = generation.numbers;
     const std::ptrdiff_t rank =
-        numbers.empty() ? numberAt(place) : std::ranges::find(numbers, numberAt(place)) - numbers.begin();
+        numbers.empty() ? indexAt(place) : std::ranges::find(numbers, indexAt(place)) - numbers.begin();
     return Rank{rank < generation.workers ? static_cast<std::int32_t>(rank) : kNone};
 }
 
@@ -137,4 +156,4 @@ Rank RankPlaces::placeOfMember(const MemberChanged& member) const {
     return placeOf(Rank{static_cast<std::int32_t>(found - latest.members.begin())}, latest.seconds);
 }
 
-}  // namespace rondo::ui
+}  // namespace rondo
