@@ -169,7 +169,6 @@ class Others(ManagedJourney):
         self.find("Finished.*", "TopBar")
 
         self.click("Cluster", "TopBar")
-        self.click("Shared.*", "TopBar")
         self.choose("f", "Open job trace…")
         self.open_file(self.home / "jobs.csv")
         self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")
