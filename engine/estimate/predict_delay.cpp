@@ -191,7 +191,10 @@ class WhatIf {
     }
     std::string workerName(std::int32_t rank) const {
         if (!real_.names.empty()) return real_.names.at(static_cast<std::size_t>(rank));
-        return (workersAreStages() ? "Stage " : "Worker ") + std::to_string(rank);
+        if (workersAreStages()) return "Stage " + std::to_string(rank);
+        return "Worker " + std::to_string(real_.numbers.empty()
+                                              ? rank
+                                              : real_.numbers.at(static_cast<std::size_t>(rank)));
     }
     std::string stageName(std::int32_t rank) const {
         const std::string stage = "Stage " + std::to_string(placeOf(traits_.mesh, Rank{rank}).stage);
@@ -432,7 +435,7 @@ class WhatIf {
             return {DelayKind::Server, firstServer(), all, describeServerLinks()};
         if (traits_.star && spec_.workers > 2)
             return {DelayKind::Link, 0, all,
-                    "All traffic passes through " + (real_.names.empty() ? "worker 0" : workerName(0)) +
+                    "All traffic passes through " + nameWithinSentence(0) +
                         ", so its link is the largest overhead"};
         if (real_.linksAreLowerBounds)
             return {DelayKind::Link, std::nullopt, all, "The transfers are the largest overhead"};

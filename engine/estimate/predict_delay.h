@@ -12,6 +12,8 @@ namespace rondo {
 struct RealMachines {
     std::vector<std::string> names = {};  ///< by rank; empty if it does not. Or those of clientTitles()
     bool linksAreLowerBounds = false, serverLinkIsLowerBound = false;
+    /// What workers without names are called after others have left; empty if each has its rank as number.
+    std::vector<std::int32_t> numbers = {};
 };
 
 /// Finds the property of a simulated cluster that costs a run the most time, by dry runs that add or remove

@@ -231,6 +231,14 @@ class TestBranches : public QObject {
         QCOMPARE(child.result.report.branch->changes, (std::vector<std::string>{"kill=1", "batch=8"}));
     }
 
+    void straggler_isNamedByItsNumber() {
+        const Made parent = record(
+            parentWith({"cluster.device_gflops=0.01", R"(cluster.overrides=[{"worker":2,"speed":0.2}])"}));
+        const Bottleneck found = branch(parent, kFork, {}, {1}).result.report.bottleneck;
+        QCOMPARE(found.rank, 2);
+        QVERIFY2(found.cause.starts_with("Worker 2 is a straggler"), found.cause.c_str());
+    }
+
     void slowWorker_staysSlowUnderItsNumber_orLeavesWithItsFault() {
         const Made parent = record(parentWith({"cluster.device_gflops=0.01"}), {.source = dataOnce},
                                    FaultSpec{.worker = 2, .factor = 10});

@@ -166,7 +166,9 @@ Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Pr
     for (int left = servers; left > 0; --left)
         addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
     Bottleneck found = diagnose(report.spec, prediction, since);
-    if (found.rank && found.kind != BottleneckKind::Server) found.rank = numbers.numberOf(*found.rank);
+    if (found.rank && !clientsOf(report.spec))
+        found.rank = found.kind == BottleneckKind::Server ? static_cast<int>(report.phases.size()) - servers
+                                                          : numbers.numberOf(*found.rank);
     return found;
 }
 

@@ -240,10 +240,10 @@ void RunFrame::prepare(const DataSource& source) {
     const auto amounts = traits_.hasClients() ? split_.amounts() : own_.amounts();
     prediction_ = predict(spec_, data_->train.size(), data_->train.shape, amounts);
     prediction_.machines = clientTitles(spec_, data_->schema.clients());
+    prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
+                                     {.names = prediction_.machines, .numbers = numbers_.first()});
     for (int rank = 0; !numbers_.areIndices() && rank < ranks_; ++rank)
         prediction_.machines.push_back(numbers_.nameOf(rank));
-    prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
-                                     {prediction_.machines});
     prediction_.cores = sharedCores(spec_);
     addRemedies(*prediction_.memory, {spec_, {data_->train.shape, data_->train.size()}});
     result_.report.memory = prediction_.memory;

@@ -171,8 +171,10 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
     if (isDiagnosed &&
         (verdict.bottleneck.cause.empty() || (verdict.ofWholeRun && store.state() != RunState::Failed))) {
         verdict.bottleneck = report->bottleneck;
-        if (auto& rank = verdict.bottleneck.rank; rank && verdict.bottleneck.kind != BottleneckKind::Server)
-            rank = store.places().placeOfNumber(*rank).value;
+        if (auto& rank = verdict.bottleneck.rank; rank)
+            rank = verdict.bottleneck.kind == BottleneckKind::Server
+                       ? store.workers()
+                       : store.places().placeOfNumber(*rank).value;
     }
     if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
     return verdict;
