@@ -25,6 +25,14 @@ namespace {
 using DelayKind = BottleneckKind;
 constexpr double kUnlimitedRate = 1e12;  ///< in Gbit/s or GFLOP/s
 
+/// A part of a cluster that may cost time.
+struct SuspectPart {
+    BottleneckKind kind = BottleneckKind::None;
+    std::optional<std::int32_t> rank;
+    std::string name;  ///< as within a sentence: "worker 2's 5 Mbit/s link"
+    std::function<void(ClusterSpec&)> repair;
+};
+
 /// One property that overrides can change, for every worker. Higher values are better.
 class WorkerProperty {
   public:
@@ -336,24 +344,31 @@ class WhatIf {
     }
 
     std::optional<Delay> jointDelay() {
-        const auto joint = findJointCause(
-            suspects(), actualCluster(), perStep(actualSeconds_), [this](const ClusterSpec& cluster) {
-                const auto estimate = estimateOn(cluster);
-                return estimate ? std::optional(perStep(estimate->seconds)) : std::nullopt;
-            });
+        constexpr double kNotableGain = 0.3;
+        const std::vector<SuspectPart> all = suspects();
+        const auto joint = findJointCause(all.size(), perStep(actualSeconds_), kNotableGain,
+                                          [&](const std::vector<bool>& repaired) {
+                                              ClusterSpec cluster = actualCluster();
+                                              for (std::size_t i = 0; i < all.size(); ++i)
+                                                  if (repaired[i]) all[i].repair(cluster);
+                                              const auto estimate = estimateOn(cluster);
+                                              return perStep(estimate ? estimate->seconds : actualSeconds_);
+                                          });
         if (!joint) return std::nullopt;
-        const SuspectPart& first = joint->parts.front();
+        std::vector<SuspectPart> parts;
+        for (const std::size_t suspect : joint->suspects) parts.push_back(all[suspect]);
+        const SuspectPart& first = parts.front();
         Delay delay{first.kind, first.rank, joint->stepSeconds,
-                    asSentence(namesOfParts(joint->parts, &SuspectPart::name)) + " limit the step together"};
+                    asSentence(namesOfParts(parts, &SuspectPart::name)) + " limit the step together"};
         const auto isStraggler = [](const SuspectPart& part) { return part.kind == DelayKind::Worker; };
-        if (!std::ranges::all_of(joint->parts, isStraggler)) return delay;
+        if (!std::ranges::all_of(parts, isStraggler)) return delay;
         const auto workerOf = [this](const SuspectPart& part) {
             return part.name.starts_with("the ") ? nameWithinSentence(*part.rank)
                                                  : part.name.substr(0, part.name.rfind(' ')) + " workers";
         };
-        delay.cause =
-            asSentence(namesOfParts(joint->parts, workerOf)) + " are stragglers that compute up to " +
-            roundedNumber(speed_.typical() / speed_.of(speed_.worst()), 2) + "× slower than the others";
+        delay.cause = asSentence(namesOfParts(parts, workerOf)) + " are stragglers that compute up to " +
+                      roundedNumber(speed_.typical() / speed_.of(speed_.worst()), 2) +
+                      "× slower than the others";
         return delay;
     }
 
@@ -431,7 +446,14 @@ class WhatIf {
             static_cast<double>(spec_.workers) / slowerDirection(cluster.serverLink, cluster);
         const bool mayLimit =
             (servers < spec_.workers || cluster.serverLink.given()) && !real_.serverLinkIsLowerBound;
-        if (servers > 0 && mayLimit && serverLoad / servers > 1 / bandwidth_.typical())
+        // Only the workers with a sampled client use the server's link.
+        const auto limitsRounds = [&] {
+            ClusterSpec fastServer = repairedExcept(nullptr);
+            fastServer.serverLink = {fastServer.serverLink.latencyUs, kUnlimitedRate};
+            return saving(fastServer) > all / 3;
+        };
+        if (servers > 0 && mayLimit && serverLoad / servers > 1 / bandwidth_.typical() &&
+            (!traits_.hasClients() || limitsRounds()))
             return {DelayKind::Server, firstServer(), all, describeServerLinks()};
         if (traits_.star && spec_.workers > 2)
             return {DelayKind::Link, 0, all,

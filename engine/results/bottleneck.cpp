@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <map>
 #include <numeric>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -19,6 +20,7 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict.h"
 #include "engine/planner/plan_text.h"
+#include "engine/results/fault_costs.h"
 #include "engine/results/report.h"
 #include "engine/results/time_shares.h"
 #include "engine/serving/saturation.h"
@@ -91,13 +93,15 @@ std::string describeFault(const FaultHappened& fault, std::string who, const std
 class TrainingDiagnosis {
   public:
     TrainingDiagnosis(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                      std::span<const TimeSplit> split, const TimeShares& shares)
+                      std::span<const TimeSplit> split, const TimeShares& shares,
+                      std::optional<FaultCosts> replayed)
         : spec_(spec),
           traits_(traitsOf(spec)),
           prediction_(prediction),
           measured_(measured),
           split_(split),
           shares_(shares),
+          replayed_(std::move(replayed)),
           steps_(static_cast<double>(measured.steps)),
           step_(measured.seconds / steps_),
           longest_(step_) {
@@ -162,7 +166,9 @@ class TrainingDiagnosis {
             found.remark =
                 "The run is much faster than its simulation, so the measured links may be out of date.";
         if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
-            found.remark = "The fault of " + nameOf(*fault.rank) + " costs " +
+            found.remark = (replayed_ && replayed_->named.size() > 1
+                                ? "The faults of " + namesOfStruck(replayed_->named) + " cost "
+                                : "The fault of " + nameOf(*fault.rank) + " costs ") +
                            formatPercent(fault.stepSeconds / step_) + '.';
         return found;
     }
@@ -376,7 +382,27 @@ class TrainingDiagnosis {
         return rank < measured_.computing.size() ? measured_.computing[rank] / steps_ : 0;
     }
 
-    /// An upper bound of the time that a fault costs.
+    /// "worker 1 and worker 3"; of many, their number.
+    std::string namesOfStruck(std::span<const FaultHappened> faults) const {
+        constexpr std::size_t kMaxNamed = 4;
+        std::set<Rank> ranks;
+        for (const FaultHappened& fault : faults) ranks.insert(fault.stamp.rank);
+        if (ranks.size() > kMaxNamed) return counted(ranks.size(), "worker");
+        std::vector<std::string> names;
+        for (const Rank rank : ranks) names.push_back(nameOf(rank.value));
+        return joinedWithAnd(names);
+    }
+
+    Delay delayOf(std::span<const FaultHappened> faults, double seconds) const {
+        const FaultHappened& first = faults.front();
+        return {first.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
+                first.stamp.rank.value, seconds,
+                faults.size() == 1
+                    ? describeFault(first, nameOf(first.stamp.rank.value), peerOf(first))
+                    : "The faults of " + namesOfStruck(faults) + " slow down the run together"};
+    }
+
+    /// An upper bound of the time that a fault costs, where no dry run can answer.
     double costOf(const FaultHappened& fault) const {
         const double began = secondsOf(fault.stamp.at), end = measured_.begin + measured_.seconds;
         if (began >= end || began + fault.seconds < measured_.begin) return 0;
@@ -412,14 +438,19 @@ class TrainingDiagnosis {
     double considerFaults() {
         // In real time nothing says whether a round has waited for the client of a fault.
         if (traits_.hasClients() && spec_.runOn != RunOn::Virtual) return 0;
+        if (replayed_) {
+            if (replayed_->named.empty()) return 0;
+            const Delay delay = delayOf(replayed_->named, replayed_->ofNamed * step_);
+            longest_.consider(delay);
+            longestFault_.consider(delay);
+            return replayed_->ofAll * step_;
+        }
         std::map<std::pair<Rank, FaultKind>, Delay> delays;
         double all = 0;
         for (const FaultHappened& fault : measured_.faults) {
             Delay& delay = delays[{fault.stamp.rank, fault.kind}];
             const double cost = costOf(fault);
-            delay = {fault.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
-                     fault.stamp.rank.value, delay.stepSeconds + cost,
-                     describeFault(fault, nameOf(fault.stamp.rank.value), peerOf(fault))};
+            delay = delayOf({&fault, 1}, delay.stepSeconds + cost);
             all += cost;
         }
         // In simulated time the run without faults is known, so faults can't cost more than the difference.
@@ -481,6 +512,7 @@ class TrainingDiagnosis {
     const MeasuredInterval& measured_;
     const std::span<const TimeSplit> split_;  ///< by rank; may be empty
     const TimeShares shares_;
+    const std::optional<FaultCosts> replayed_;
     const double steps_, step_;
     LongestDelay longest_;
     LongestDelay longestFault_{step_};  ///< is named even if another cause costs more
@@ -597,6 +629,32 @@ class ServingDiagnosis {
     double busyWorkers_ = 0, busiest_ = 0;
 };
 
+Bottleneck diagnoseInterval(const RunSpec& spec, const Prediction& prediction,
+                            const MeasuredInterval& measured, std::span<const TimeSplit> split,
+                            const TimeShares& shares, std::optional<FaultCosts> replayed = {}) {
+    if (serves(spec) && measured.seconds > 0)
+        return ServingDiagnosis(spec, measured, {}).result(prediction, {});
+    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.cause = "No steps have been timed."};
+    return TrainingDiagnosis(spec, prediction, measured, split, shares, std::move(replayed)).result();
+}
+
+Bottleneck diagnoseReport(const Report& report, const Prediction& prediction, const ResolvedRun* run) {
+    const MeasuredInterval measured = intervalOf(report);
+    if (serves(report.spec) && report.seconds > 0)
+        return ServingDiagnosis(report.spec, measured, report.serving.value_or(ServingFigures{}))
+            .result(prediction, report.links);
+    // Measured totals would make a straggler of each worker that outlived another.
+    const bool losesWorker = std::ranges::count(report.faults, FaultKind::Kill, &FaultHappened::kind) > 0;
+    if (losesWorker && report.spec.runOn != RunOn::Virtual && !traitsOf(report.spec).hasClients())
+        return {.cause =
+                    "A worker was killed, so the workers' times cover different steps and do not show a "
+                    "bottleneck."};
+    const StopSpec& stop = report.spec.stop;
+    const bool isWholeRun = report.status == RunState::Finished && !stop.accuracy && !stop.seconds;
+    return diagnoseInterval(report.spec, prediction, measured, report.timeSplit, timeSharesOf(report),
+                            run ? replayFaults(*run, measured, isWholeRun) : std::nullopt);
+}
+
 }  // namespace
 
 bool computesIn(Phase phase) {
@@ -610,24 +668,21 @@ Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const Mea
 
 Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
                     std::span<const TimeSplit> split, const TimeShares& shares) {
-    if (serves(spec) && measured.seconds > 0)
-        return ServingDiagnosis(spec, measured, {}).result(prediction, {});
-    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.cause = "No steps have been timed."};
-    return TrainingDiagnosis(spec, prediction, measured, split, shares).result();
+    return diagnoseInterval(spec, prediction, measured, split, shares);
+}
+
+Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const MeasuredInterval& measured,
+                    std::span<const TimeSplit> split, const TimeShares& shares) {
+    return diagnoseInterval(run.spec(), prediction, measured, split, shares,
+                            replayFaults(run, measured, false));
 }
 
 Bottleneck diagnose(const Report& report, const Prediction& prediction) {
-    const MeasuredInterval measured = intervalOf(report);
-    if (serves(report.spec) && report.seconds > 0)
-        return ServingDiagnosis(report.spec, measured, report.serving.value_or(ServingFigures{}))
-            .result(prediction, report.links);
-    // Measured totals would make a straggler of each worker that outlived another.
-    const bool losesWorker = std::ranges::count(report.faults, FaultKind::Kill, &FaultHappened::kind) > 0;
-    if (losesWorker && report.spec.runOn != RunOn::Virtual && !traitsOf(report.spec).hasClients())
-        return {.cause =
-                    "A worker was killed, so the workers' times cover different steps and do not show a "
-                    "bottleneck."};
-    return diagnose(report.spec, prediction, measured, report.timeSplit, timeSharesOf(report));
+    return diagnoseReport(report, prediction, nullptr);
+}
+
+Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const Report& report) {
+    return diagnoseReport(report, prediction, &run);
 }
 
 std::optional<std::int64_t> sharedCores(const RunSpec& spec) {

@@ -328,6 +328,7 @@ class VerdictRules {
         if (std::holds_alternative<SecureAggregationSpec>(spec_.privacy))
             return makeVerdict(Kind::Privacy, false, "The server sees only the sum",
                                "With secure aggregation, the server sees only the sum of the updates.");
+        if (bottleneck.kind == BottleneckKind::Compression && bottleneckDominates()) return {};
         if (known_.compressionRatio > 1 && !std::holds_alternative<NoCompression>(spec_.compression)) {
             const std::string smaller = formatRatio(*known_.compressionRatio) + " smaller";
             return makeVerdict(Kind::Compression, false,

@@ -8,6 +8,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/data/client_split.h"
+#include "engine/results/fault_costs.h"
 #include "engine/training/branch/branch.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"
@@ -130,7 +131,8 @@ void delayClock(Checkpoint& checkpoint, Picoseconds delay) {
                 count = std::max<std::int64_t>(0, count + delay.count());
 }
 
-Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Prediction& prediction) {
+Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const Report& report,
+                         const Prediction& prediction) {
     const int servers = serversOf(report.spec), workers = static_cast<int>(report.spec.workers);
     const WorkerNumbers numbers = numbersToResume(start, workers);
     WorldsMeasured worlds(servers);
@@ -165,7 +167,7 @@ Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Pr
     }
     for (int left = servers; left > 0; --left)
         addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
-    Bottleneck found = diagnose(report.spec, prediction, since);
+    Bottleneck found = diagnose(run, prediction, since, {}, timeSharesOf(run.spec(), since, {}));
     if (found.rank && !clientsOf(report.spec))
         found.rank = found.kind == BottleneckKind::Server ? static_cast<int>(report.phases.size()) - servers
                                                           : numbers.numberOf(*found.rank);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/data/dataset.h"
+#include "engine/model/resolved_run.h"
 #include "engine/training/checkpoint/checkpoint.h"
 
 namespace rondo {
@@ -26,6 +27,7 @@ void endDroppedFaults(Checkpoint& checkpoint, const RunSpec& next);
 void delayClock(Checkpoint& checkpoint, Picoseconds delay);
 
 /// The bottleneck of the steps that a run made after it resumed from `start`.
-Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Prediction& prediction);
+Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const Report& report,
+                         const Prediction& prediction);
 
 }  // namespace rondo

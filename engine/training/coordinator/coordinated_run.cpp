@@ -15,6 +15,7 @@
 #include "engine/training/checkpoint/sharded_state.h"
 #include "engine/training/checkpoint/weights_file.h"
 #include "engine/training/coordinator/class_watch.h"
+#include "engine/training/coordinator/member_periods.h"
 #include "engine/training/coordinator/training_frame.h"
 #include "engine/training/coordinator/world.h"
 #include "engine/training/ranks/shared_run.h"
@@ -76,6 +77,7 @@ class CoordinatedRun final : public TrainingFrame {
     void notifyOthers(const WorldStart& start) const;
     /// Ends the world, and begins the next one.
     void regroup(RunContext& worlds);
+    void endPeriod();
     /// Null if there is none. Throws BadInput if it is unusable.
     std::shared_ptr<const Checkpoint> latestCheckpoint() const;
     /// The same after a part of the model was lost, with a notice instead of an exception.
@@ -95,6 +97,7 @@ class CoordinatedRun final : public TrainingFrame {
     std::optional<Checkpoint> reduced_;  ///< the resumed checkpoint without the workers that did not join
     std::optional<CoordinatorClock> clock_;
     std::optional<ClassWatch> class_;
+    std::vector<MemberPeriod> periods_;
     std::unique_ptr<World> world_;  ///< the present one
     static constexpr int kMostTimesBack = 3;
     std::int64_t wentBackTo_ = -1;  ///< steps done after the last rollback
@@ -219,9 +222,16 @@ void CoordinatedRun::probeLinks() {
 std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, WorldStart& start) {
     if (world_) class_->endWorld(world_->figures());
     auto world = std::make_unique<World>(worlds, start);
+    if (world_) endPeriod();
+    periods_.push_back({start.spec, start.first.value});
     notifyOthers(start);
     class_->beginWorld(start);
     return world;
+}
+
+void CoordinatedRun::endPeriod() {
+    periods_.back().endStep = world_->totals().stepsCompleted();
+    periods_.back().figures = world_->numberedFigures();
 }
 
 void CoordinatedRun::runToEnd(std::int64_t) {
@@ -292,7 +302,11 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     measure(std::move(shared.finishedWorlds), world_->numberedFigures(), world_->totals().samplesTrained());
     const ClassWatch::Conclusion ofClass = class_->finish(report, world_->figures());
     prediction_ = ofClass.prediction;
-    classBottleneck_ = ofClass.bottleneck;
+    periodBottleneck_ = ofClass.bottleneck;
+    if (periods_.size() > 1 && spec_.runOn != RunOn::Lab && !traits_.hasClients() && !failure) {
+        endPeriod();
+        periodBottleneck_ = diagnosePeriods(periods_, {data_->train.shape, data_->train.size()}, report);
+    }
     classStepRatio_ = ofClass.stepRatio;
     // The run's time includes the recovery, which must not be taken for a computer that cannot keep up.
     if (spec_.cluster.paced && (world_->generation() > 0 || world_->numberedFigures().workers != ranks_))

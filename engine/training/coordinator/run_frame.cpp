@@ -28,6 +28,7 @@
 #include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/quantization/float_model.h"
+#include "engine/results/fault_costs.h"
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
@@ -532,10 +533,12 @@ TrainingResult RunFrame::end() {
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
+    const ResolvedRun resolved =
+        data_ ? ResolvedRun(spec_, {data_->train.shape, data_->train.size()}) : ResolvedRun(spec_, {});
     result_.report.bottleneck = forked || !numbers_.areIndices()
-                                    ? diagnoseSince(*resumed_, result_.report, prediction_)
-                                    : diagnose(result_.report, prediction_);
-    if (classBottleneck_) result_.report.bottleneck = *classBottleneck_;
+                                    ? diagnoseSince(*resumed_, resolved, result_.report, prediction_)
+                                    : diagnose(resolved, prediction_, result_.report);
+    if (periodBottleneck_) result_.report.bottleneck = *periodBottleneck_;
     if (classStepRatio_) result_.report.predicted[kClassStepRatioKey] = *classStepRatio_;
     if (options_.phones) {
         result_.report.timeSplit.clear();

@@ -87,7 +87,7 @@ class RunFrame {
     ClientSplit own_;    ///< samples of workers, where each has its own
     std::optional<EpochOrders> orders_;
     Prediction prediction_;
-    std::optional<Bottleneck> classBottleneck_;  ///< see ClassWatch::Conclusion
+    std::optional<Bottleneck> periodBottleneck_;  ///< if only a part of the run can be diagnosed
     std::optional<double> classStepRatio_;
     TrainingResult result_;
     std::vector<float> initialWeights_;     ///< of the whole model; empty when modelled

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/results/fault_costs.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/lane_sums.h"
 #include "ui/run/store/local_steps.h"
@@ -64,7 +65,7 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
     const bool complete = store.eventsDropped() == 0;  // missing spans would count as waiting
     if (complete) verdict.shares = timeSharesOf(store.spec(), measured, present);
     verdict.bottleneck =
-        diagnose(store.spec(), store.prediction(), measured,
+        diagnose(store.resolved(), store.prediction(), measured,
                  complete ? std::span(present) : std::span<const TimeSplit>(), verdict.shares);
 }
 
