@@ -210,6 +210,10 @@ void LocalWorkers::startServer(const net::HostPlace& host) {
         sigset_t none;
         ::sigemptyset(&none);
         ::sigprocmask(SIG_SETMASK, &none, nullptr);
+        // Only the run's program handles signals. A closing terminal sends these to every process, and others
+        // go to the program's group.
+        ::signal(SIGINT, SIG_IGN);
+        ::signal(SIGHUP, SIG_IGN);
         ::setpgid(0, 0);
         ::signal(SIGTTOU, SIG_IGN);  // a group in the background may still print its errors
         ::dup2(input[0], STDIN_FILENO);

@@ -17,7 +17,7 @@ class FaultReplay {
     struct Extent {
         std::int64_t steps = 0;
         double seconds = 0;
-        bool isWholeRun = false;  ///< from the first step to the last planned one
+        bool isWholeRun = false;  ///< it ends when all workers have made their planned steps
     };
     /// The faults' steps and seconds count from the beginning of the extent. `run` must outlive the replay.
     /// Empty if no dry run can answer: without modelled times, for federated runs, and on large clusters.

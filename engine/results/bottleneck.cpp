@@ -649,10 +649,8 @@ Bottleneck diagnoseReport(const Report& report, const Prediction& prediction, co
         return {.cause =
                     "A worker was killed, so the workers' times cover different steps and do not show a "
                     "bottleneck."};
-    const StopSpec& stop = report.spec.stop;
-    const bool isWholeRun = report.status == RunState::Finished && !stop.accuracy && !stop.seconds;
     return diagnoseInterval(report.spec, prediction, measured, report.timeSplit, timeSharesOf(report),
-                            run ? replayFaults(*run, measured, isWholeRun) : std::nullopt);
+                            run ? replayFaults(*run, measured, endedAsPlanned(report)) : std::nullopt);
 }
 
 }  // namespace
@@ -672,9 +670,9 @@ Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const Mea
 }
 
 Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares) {
+                    std::span<const TimeSplit> split, const TimeShares& shares, bool endsAsPlanned) {
     return diagnoseInterval(run.spec(), prediction, measured, split, shares,
-                            replayFaults(run, measured, false));
+                            replayFaults(run, measured, endsAsPlanned));
 }
 
 Bottleneck diagnose(const Report& report, const Prediction& prediction) {

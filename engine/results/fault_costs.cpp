@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 
+#include "engine/algorithms/shared_budget.h"
 #include "engine/estimate/fault_replay.h"
 #include "engine/estimate/joint_delay.h"
 
@@ -39,8 +40,12 @@ FaultSpec plannedAgain(const FaultHappened& fault, const RunSpec& spec, const Me
 
 }  // namespace
 
+bool endedAsPlanned(const Report& report) {
+    return report.status == RunState::Finished && !report.spec.stop.accuracy && !report.spec.stop.seconds;
+}
+
 std::optional<FaultCosts> replayFaults(const ResolvedRun& run, const MeasuredInterval& measured,
-                                       bool isWholeRun) {
+                                       bool endsAsPlanned) {
     if (measured.faults.empty() || !measured.places.empty()) return std::nullopt;
     const RunSpec& spec = run.spec();
     const std::int64_t ranks = spec.workers + serversOf(spec);
@@ -61,6 +66,8 @@ std::optional<FaultCosts> replayFaults(const ResolvedRun& run, const MeasuredInt
         if (known == causes.end()) causes.push_back(fault);
     }
     if (causes.empty()) return FaultCosts{};
+    // What is left of a shared budget after the first steps is unknown.
+    const bool isWholeRun = endsAsPlanned && (measured.begin == 0 || !sharesBudget(spec));
     const auto replay = FaultReplay::of(run, {measured.steps, measured.seconds, isWholeRun}, plans);
     if (!replay) return std::nullopt;
 

@@ -17,14 +17,17 @@ struct FaultCosts {
 
 /// Repeats the interval as a dry run without some of its faults. The faults of one kind at one worker or link
 /// count as one, and those that hide each other are named together. Empty if no dry run can answer.
-/// `isWholeRun`: the interval has all planned steps.
+/// `endsAsPlanned`: the interval lasts until every worker has made its planned steps.
 std::optional<FaultCosts> replayFaults(const ResolvedRun& run, const MeasuredInterval& measured,
-                                       bool isWholeRun);
+                                       bool endsAsPlanned);
+
+/// False if it was stopped, or may have met a condition before its last step.
+bool endedAsPlanned(const Report& report);
 
 // diagnose() of bottleneck.h and time_shares.h for a run whose model is known, so that its faults can be
 // replayed.
 Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares);
+                    std::span<const TimeSplit> split, const TimeShares& shares, bool endsAsPlanned = false);
 Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const Report& report);
 
 }  // namespace rondo

@@ -140,10 +140,13 @@ class TestOutputs : public QObject {
         }
     }
     void aRunThatLosesItsOnlyModel_saysSoInItsReport() {
-        const Outcome outcome = cli(
-            R"(run s.json --quiet --json --weights lost.safetensors --set run_on=processes )"
-            R"(--set algorithm={"kind":"zero","stage":3} --set faults=[{"kind":"kill","worker":1,"at_step":2}])");
+        const Outcome outcome =
+            cli(R"(run s.json --quiet --json --weights lost.safetensors --set run_on=processes )"
+                R"(--set algorithm={"kind":"zero","stage":3} --set stop.steps=8 --set faults=[)"
+                R"({"kind":"kill","worker":1,"at_step":1},{"kind":"kill","worker":1,"at_step":2},)"
+                R"({"kind":"kill","worker":1,"at_step":3},{"kind":"kill","worker":1,"at_step":4}])");
         QVERIFY(outcome.code == 1 && !QFile::exists(at("lost.safetensors")));
+        QVERIFY(outcome.out.contains("4 times without progress"));
         QVERIFY(outcome.out.contains("No weights can be saved") && outcome.err.contains("not written"));
     }
     void quietResume_stillSaysWhatDiffers() {

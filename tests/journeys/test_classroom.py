@@ -15,7 +15,7 @@ class ClassJourney(Journey):
         self.xdotool("key", "Return")
 
     def log_in(self):
-        self.find("Log in")
+        self.find(path="sshQuestion.*QLineEdit")
         self.focus("SSH login")
         self.fill("sshQuestion.*QLineEdit", PASSWORD)
         self.click("Log in")

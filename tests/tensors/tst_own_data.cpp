@@ -200,7 +200,7 @@ class TestOwnData : public QObject {
         Coordinated run(oneClientEach(2), {honest, digits(100, 8)});
         ForServer lie;
         run.pool.onSent = [&](Parcel& parcel) {
-            if (parcel.tag != kNews || parcel.bytes.size() != sizeof lie) return;
+            if (parcel.tag != kNews || parcel.bytes.size() < sizeof lie) return;
             ForServer news;
             std::memcpy(&news, parcel.bytes.data(), sizeof news);
             if (news.task < 0 || news.task % 2 == 0) return;  // only what the second client answers

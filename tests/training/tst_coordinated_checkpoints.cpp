@@ -380,9 +380,7 @@ class TestCoordinatedCheckpoints : public QObject {
             QCOMPARE(report.status, RunState::Failed);
             const QString error = QString::fromStdString(report.error);
             QVERIFY2(error.contains("member 3 was lost: its connection broke"), report.error.c_str());
-            QVERIFY2(
-                error.contains(saves ? "no other worker has taken over" : "save checkpoints during the run"),
-                report.error.c_str());
+            QVERIFY2(error.contains("no other worker has taken over"), report.error.c_str());
         }
     }
 

@@ -272,7 +272,7 @@ class TestPrivateRuns : public QObject {
             Coordinated run(spec, {ownDigits()});
             std::atomic<bool> lossSent = false;
             run.pool.onSent = [&](Parcel& parcel) {
-                if (parcel.tag != kRequest || parcel.bytes.size() != sizeof(WorkerMessage)) return;
+                if (parcel.tag != kRequest || parcel.bytes.size() < sizeof(WorkerMessage)) return;
                 thread_local WorkerMessage message;
                 std::memcpy(&message, parcel.bytes.data(), sizeof message);
                 if (message.done.lossSum != 0) lossSent = true;

@@ -167,7 +167,8 @@ Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const 
     }
     for (int left = servers; left > 0; --left)
         addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
-    Bottleneck found = diagnose(run, prediction, since, {}, timeSharesOf(run.spec(), since, {}));
+    Bottleneck found =
+        diagnose(run, prediction, since, {}, timeSharesOf(run.spec(), since, {}), endedAsPlanned(report));
     if (found.rank && !clientsOf(report.spec))
         found.rank = found.kind == BottleneckKind::Server ? static_cast<int>(report.phases.size()) - servers
                                                           : numbers.numberOf(*found.rank);

@@ -303,10 +303,6 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     const ClassWatch::Conclusion ofClass = class_->finish(report, world_->figures());
     prediction_ = ofClass.prediction;
     periodBottleneck_ = ofClass.bottleneck;
-    if (periods_.size() > 1 && spec_.runOn != RunOn::Lab && !traits_.hasClients() && !failure) {
-        endPeriod();
-        periodBottleneck_ = diagnosePeriods(periods_, {data_->train.shape, data_->train.size()}, report);
-    }
     classStepRatio_ = ofClass.stepRatio;
     // The run's time includes the recovery, which must not be taken for a computer that cannot keep up.
     if (spec_.cluster.paced && (world_->generation() > 0 || world_->numberedFigures().workers != ranks_))
@@ -318,6 +314,10 @@ void CoordinatedRun::runToEnd(std::int64_t) {
             monitor_->finish(world_->first(), report.steps, weights.distance, result_.weights);
     }
     conclude(world_->plannedSteps(), failure);
+    if (periods_.size() > 1 && spec_.runOn != RunOn::Lab && !traits_.hasClients() && !failure) {
+        endPeriod();
+        periodBottleneck_ = diagnosePeriods(periods_, {data_->train.shape, data_->train.size()}, report);
+    }
 }
 
 void CoordinatedRun::saveWithoutWorkers() {

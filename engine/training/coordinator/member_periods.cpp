@@ -67,7 +67,8 @@ std::optional<Bottleneck> diagnosePeriods(std::span<const MemberPeriod> periods,
         const std::vector<std::int32_t>& numbers = period->figures.numbers;
         measured.coreWait = report.coreWait;
         Bottleneck found =
-            diagnose(run, predictionFor(run, numbers), measured, {}, timeSharesOf(spec, measured, {}));
+            diagnose(run, predictionFor(run, numbers), measured, {}, timeSharesOf(spec, measured, {}),
+                     period == &periods.back() && endedAsPlanned(report));
         const double lost = found.fraction * measured.seconds;
         // A cause in a short period does not explain the run.
         constexpr double kNotableLoss = 0.1;
