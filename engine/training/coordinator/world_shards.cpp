@@ -65,7 +65,7 @@ bool World::joinRemainingShards() {
     const std::int64_t done = stepsDone();
     joinedShards_ = joinShardsAfter(done);
     // One group may have ended a step that the others have not applied yet.
-    if (!joinedShards_ && done > first_.value) joinedShards_ = joinShardsAfter(done - 1);
+    if (!joinedShards_ && done > first_.value && hasAllParts()) joinedShards_ = joinShardsAfter(done - 1);
     return joinedShards_.has_value();
 }
 
