@@ -19,6 +19,7 @@ constexpr std::int64_t kMaxReplayedWorkers = 64;
 constexpr std::size_t kMaxReplayedFaults = 200;
 
 /// Devices on which faults strike as they do in a run.
+// NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): nothing derives from it
 class FaultyDevices final : public DryHost {
   public:
     FaultyDevices(Runtime& runtime, FaultPlan& plan, std::optional<std::int64_t> budget,

@@ -85,12 +85,12 @@ void addEndedFaults(const Checkpoint& checkpoint, const RunSpec& spec, Notices& 
 
 /// The samples in one step of all workers together; 0 with clients, whose work does not depend on the
 /// workers.
-std::int64_t globalBatchOf(const RunSpec& spec) {
+std::int64_t batchOfAllWorkers(const RunSpec& spec) {
     return traitsOf(spec).hasClients() ? 0 : meshOf(spec).data * spec.batch;
 }
 
 std::string globalBatchChange(const Checkpoint& checkpoint, const RunSpec& spec) {
-    const std::int64_t before = globalBatchOf(checkpoint.spec), now = globalBatchOf(spec),
+    const std::int64_t before = batchOfAllWorkers(checkpoint.spec), now = batchOfAllWorkers(spec),
                        replicas = meshOf(spec).data;
     if (before == now) return {};
     return " The global batch changes from " + std::to_string(before) + " to " + counted(now, "sample") +
