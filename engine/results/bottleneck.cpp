@@ -389,6 +389,7 @@ class TrainingDiagnosis {
         for (const FaultHappened& fault : faults) ranks.insert(fault.stamp.rank);
         if (ranks.size() > kMaxNamed) return counted(ranks.size(), "worker");
         std::vector<std::string> names;
+        names.reserve(ranks.size());
         for (const Rank rank : ranks) names.push_back(nameOf(rank.value));
         return joinedWithAnd(names);
     }

@@ -75,6 +75,7 @@ std::optional<FaultCosts> replayFaults(const ResolvedRun& run, const MeasuredInt
     const auto gainWithout = [&](const std::vector<bool>& suspects) {
         const auto [known, isNew] = gains.try_emplace(suspects);
         std::vector<bool> removed;
+        removed.reserve(suspectOf.size());
         for (const auto& suspect : suspectOf) removed.push_back(suspect && suspects[*suspect]);
         if (isNew) known->second = replay->gainWithout(removed);
         return known->second;
