@@ -25,6 +25,7 @@
 #include "engine/results/time_shares.h"
 #include "engine/serving/saturation.h"
 #include "engine/serving/serving_parts.h"
+#include "engine/settings/setting_words.h"
 
 namespace rondo {
 
