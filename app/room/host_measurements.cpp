@@ -6,7 +6,7 @@
 #include "app/room/rank_endpoint.h"
 #include "app/room/rank_transport.h"
 #include "engine/base/scope_exit.h"
-#include "engine/results/bottleneck.h"
+#include "engine/results/time_shares.h"
 
 namespace rondo::cli {
 
@@ -17,6 +17,8 @@ double megabitsOf(double bytesPerSecond) {
 }
 
 void setLink(MeasuredMachine& machine, const LinkEstimate& link) {
+    machine.secondSwitch = link.secondSwitch;
+    if (link.peerRoundTrip > 0) machine.peerRoundTripMs = std::min(1e6, 1e3 * link.peerRoundTrip);
     if (link.up <= 0 || link.down <= 0) return;
     machine.upMbitPerS = megabitsOf(link.up);
     machine.downMbitPerS = megabitsOf(link.down);
@@ -109,13 +111,17 @@ void HostWorkerPool::probe(std::vector<MemberId> members, std::span<const double
     present_->relayedBefore = relayed;
 }
 
-void HostWorkerPool::recordTransfers(MemberId sender, std::span<const TransferSlice> transfers) {
+void HostWorkerPool::recordTransfers(MemberId own, std::span<const TransferSlice> transfers) {
     const std::int64_t now = steadyNow() / kTransferSlice;
     for (const TransferSlice& transfer : transfers) {
-        const auto receiver = std::ranges::find(present_->rankOf, transfer.to,
-                                                [](const auto& entry) { return entry.second.value; });
-        if (receiver != present_->rankOf.end() && transfer.slice <= now + 1)
-            present_->links.add(sender, std::min(receiver->first, kFirstServer), transfer);
+        const auto peer = std::ranges::find(present_->rankOf, transfer.to,
+                                            [](const auto& entry) { return entry.second.value; });
+        if (peer == present_->rankOf.end() || transfer.slice > now + 1) continue;
+        const MemberId other = std::min(peer->first, kFirstServer);
+        if (transfer.received)
+            present_->links.add(other, own, transfer);
+        else
+            present_->links.add(own, other, transfer);
     }
 }
 
@@ -141,7 +147,7 @@ std::vector<ComputeTally> HostWorkerPool::computeTallies(std::span<const MemberI
     return tallies;
 }
 
-ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, Nanoseconds latestChange) {
+ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const EvidenceWindow& window) {
     std::map<MemberId, net::MemberInfo> roster;
     for (net::MemberInfo& member : host_.roster()) roster[member.member] = std::move(member);
     std::vector<net::MemberInfo> members;
@@ -161,7 +167,7 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, Nanose
     MeasuredClass measured{.overhead = present.overhead};
     measured.overhead.relaying = relayed - present.relayedBefore;
     measured.overhead.data = data;
-    const std::vector<LinkFinding> links = present.links.estimate(computers, latestChange);
+    const std::vector<LinkFinding> links = present.links.estimate(computers, window);
     const auto linkOf = [&](MemberId member) {
         return links[static_cast<std::size_t>(computers.at(member))];
     };
@@ -170,13 +176,15 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, Nanose
         MachineFindings findings{.packetLoss = link.loss, .coreWait = present.coreWaits[member]};
         if (link.slowSince) findings.slowSince = *link.slowSince * kTransferSlice;
         for (const auto& [other, computer] : computers)
-            if (computer == link.orOther)
-                findings.orOther = other == kFirstServer ? "the host" : roster[other].name;
+            if (computer == link.onlyPeer)
+                findings.onlyPeer = other == kFirstServer ? "the host" : roster[other].name;
+        findings.peerIsFastHost = link.peerWasFaster && link.onlyPeer == computers.at(kFirstServer);
         return findings;
     };
     std::vector<MachineFindings> findings;
     setLink(measured.host, links.back().link);
     if (const auto medium = present.links.medium()) measured.mediumMbitPerS = megabitsOf(*medium);
+    if (const auto uplink = present.links.uplink()) measured.uplinkMbitPerS = megabitsOf(*uplink);
     for (const MemberId worker : workers) {
         const net::MemberInfo& member = roster[worker];
         MeasuredMachine machine{.name = member.name,

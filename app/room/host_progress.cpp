@@ -92,8 +92,15 @@ std::vector<MemberId> HostWorkerPool::downloading() {
 
 void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progress) {
     const std::lock_guard lock(mutex_);
+    constexpr std::chrono::milliseconds kMissedBeat{1500};
+    MemberTraffic& traffic = traffic_[member];
+    if (const auto last = std::exchange(traffic.lastBeat, now());
+        last && *traffic.lastBeat - *last >= kMissedBeat) {
+        traffic.silentFrom = *last;
+        traffic.silentUntil = *traffic.lastBeat;
+    }
     if (!present_) return;
-    if (std::exchange(traffic_[member].reported, progress.bytes) != progress.bytes) noteProgress(member);
+    if (std::exchange(traffic.reported, progress.bytes) != progress.bytes) noteProgress(member);
     showDownload(member, progress.dataPercent);
     const auto rank = present_->rankOf.find(member);
     if (rank == present_->rankOf.end() || progress.generation != present_->world) return;
@@ -101,6 +108,14 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
     if (progress.transfers.size() <= net::Progress::kMaxTransfers)
         recordTransfers(member, progress.transfers);
     if (progress.coreWait > 0) present_->coreWaits[member] = std::min(1.0, progress.coreWait);
+}
+
+Nanoseconds HostWorkerPool::silenceOf(MemberId member, Nanoseconds since) {
+    const std::lock_guard lock(mutex_);
+    const MemberTraffic& traffic = traffic_[member];
+    if (!traffic.lastBeat) return {};
+    return std::max(now() - std::max(since, *traffic.lastBeat),
+                    traffic.silentUntil - std::max(since, traffic.silentFrom));
 }
 
 void HostWorkerPool::noteProgress(MemberId member) {
@@ -116,6 +131,12 @@ void HostWorkerPool::beat(const net::Relay& relay) {
     if (!present_) return;
     for (const auto& [rank, monitor] : present_->serverLinks)
         recordTransfers(kFirstServer, monitor->transfers().take({}));
+    for (const TransferSlice& upload : relay.takeArrivals(present_->world)) {
+        const auto sender = std::ranges::find(present_->rankOf, upload.from,
+                                              [](const auto& entry) { return entry.second.value; });
+        if (sender != present_->rankOf.end() && present_->serverLinks.contains(Rank{upload.to}))
+            recordTransfers(sender->first, {&upload, 1});
+    }
     findStalls(relay);
     const auto roster = host_.roster();
     for (const net::MemberInfo& member : roster) {

@@ -81,7 +81,8 @@ class HostWorkerPool final : public WorkerPool {
     void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
     std::vector<MemberId> downloading() override;
     std::string probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) override;
-    ClassEvidence describe(std::span<const MemberId> workers, Nanoseconds latestChange) override;
+    ClassEvidence describe(std::span<const MemberId> workers, const EvidenceWindow& window) override;
+    Nanoseconds silenceOf(MemberId member, Nanoseconds since) override;
     std::vector<ComputeTally> computeTallies(std::span<const MemberId> workers) override;
     /// `total` gives the bytes that the relay has forwarded so far.
     void countRelayedBytesBy(std::function<std::int64_t()> total) { relayedBytes_ = std::move(total); }
@@ -134,7 +135,7 @@ class HostWorkerPool final : public WorkerPool {
     void endDownload(MemberId member);
     void showDownload(MemberId member, std::optional<int> percent);
     void noteProgress(MemberId member);
-    void recordTransfers(MemberId sender, std::span<const TransferSlice> transfers);
+    void recordTransfers(MemberId own, std::span<const TransferSlice> transfers);
     void findStalls(const net::Relay& relay);
     void orderServer(MemberId server, RankCommand command);
 
@@ -169,6 +170,8 @@ class HostWorkerPool final : public WorkerPool {
     struct MemberTraffic {
         std::int64_t seen = 0, reported = 0;  ///< bytes, as the host and the member count them
         std::optional<int> shownPercent;
+        std::optional<Nanoseconds> lastBeat;
+        Nanoseconds silentFrom{0}, silentUntil{0};  ///< the last gap between its heartbeats
     };
     std::map<MemberId, MemberTraffic> traffic_;
     std::atomic<std::int64_t> progress_ = 0;

@@ -1,7 +1,6 @@
 #include "app/room/link_record.h"
 
 #include <algorithm>
-#include <limits>
 
 namespace rondo::cli {
 
@@ -16,6 +15,7 @@ void LinkRecord::setProbe(std::span<const net::MemberId> members, const NetworkE
         probeLosses_[{members[static_cast<std::size_t>(ends.first)],
                       members[static_cast<std::size_t>(ends.second)]}] = counts;
     medium_ = estimate.medium;
+    uplink_ = estimate.uplink;
 }
 
 void LinkRecord::add(net::MemberId from, net::MemberId to, const TransferSlice& transfer) {
@@ -24,14 +24,14 @@ void LinkRecord::add(net::MemberId from, net::MemberId to, const TransferSlice& 
 }
 
 std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>& computers,
-                                              Nanoseconds latestChange) {
-    NetworkEstimate probe{{}, medium_};
+                                              const EvidenceWindow& window) {
+    NetworkEstimate probe{{}, medium_, {}, uplink_};
     for (const auto& [member, computer] : computers) {
         probe.machines.resize(std::max(probe.machines.size(), static_cast<std::size_t>(computer) + 1));
         // Workers on one computer have shared its link in some rounds.
         LinkEstimate& link = probe.machines[static_cast<std::size_t>(computer)];
         const auto own = probed_.find(member);
-        if (own != probed_.end() && own->second.up + own->second.down > link.up + link.down)
+        if (own != probed_.end() && own->second.up + own->second.down >= link.up + link.down)
             link = own->second;
     }
     probe.machines.back() = probed(computers.rbegin()->first);
@@ -42,23 +42,20 @@ std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>
         if (crossesNetwork(ends.first, ends.second))
             probe.losses[{computers.at(ends.first), computers.at(ends.second)}] += counts;
 
-    // A member that has left has shared the links with the others, so their transfers of that time prove
-    // nothing.
-    std::int64_t regrouped = std::numeric_limits<std::int64_t>::min();
-    for (const auto& [from, to, slice] : transfers_)
-        if (!computers.contains(from) || !computers.contains(to))
-            regrouped = std::max(regrouped, slice.slice);
+    const std::int64_t first = window.begin / kTransferSlice, last = window.end / kTransferSlice;
     std::vector<TransferSlice> slices;
     for (const auto& [from, to, slice] : transfers_)
-        if (crossesNetwork(from, to) && slice.slice > regrouped)
+        if (crossesNetwork(from, to) && slice.slice >= first && slice.slice <= last)
             slices.push_back(
                 {slice.slice, computers.at(from), computers.at(to), slice.relayed, slice.counts});
     std::ranges::stable_sort(slices, {}, &TransferSlice::slice);
-    std::vector<LinkFinding> findings = estimateFromTraffic(probe, slices, latestChange / kTransferSlice);
-    const bool hasForgotten = transfers_.size() == kMaxRecordedTransfers;
+    std::vector<LinkFinding> findings =
+        estimateFromTraffic(probe, slices, window.latestChange / kTransferSlice);
+    // A link that is slow from the first of these transfers on may have been so before.
+    constexpr std::int64_t kFirstSlices = 20;
     for (const auto& [member, computer] : computers) {
         std::optional<std::int64_t>& since = findings[static_cast<std::size_t>(computer)].slowSince;
-        if (since && hasForgotten && slowSince_.contains(member))
+        if (since && *since < slices.front().slice + kFirstSlices && slowSince_.contains(member))
             since = std::min(*since, slowSince_.at(member));
         slowSince_.erase(member);
         if (since) slowSince_[member] = *since;

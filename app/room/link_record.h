@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/comm/probe/traffic_estimate.h"
+#include "engine/training/coordinator/worker_pool.h"
 #include "net/membership/member_registry.h"
 
 namespace rondo::cli {
@@ -21,10 +22,11 @@ class LinkRecord {
         return probed_.contains(member) ? probed_.at(member) : LinkEstimate{};
     }
     std::optional<double> medium() const { return medium_; }
+    std::optional<double> uplink() const { return uplink_; }
     /// `computers` numbers the members' computers from 0, with the host's last. The host is also the last
     /// member. Returns a finding for each computer.
     std::vector<LinkFinding> estimate(const std::map<net::MemberId, int>& computers,
-                                      Nanoseconds latestChange);
+                                      const EvidenceWindow& window);
 
   private:
     struct Transfer {
@@ -33,7 +35,7 @@ class LinkRecord {
     };
     std::map<net::MemberId, LinkEstimate> probed_;
     std::map<std::pair<net::MemberId, net::MemberId>, TransferCounts> probeLosses_;
-    std::optional<double> medium_;
+    std::optional<double> medium_, uplink_;
     std::map<net::MemberId, std::int64_t> slowSince_;  ///< outlasts the transfers that showed it
     std::deque<Transfer> transfers_;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
+#include <functional>
 #include <thread>
 
 #include "app/room/rank_transport.h"
@@ -232,6 +233,7 @@ class WorkerSession::Session {
         if (steadyNow() - lastStepEnded_.load() < std::chrono::milliseconds(500)) progress.links.clear();
         if (links_ && hostReadsTransfers_) {
             progress.transfers = links_->transfers().take(clockOffset());
+            if (!hostReadsArrivals_) std::erase_if(progress.transfers, std::mem_fn(&TransferSlice::received));
             // A part of them would understate the link's load.
             if (progress.transfers.size() > net::Progress::kMaxTransfers) progress.transfers.clear();
             if (training_) progress.coreWait = coreWait_->fraction();
@@ -326,6 +328,7 @@ class WorkerSession::Session {
         hostReadsAddresses_ = Announcement(welcome.software).has(kAddressesCapability) &&
                               Announcement(options_.software).has(kAddressesCapability);
         hostReadsTransfers_ = Announcement(welcome.software).has(kTransfersCapability);
+        hostReadsArrivals_ = Announcement(welcome.software).has(kArrivalsCapability);
         hostHasServerCopy_ = Announcement(welcome.software).has(kServerCopyCapability);
         {
             const std::lock_guard lock(mutex_);
@@ -494,7 +497,7 @@ class WorkerSession::Session {
                       hostReadsCoreWait_ = false, hostReadsAddresses_ = false,
                       hostReadsRunningFigures_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
-    bool hostFollowsProgress_ = false, hostReadsTransfers_ = false,
+    bool hostFollowsProgress_ = false, hostReadsTransfers_ = false, hostReadsArrivals_ = false,
          downloading_ = false;  ///< the io thread's
     std::atomic<std::int64_t> hostProgress_ = 0;
     std::atomic<Nanoseconds> lastStepEnded_{};

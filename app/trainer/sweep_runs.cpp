@@ -90,15 +90,14 @@ class SweepWarnings {
     /// A setting that only some alternatives need is no mistake.
     void printUnusedSettings(std::span<const RunSpec> specs, std::span<const std::string> varied) {
         std::map<std::string, std::size_t> runsByWarning;
-        for (const RunSpec& spec : specs)
+        std::set<std::string> ofVaried;
+        for (const RunSpec& spec : specs) {
             for (const Problem& unused : unusedSettings(spec)) ++runsByWarning[unused.what];
+            for (const std::string& path : varied)
+                for (const Problem& unused : unusedSettingsAt(spec, path)) ofVaried.insert(unused.what);
+        }
         for (const auto& entry : runsByWarning) {
-            const auto isNamed = [&](const std::string& path) {
-                const std::string_view names =
-                    std::string_view(entry.first).substr(0, entry.first.find(" no effect"));
-                return names.find(path) != std::string_view::npos;
-            };
-            if (entry.second == specs.size() || std::ranges::any_of(varied, isNamed)) print(entry.first);
+            if (entry.second == specs.size() || ofVaried.contains(entry.first)) print(entry.first);
             seen_.insert(entry.first);
         }
     }

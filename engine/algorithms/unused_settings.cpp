@@ -8,6 +8,7 @@
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/model/language_model.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -39,11 +40,13 @@ class UnusedList {
         const std::size_t warnings = problems.size();
         add(condition, {path}, reason);
         problems.resize(warnings);
+        pathsOfProblems.resize(warnings);
     }
     void addInapplicable(const std::string& reason) {
         take(reason, [](const ChangedSetting& setting) { return !setting.applies; });
     }
     Problems problems;
+    std::vector<std::vector<std::string>> pathsOfProblems;
     std::map<std::string, std::string> reasons;  ///< by path, of the settings where no value has an effect
 
   private:
@@ -65,6 +68,7 @@ class UnusedList {
         if (paths.size() > kMaxNamed) names += " and " + counted(paths.size() - kMaxNamed, "more setting");
         problems.push_back(
             {paths.front(), names + (paths.size() == 1 ? " has" : " have") + " no effect" + reason + "."});
+        pathsOfProblems.push_back(std::move(paths));
     }
     std::vector<ChangedSetting> changed_;
 };
@@ -107,11 +111,12 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     const ClusterSpec& cluster = spec.cluster;
     const Scope scope = usesCollective(spec, Collective::Auto) ? Scope::ThisValue : Scope::AnyValue;
     const auto network = [&](bool condition, const std::string& reason) {
-        unused.add(condition,
-                   {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
-                    "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s",
-                    "cluster.overrides.*.relayed", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
-                   reason, scope);
+        unused.add(
+            condition,
+            {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
+             "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s", "cluster.overrides.*.relayed",
+             "cluster.overrides.*.second_switch", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
+            reason, scope);
         unused.add(condition && !usesCollective(spec, Collective::Hierarchical), {"cluster.groups.size"},
                    reason);
     };
@@ -129,9 +134,12 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     network(ranks == 1, ", because a single worker sends no messages");
     network(cluster.times.messageMs.has_value(),
             ", because cluster.times.message_ms sets the delay of every message");
-    unused.add(traits.hasClients(),
-               {"cluster.link.second_gbit_per_s", "cluster.link.jitter_us", "cluster.groups.*"},
-               " in federated learning, where each client has one link to the server");
+    const char* const ofClients = " in federated learning, where each client has one link to the server";
+    unused.add(traits.hasClients(), {"cluster.link.second_gbit_per_s", "cluster.link.jitter_us"}, ofClients);
+    unused.add(traits.hasClients() && !cluster.clientsOnWorkers, {"cluster.overrides.*.second_switch"},
+               ofClients);
+    if (hasSecondSwitch(cluster)) return;
+    unused.add(traits.hasClients(), {"cluster.groups.*"}, ofClients);
     unused.add(cluster.groups.size == 0, {"cluster.groups.*"}, " while cluster.groups.size is 0");
     unused.add(cluster.groups.size >= ranks && !usesCollective(spec, Collective::Hierarchical),
                {"cluster.groups.*"}, ", because all ranks are in the same rack", Scope::ThisValue);
@@ -225,11 +233,12 @@ void addUnusedOfLargeModels(const RunSpec& spec, UnusedList& unused) {
     unused.add(languageModelOf(spec.model).has_value(), {"data.*"},
                " on a GPT or Llama, which reads no dataset");
     unused.add(!onGpus, {"cluster.gpu.*"}, " unless algorithm.kind is large_model");
-    unused.add(onGpus,
-               {"cluster.device_gflops", "cluster.link.*", "cluster.groups.*",
-                "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s",
-                "cluster.overrides.*.relayed", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
-               " with large_model, whose GPUs and network are set in cluster.gpu");
+    unused.add(
+        onGpus,
+        {"cluster.device_gflops", "cluster.link.*", "cluster.groups.*", "cluster.overrides.*.latency_us",
+         "cluster.overrides.*gbit_per_s", "cluster.overrides.*.relayed", "cluster.overrides.*.second_switch",
+         "cluster.server_link.*", "cluster.medium_gbit_per_s"},
+        " with large_model, whose GPUs and network are set in cluster.gpu");
 }
 
 void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
@@ -257,15 +266,30 @@ UnusedList findUnused(const RunSpec& spec, std::vector<ChangedSetting> settings)
     return unused;
 }
 
-}  // namespace
-
-Problems unusedSettings(const RunSpec& spec) {
+UnusedList findUnused(const RunSpec& spec) {
     std::vector<ChangedSetting> changed = changedSettings(spec);
     // auto suits every run, also one without simulated links.
     std::erase_if(changed, [&](const ChangedSetting& setting) {
         return setting.path == "cluster.link.sharing" && spec.cluster.link.autoSharing;
     });
-    return findUnused(spec, std::move(changed)).problems;
+    return findUnused(spec, std::move(changed));
+}
+
+}  // namespace
+
+Problems unusedSettings(const RunSpec& spec) {
+    return findUnused(spec).problems;
+}
+
+Problems unusedSettingsAt(const RunSpec& spec, const std::string& path) {
+    const UnusedList unused = findUnused(spec);
+    const auto isAtPath = [&path](const std::string& one) {
+        return one == path || one.starts_with(path + '.');
+    };
+    Problems found;
+    for (std::size_t i = 0; i < unused.problems.size(); ++i)
+        if (std::ranges::any_of(unused.pathsOfProblems.at(i), isAtPath)) found.push_back(unused.problems[i]);
+    return found;
 }
 
 std::map<std::string, std::string> reasonsForNoEffect(const RunSpec& spec,

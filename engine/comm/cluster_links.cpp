@@ -26,6 +26,8 @@ ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
         if (rank >= workers_.size()) workers_.resize(rank + 1, default_);
         workers_[rank] = machineOf(own);
         workers_[rank].relayed = own.relayed;
+        workers_[rank].secondSwitch = own.secondSwitch;
+        hasSecondSwitch_ = hasSecondSwitch_ || own.secondSwitch;
     }
     rackSize_ = static_cast<int>(cluster.groups.size);
     uplink_ = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);

@@ -55,8 +55,16 @@ class ClusterLinks {
 
     /// True for a server with `cluster.server_link`, which connects it to the switch between the racks.
     bool hasServerLink(int rank) const { return server_ && rank >= firstServer_; }
-    /// kNone outside of racks.
-    int rackOf(int rank) const { return rackSize_ > 0 && !hasServerLink(rank) ? rank / rackSize_ : kNone; }
+    /// kNone outside of racks. Two switches are two racks, of which the first has the servers.
+    int rackOf(int rank) const {
+        if (hasSecondSwitch_) return machine(rank).secondSwitch ? 1 : 0;
+        return rackSize_ > 0 && !hasServerLink(rank) ? rank / rackSize_ : kNone;
+    }
+    /// An upper bound of the number of racks that these ranks are in.
+    int racksOf(int ranks) const {
+        if (hasSecondSwitch_) return 2;
+        return rackSize_ > 0 ? ranks / rackSize_ + 1 : 0;
+    }
     int rackSize() const { return rackSize_; }
     /// The rank through whose link the messages between two workers are relayed, if they are. The run need
     /// not have that rank.
@@ -65,7 +73,7 @@ class ClusterLinks {
   private:
     struct Machine {
         LinkTerms out, in;
-        bool relayed = false;
+        bool relayed = false, secondSwitch = false;
     };
     const Machine& machine(int rank) const;
 
@@ -75,7 +83,7 @@ class ClusterLinks {
     LinkTerms uplink_;
     std::optional<LinkTerms> medium_;
     int firstServer_, rackSize_ = 0;
-    bool sharesUplinks_;
+    bool sharesUplinks_, hasSecondSwitch_ = false;
 };
 
 /// True if a worker or server has another latency or bandwidth than `cluster.link`.

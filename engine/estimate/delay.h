@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <tuple>
+#include <vector>
 
 #include "engine/base/names.h"
 
@@ -19,11 +21,12 @@ enum class BottleneckKind {
     Cpu,
     Data,
     Compression,
-    PassOverhead
+    PassOverhead,
+    Recovery
 };
 constexpr auto namesOf(BottleneckKind) {
     return nameList("none", "worker", "link", "server", "latency", "bubble", "cpu", "data", "compression",
-                    "pass_overhead");
+                    "pass_overhead", "recovery");
 }
 
 /// True if the time that such a cause costs is spent in computation, and not in transfers or waiting.
@@ -46,13 +49,46 @@ struct MinorDelay {
     bool operator==(const MinorDelay&) const = default;
 };
 
+/// One thing in a cluster that costs time. cause_words.h turns these into a sentence.
+struct CausePart {
+    enum class What {
+        Straggler,  ///< `value` times slower
+        LargerShard,
+        UnevenSplit,  ///< what a split of the batch by speed leaves of a straggler
+        Stage,        ///< with `value` times the average work
+        CoreWait,     ///< for the fraction `value` of the time
+        // These have a bandwidth of `value` Gbit/s.
+        SlowLink,
+        ServerLink,
+        SaturatedServerLink,
+        Medium,
+        Uplink,
+        AllLinks,
+        DistantLink,  ///< with a latency of `value` seconds
+        LossyLink,
+        Hub,  ///< the worker through which all traffic passes
+        Relay,
+        Latency,
+        ServerUpdate,
+        Compression,
+        PassOverhead,
+        Bubble
+    };
+    What what = What::Straggler;
+    std::optional<std::int32_t> rank = {};
+    double value = 0;
+    std::int64_t count = 1;  ///< of workers or links; `rank` and `value` are those of the worst
+};
+
 /// Time that a run loses to one cause, which is the time that removing the cause would gain.
 struct Delay {
     BottleneckKind kind = BottleneckKind::None;
     std::optional<std::int32_t> rank;      ///< the slow worker or client, or the owner of the slow link
     double stepSeconds = 0;                ///< lost in an average step
-    std::string cause;                     ///< a sentence without its full stop: "Worker 2 has a slow link"
+    std::string cause = {};                ///< a sentence without its full stop: "Worker 2 has a slow link"
     std::optional<MinorDelay> minor = {};  ///< the largest loss, if `kind` is None
+    /// What `cause` says, if dry runs have found it; the most costly part first. It is not stored.
+    std::vector<CausePart> parts = {};
 
     static void fields(auto& io, auto& delay) {
         io("kind", delay.kind);
@@ -61,7 +97,12 @@ struct Delay {
         io("cause", delay.cause);
         io.optional("minor", delay.minor);
     }
-    bool operator==(const Delay&) const = default;
+    /// Its kind and rank follow from the first part.
+    static Delay of(std::vector<CausePart> parts, double stepSeconds);
+    bool operator==(const Delay& other) const {
+        return std::tie(kind, rank, stepSeconds, cause, minor) ==
+               std::tie(other.kind, other.rank, other.stepSeconds, other.cause, other.minor);
+    }
 };
 
 }  // namespace rondo

@@ -15,6 +15,7 @@
 #include "engine/estimate/stage_traffic.h"
 #include "engine/model/accumulation.h"
 #include "engine/model/running_statistics.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -451,7 +452,7 @@ bool isLargeRingThatSharesNoLink(const RunSpec& spec) {
     const bool isOneRing =
         (allReduce && allReduce->collective == Collective::Ring) || (zero && zero->shardGroup == 0);
     return cluster.link.sharing == LinkSharing::Fair && spec.workers > kLargeRing && isOneRing &&
-           !cluster.mediumGbitPerS && std::ranges::none_of(cluster.overrides, &WorkerOverride::relayed);
+           !needsFairSharing(cluster);
 }
 
 }  // namespace

@@ -15,6 +15,13 @@ namespace {
 // Costs are in simulated messages. One simulation should cost no more than the first. It may cost up to the
 // second for the three steps that show a steady state, and up to the third for a single step.
 constexpr std::int64_t kUsualDryCost = 100'000, kSteadyDryCost = 600'000, kMaxDryCost = 1'200'000;
+
+/// With fair sharing, each message to or from a server changes the rates of all the others on its link.
+std::int64_t workPerMessage(const RunSpec& spec) {
+    constexpr std::int64_t kCheapWorkers = 64, kWorkersPerUnit = 16;
+    const bool sharesServer = spec.cluster.link.sharing == LinkSharing::Fair && serversOf(spec) > 0;
+    return sharesServer && spec.workers > kCheapWorkers ? spec.workers / kWorkersPerUnit : 1;
+}
 constexpr std::int64_t kMaxSortedSamples = 200'000;
 
 }  // namespace
@@ -92,7 +99,8 @@ std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::
 
 std::optional<DryRun::AsynchronousStep> DryRun::asynchronousStepSeconds(bool evenShards) const {
     const std::int64_t messagesPerStep = 2 * spec_.workers * std::max(1, traitsOf(spec_).servers);
-    const std::int64_t count = std::clamp<std::int64_t>(kUsualDryCost / 10 / messagesPerStep, 4, 64);
+    const std::int64_t count =
+        std::clamp<std::int64_t>(kUsualDryCost / 10 / (messagesPerStep * workPerMessage(spec_)), 4, 64);
     NullSink sink;
     DrySteps steps = firstSteps(count, evenShards);
     steps.trace = &sink;
@@ -150,7 +158,8 @@ std::optional<DryRun::Estimate> DryRun::extrapolate(bool evenShards) {
         if (!firstStep) return std::nullopt;
         const std::int64_t cost = std::max<std::int64_t>(1, firstStep->cost);
         const std::int64_t least = 3 * cost <= kSteadyDryCost ? 3 : 1;
-        affordableSteps_ = std::min({std::max(least, kUsualDryCost / cost), maxSteps_, steps_ + 1});
+        affordableSteps_ = std::min(
+            {std::max(least, kUsualDryCost / (cost * workPerMessage(spec_))), maxSteps_, steps_ + 1});
     }
     Estimate estimate;
     for (const StepKind& kind : kinds_) {

@@ -17,11 +17,15 @@ inline double thresholdOf(const Delay& delay) {
 class LongestDelay {
   public:
     explicit LongestDelay(double stepSeconds) : stepSeconds_(stepSeconds) {}
-    void consider(Delay delay) {
-        if (delay.stepSeconds < thresholdOf(delay) * stepSeconds_)
+    /// True if it is now the longest.
+    bool consider(Delay delay) {
+        if (delay.stepSeconds < thresholdOf(delay) * stepSeconds_) {
             considerMinor(delay.minor.value_or(MinorDelay{delay.kind, delay.rank, delay.stepSeconds}));
-        else if (delay.stepSeconds > kTolerance * longest_.stepSeconds)
-            longest_ = std::move(delay);
+            return false;
+        }
+        const bool isLonger = delay.stepSeconds > kTolerance * longest_.stepSeconds;
+        if (isLonger) longest_ = std::move(delay);
+        return isLonger;
     }
     bool found() const { return longest_.kind != BottleneckKind::None; }
     const Delay& delay() const { return longest_; }

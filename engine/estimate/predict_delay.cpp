@@ -1,7 +1,6 @@
 #include "engine/estimate/predict_delay.h"
 
 #include <algorithm>
-#include <cctype>
 #include <functional>
 #include <memory>
 #include <numeric>
@@ -9,27 +8,24 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/shared_budget.h"
-#include "engine/base/plain_number.h"
-#include "engine/base/quantity.h"
-#include "engine/base/text.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/joint_delay.h"
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/estimate/predict_rounds.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
 namespace {
 
 using DelayKind = BottleneckKind;
+using Suspected = CausePart::What;
 constexpr double kUnlimitedRate = 1e12;  ///< in Gbit/s or GFLOP/s
 
 /// A part of a cluster that may cost time.
 struct SuspectPart {
-    BottleneckKind kind = BottleneckKind::None;
-    std::optional<std::int32_t> rank;
-    std::string name;  ///< as within a sentence: "worker 2's 5 Mbit/s link"
+    CausePart part;
     std::function<void(ClusterSpec&)> repair;
 };
 
@@ -93,13 +89,8 @@ double slowerDirection(const auto& own, const ClusterSpec& cluster) {
     return std::min(up, own.downGbitPerS.value_or(up));
 }
 
-/// "a, b and c"
-std::string namesOfParts(const std::vector<SuspectPart>& parts,
-                         const std::function<std::string(const SuspectPart&)>& nameOfPart) {
-    std::string text = nameOfPart(parts.front());
-    for (std::size_t i = 1; i < parts.size(); ++i)
-        text += (i + 1 == parts.size() ? " and " : ", ") + nameOfPart(parts[i]);
-    return text;
+Delay delayBy(const CausePart& part, double stepSeconds) {
+    return Delay::of({part}, stepSeconds);
 }
 
 /// Compares the cluster with a repaired one, in which no worker is worse than a typical one. An outlier costs
@@ -152,11 +143,10 @@ class WhatIf {
         if (spec_.workers + traits_.servers == 1) return longest.delay();
         if (traits_.mesh.pipeline > 1 && hasModelledCompute(spec_)) considerPipeline(longest);
         longest.consider(bandwidth());
-        longest.consider({DelayKind::Latency, std::nullopt, saving(withoutLatency(repairedExcept(nullptr))),
-                          "Network latency is the largest overhead, not bandwidth"});
+        longest.consider(delayBy({Suspected::Latency}, saving(withoutLatency(repairedExcept(nullptr)))));
         if (traits_.servers > 0)
-            longest.consider({DelayKind::Server, firstServer(), perStep(repaired->computing.back()),
-                              "The server's optimiser step is the largest overhead"});
+            longest.consider(
+                delayBy({Suspected::ServerUpdate, firstServer()}, perStep(repaired->computing.back())));
         const bool isExplained =
             !longest.delay().rank && longest.delay().stepSeconds > 0.75 * perStep(actualSeconds_);
         if (!outliers || isExplained) return longest.delay();
@@ -194,21 +184,6 @@ class WhatIf {
     }
     /// With the second NIC, if there is one.
     double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
-    bool workersAreStages() const {
-        return traits_.mesh.pipeline > 1 && traits_.mesh.pipeline == spec_.workers;
-    }
-    std::string workerName(std::int32_t rank) const {
-        if (!real_.names.empty()) return real_.names.at(static_cast<std::size_t>(rank));
-        if (workersAreStages()) return "Stage " + std::to_string(rank);
-        return "Worker " + std::to_string(real_.numbers.empty()
-                                              ? rank
-                                              : real_.numbers.at(static_cast<std::size_t>(rank)));
-    }
-    std::string stageName(std::int32_t rank) const {
-        const std::string stage = "Stage " + std::to_string(placeOf(traits_.mesh, Rank{rank}).stage);
-        if (!real_.names.empty()) return stage + " (" + workerName(rank) + ")";
-        return workersAreStages() ? stage : stage + " (worker " + std::to_string(rank) + ")";
-    }
     std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
 
     ClusterSpec repairedExcept(const WorkerProperty* kept) const {
@@ -225,6 +200,7 @@ class WhatIf {
         for (const WorkerOverride& own : spec_.cluster.overrides) {
             WorkerOverride& repaired = cluster.overrides[static_cast<std::size_t>(own.worker)];
             repaired.relayed = own.relayed;
+            repaired.secondSwitch = own.secondSwitch;
             if (!own.downGbitPerS) continue;
             repaired.downGbitPerS = std::max(own.downGbitPerS, repaired.gbitPerS);
             repaired.gbitPerS = std::max(own.gbitPerS.value_or(cluster.link.gbitPerS), *repaired.gbitPerS);
@@ -261,20 +237,22 @@ class WhatIf {
         return std::min(withoutStraggler, perStep(repairedSeconds_ - estimate->seconds) + stragglerSeconds_);
     }
 
-    /// Machines and clients keep their spelling.
-    std::string nameWithinSentence(std::int32_t rank) const {
-        std::string name = workerName(rank);
-        if (real_.names.empty()) name.front() = static_cast<char>(std::tolower(name.front()));
-        return name;
+    CausePart slowWorker(std::int32_t rank) const {
+        return {Suspected::Straggler, rank, speed_.typical() / speed_.of(rank)};
     }
-    std::string asSentence(std::string text) const {
-        if (real_.names.empty() || text.starts_with("the "))
-            text.front() = static_cast<char>(std::toupper(text.front()));
-        return text;
+    CausePart slowLink(std::int32_t rank) const {
+        return {Suspected::SlowLink, rank, nicRate(bandwidth_.of(rank))};
     }
-    std::string linkName(std::int32_t rank) const {
-        return nameWithinSentence(rank) + "'s " + formatBandwidth(nicRate(bandwidth_.of(rank))) + " link";
+    CausePart distantLink(std::int32_t rank) const {
+        return {Suspected::DistantLink, rank, -latency_.of(rank) * 1e-6};
     }
+    CausePart serverLink() const {
+        return {Suspected::ServerLink, firstServer(),
+                nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster))};
+    }
+    CausePart uplink() const { return {Suspected::Uplink, std::nullopt, spec_.cluster.groups.gbitPerS}; }
+    CausePart allLinks() const { return {Suspected::AllLinks, std::nullopt, nicRate(bandwidth_.typical())}; }
+
     /// With an override for every worker.
     ClusterSpec actualCluster() const {
         ClusterSpec cluster = spec_.cluster;
@@ -286,8 +264,8 @@ class WhatIf {
     }
 
     /// The worst outliers one by one and the rest together, which bounds the number of dry runs.
-    void suspectOutliers(std::vector<SuspectPart>& suspects, const WorkerProperty& property, DelayKind kind,
-                         const char* noun, const std::function<std::string(std::int32_t)>& nameOfOne,
+    void suspectOutliers(std::vector<SuspectPart>& suspects, const WorkerProperty& property,
+                         CausePart (WhatIf::*partOf)(std::int32_t) const,
                          const std::function<void(WorkerOverride&)>& repairOne) const {
         constexpr std::int64_t kLargeCluster = 64;
         const std::vector<std::int32_t> outliers = property.outliers();
@@ -296,10 +274,9 @@ class WhatIf {
             end = first < singly ? first + 1 : outliers.size();
             const std::vector group(outliers.begin() + static_cast<std::ptrdiff_t>(first),
                                     outliers.begin() + static_cast<std::ptrdiff_t>(end));
-            const std::string several =
-                groupedDigits(std::ssize(group)) + (first > 0 ? " more " : " ") + noun;
-            suspects.push_back({kind, group.front(), group.size() == 1 ? nameOfOne(group.front()) : several,
-                                [group, repairOne](ClusterSpec& cluster) {
+            CausePart part = (this->*partOf)(group.front());
+            part.count = std::ssize(group);
+            suspects.push_back({part, [group, repairOne](ClusterSpec& cluster) {
                                     for (const std::int32_t rank : group)
                                         repairOne(cluster.overrides[static_cast<std::size_t>(rank)]);
                                 }});
@@ -312,34 +289,23 @@ class WhatIf {
             return repaired[static_cast<std::size_t>(own.worker)];
         };
         if (!keepsSpeeds_)
-            suspectOutliers(
-                all, speed_, DelayKind::Worker, "stragglers",
-                [this](std::int32_t rank) { return "the straggler " + nameWithinSentence(rank); },
-                [=](WorkerOverride& own) { own.speed = repairedOf(own).speed; });
-        suspectOutliers(all, bandwidth_, DelayKind::Link, "slow links",
-                        std::bind_front(&WhatIf::linkName, this), [=](WorkerOverride& own) {
-                            own.gbitPerS = repairedOf(own).gbitPerS;
-                            own.downGbitPerS = repairedOf(own).downGbitPerS;
-                        });
-        suspectOutliers(
-            all, latency_, DelayKind::Latency, "links with high latency",
-            [this](std::int32_t rank) {
-                return nameWithinSentence(rank) + "'s latency of " + formatLatency(-latency_.of(rank) * 1e-6);
-            },
-            [=](WorkerOverride& own) { own.latencyUs = repairedOf(own).latencyUs; });
-        const ClusterSpec& cluster = spec_.cluster;
+            suspectOutliers(all, speed_, &WhatIf::slowWorker,
+                            [=](WorkerOverride& own) { own.speed = repairedOf(own).speed; });
+        suspectOutliers(all, bandwidth_, &WhatIf::slowLink, [=](WorkerOverride& own) {
+            own.gbitPerS = repairedOf(own).gbitPerS;
+            own.downGbitPerS = repairedOf(own).downGbitPerS;
+        });
+        suspectOutliers(all, latency_, &WhatIf::distantLink,
+                        [=](WorkerOverride& own) { own.latencyUs = repairedOf(own).latencyUs; });
         if (traits_.servers > 0 && !real_.serverLinkIsLowerBound)
-            all.push_back({DelayKind::Server, firstServer(), serverLinkName(), [](ClusterSpec& one) {
+            all.push_back({serverLink(), [](ClusterSpec& one) {
                                one.serverLink = {one.serverLink.latencyUs, kUnlimitedRate};
                            }});
-        if (cluster.mediumGbitPerS)
-            all.push_back({DelayKind::Link, std::nullopt,
-                           "the shared medium of " + formatBandwidth(*cluster.mediumGbitPerS),
+        if (const auto medium = spec_.cluster.mediumGbitPerS)
+            all.push_back({{Suspected::Medium, std::nullopt, *medium},
                            [](ClusterSpec& one) { one.mediumGbitPerS.reset(); }});
-        if (cluster.groups.size > 0)
-            all.push_back({DelayKind::Link, std::nullopt,
-                           "the " + formatBandwidth(cluster.groups.gbitPerS) + " links between the racks",
-                           [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
+        if (hasUplinks(spec_.cluster))
+            all.push_back({uplink(), [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
         return all;
     }
 
@@ -355,21 +321,10 @@ class WhatIf {
                                               return perStep(estimate ? estimate->seconds : actualSeconds_);
                                           });
         if (!joint) return std::nullopt;
-        std::vector<SuspectPart> parts;
-        for (const std::size_t suspect : joint->suspects) parts.push_back(all[suspect]);
-        const SuspectPart& first = parts.front();
-        Delay delay{first.kind, first.rank, joint->stepSeconds,
-                    asSentence(namesOfParts(parts, &SuspectPart::name)) + " limit the step together"};
-        const auto isStraggler = [](const SuspectPart& part) { return part.kind == DelayKind::Worker; };
-        if (!std::ranges::all_of(parts, isStraggler)) return delay;
-        const auto workerOf = [this](const SuspectPart& part) {
-            return part.name.starts_with("the ") ? nameWithinSentence(*part.rank)
-                                                 : part.name.substr(0, part.name.rfind(' ')) + " workers";
-        };
-        delay.cause = asSentence(namesOfParts(parts, workerOf)) + " are stragglers that compute up to " +
-                      roundedNumber(speed_.typical() / speed_.of(speed_.worst()), 2) +
-                      "× slower than the others";
-        return delay;
+        std::vector<CausePart> parts;
+        parts.reserve(joint->suspects.size());
+        for (const std::size_t suspect : joint->suspects) parts.push_back(all[suspect].part);
+        return Delay::of(std::move(parts), joint->stepSeconds);
     }
 
     /// A link that is only a little slower hides what all links cost.
@@ -380,9 +335,10 @@ class WhatIf {
         if (!bandwidth_.hasOutliers() || (longest.kind != DelayKind::None && !isWeakLink)) return longest;
         const auto unlimited = estimateOn(withUnlimitedBandwidth(spec_.cluster));
         if (!unlimited || unlimited->seconds > actualSeconds_ / 2) return longest;
-        return {DelayKind::Link, std::nullopt, perStep(actualSeconds_ - unlimited->seconds),
-                asSentence(linkName(bandwidth_.worst())) + " and the other links, of " +
-                    formatBandwidth(nicRate(bandwidth_.typical())) + ", limit the step together"};
+        Delay all = Delay::of({slowLink(bandwidth_.worst()), allLinks()},
+                              perStep(actualSeconds_ - unlimited->seconds));
+        all.rank.reset();
+        return all;
     }
 
     Delay straggler() {
@@ -391,11 +347,9 @@ class WhatIf {
         std::int32_t rank = busiestWorker(spec_, *estimate);
         // In a pipeline, the busiest stage may be a normal worker with more layers.
         if (!dryRun_ || (!unevenShards_ && speed_.of(rank) >= speed_.typical())) rank = speed_.worst();
-        const double slowdown = speed_.typical() / speed_.of(rank);
-        const std::string reason = slowdown > 1 ? "computes " + roundedNumber(slowdown, 2) + "× slower than"
-                                                : "has more samples than";
-        return {DelayKind::Worker, rank, perStep(estimate->seconds - repairedSeconds_),
-                workerName(rank) + " is a straggler that " + reason + " the others"};
+        CausePart part = slowWorker(rank);
+        if (!(part.value > 1)) part.what = Suspected::LargerShard;
+        return delayBy(part, perStep(estimate->seconds - repairedSeconds_));
     }
     /// What a split by speed leaves of a straggler: samples are whole, and an update takes the same work for
     /// any part of the batch. A pipeline's stages are compared separately.
@@ -405,21 +359,14 @@ class WhatIf {
         const double most = actual.computing[static_cast<std::size_t>(rank)];
         const double all =
             std::accumulate(actual.computing.begin(), actual.computing.begin() + spec_.workers, 0.0);
-        return {DelayKind::Worker, rank,
-                perStep(most - (all - most) / static_cast<double>(spec_.workers - 1)),
-                workerName(rank) + " computes longer than the others, although the batch is split by speed"};
+        return delayBy({Suspected::UnevenSplit, rank},
+                       perStep(most - (all - most) / static_cast<double>(spec_.workers - 1)));
     }
     Delay slowNic() {
-        const std::int32_t rank = bandwidth_.worst();
         slowLinkSeconds_ = -gain(repairedExcept(&bandwidth_));
-        return {DelayKind::Link, rank, slowLinkSeconds_, asSentence(linkName(rank)) + " is the bottleneck"};
+        return delayBy(slowLink(bandwidth_.worst()), slowLinkSeconds_);
     }
-    Delay distantNic() {
-        const std::int32_t rank = latency_.worst();
-        return {DelayKind::Latency, rank, -gain(repairedExcept(&latency_)),
-                workerName(rank) + "'s link is the bottleneck, with a latency of " +
-                    formatLatency(-latency_.of(rank) * 1e-6) + (real_.names.empty() ? "" : " each way")};
-    }
+    Delay distantNic() { return delayBy(distantLink(latency_.worst()), -gain(repairedExcept(&latency_))); }
 
     Delay bandwidth() {
         ClusterSpec cluster = repairedExcept(nullptr);
@@ -428,17 +375,11 @@ class WhatIf {
         if (const auto medium = cluster.mediumGbitPerS) {
             ClusterSpec fastLinks = withUnlimitedBandwidth(cluster);
             fastLinks.mediumGbitPerS = medium;
-            if (saving(fastLinks) < all / 3)
-                return {DelayKind::Link, std::nullopt, all,
-                        "All machines compete for a shared medium of " + formatBandwidth(*medium) +
-                            ", as in Wi-Fi"};
+            if (saving(fastLinks) < all / 3) return delayBy({Suspected::Medium, std::nullopt, *medium}, all);
         }
-        if (cluster.groups.size > 0) {
+        if (hasUplinks(cluster)) {
             cluster.groups.gbitPerS = kUnlimitedRate;
-            if (const double racks = saving(cluster); racks > all / 2)
-                return {DelayKind::Link, std::nullopt, racks,
-                        "The " + formatBandwidth(spec_.cluster.groups.gbitPerS) +
-                            " links between the racks are the largest overhead"};
+            if (const double racks = saving(cluster); racks > all / 2) return delayBy(uplink(), racks);
         }
         const int servers = traits_.servers;
         // A server has N/K times the traffic of a worker.
@@ -454,15 +395,9 @@ class WhatIf {
         };
         if (servers > 0 && mayLimit && serverLoad / servers > 1 / bandwidth_.typical() &&
             (!traits_.hasClients() || limitsRounds()))
-            return {DelayKind::Server, firstServer(), all, describeServerLinks()};
-        if (traits_.star && spec_.workers > 2)
-            return {DelayKind::Link, 0, all,
-                    "All traffic passes through " + nameWithinSentence(0) +
-                        ", so its link is the largest overhead"};
-        if (real_.linksAreLowerBounds)
-            return {DelayKind::Link, std::nullopt, all, "The transfers are the largest overhead"};
-        return {DelayKind::Link, std::nullopt, all,
-                "The " + formatBandwidth(nicRate(bandwidth_.typical())) + " links are the largest overhead"};
+            return delayBy(loadedServerLink(), all);
+        if (traits_.star && spec_.workers > 2) return delayBy({Suspected::Hub, 0}, all);
+        return delayBy(allLinks(), all);
     }
 
     std::optional<Delay> relaying(ClusterSpec cluster) {
@@ -470,32 +405,18 @@ class WhatIf {
         for (WorkerOverride& own : cluster.overrides)
             if (std::exchange(own.relayed, false)) relayed.push_back(static_cast<std::int32_t>(own.worker));
         if (relayed.empty()) return std::nullopt;
-        const bool one = relayed.size() == 1;
-        return Delay{DelayKind::Link, one ? std::optional(relayed.front()) : std::nullopt, saving(cluster),
-                     (one ? workerName(relayed.front()) + " reaches its"
-                          : groupedDigits(std::ssize(relayed)) + " machines reach their") +
-                         " peers only through the host's relay"};
+        CausePart part{.what = Suspected::Relay, .count = std::ssize(relayed)};
+        if (part.count == 1) part.rank = relayed.front();
+        return delayBy(part, saving(cluster));
     }
 
-    std::string serverLinkName() const {
-        const double gbitPerS = nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster));
-        if (!real_.names.empty())
-            return "the host's " + formatBandwidth(gbitPerS * traits_.servers) + " link";
-        if (traits_.servers == 1) return "the server's " + formatBandwidth(gbitPerS) + " link";
-        return "the servers' " + formatBandwidth(gbitPerS) + " links";
-    }
-    std::string describeServerLinks() const {
+    CausePart loadedServerLink() const {
         constexpr double kSaturated = 0.85;
-        const double gbitPerS = nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster));
+        CausePart part = serverLink();
         const double replying =
-            static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (gbitPerS * 1e9 / 8);
-        const std::string links =
-            asSentence(serverLinkName()) + (serverLinkName().ends_with("links") ? " are" : " is");
-        const std::string workers =
-            groupedDigits(spec_.workers) + (spec_.workers == 1 ? " worker" : " workers");
-        return links + (replying >= kSaturated * perStep(actualSeconds_)
-                            ? " saturated by " + workers
-                            : " the largest overhead, shared by " + workers);
+            static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (part.value * 1e9 / 8);
+        if (replying >= kSaturated * perStep(actualSeconds_)) part.what = Suspected::SaturatedServerLink;
+        return part;
     }
 
     /// Work on the device that trains nothing.
@@ -503,14 +424,12 @@ class WhatIf {
         if (chargesCompression(spec_)) {
             ClusterSpec cluster = repairedExcept(nullptr);
             cluster.compressionCost.reset();
-            longest.consider({DelayKind::Compression, std::nullopt, saving(cluster),
-                              "Encoding and decoding the gradients is the largest overhead"});
+            longest.consider(delayBy({Suspected::Compression}, saving(cluster)));
         }
         if (stagesOf(spec_) && spec_.cluster.passOverheadMs > 0) {
             ClusterSpec cluster = repairedExcept(nullptr);
             cluster.passOverheadMs.reset();
-            longest.consider({DelayKind::PassOverhead, std::nullopt, saving(cluster),
-                              "The fixed time of each pass is the largest overhead"});
+            longest.consider(delayBy({Suspected::PassOverhead}, saving(cluster)));
         }
     }
 
@@ -522,9 +441,8 @@ class WhatIf {
         const Delay imbalance = stageImbalance(*ideal, mean);
         // An outlier that matters has become the slowest stage, whichever stage has the most work.
         if (!longest.found()) longest.consider(imbalance);
-        longest.consider({DelayKind::Bubble, std::nullopt,
-                          perStep(ideal->seconds - mean) - imbalance.stepSeconds,
-                          "The pipeline bubble is the largest overhead"});
+        longest.consider(
+            delayBy({Suspected::Bubble}, perStep(ideal->seconds - mean) - imbalance.stepSeconds));
     }
 
     /// What partitioning the layers by time would gain. If that does not help, what equal stages would gain.
@@ -535,9 +453,7 @@ class WhatIf {
             return estimate.computing[static_cast<std::size_t>(rank)] / meanWork;
         };
         if (!(workOf(busiest) > 1 + kNegligible)) return {};
-        const std::string cause = stageName(busiest) + " is the bottleneck, with " +
-                                  roundedNumber(workOf(busiest), 2) +
-                                  (real_.names.empty() ? "× the average work" : "× the average compute time");
+        const CausePart stage{Suspected::Stage, busiest, workOf(busiest)};
 
         ClusterSpec cluster = repairedExcept(nullptr);
         RunSpec balanced = spec_;
@@ -546,9 +462,9 @@ class WhatIf {
         stagesOf(balanced)->cutAt.clear();
         if (const auto better = makeDryRun_(balanced).on(cluster, true);
             better && better->seconds < (1 - kNegligible) * repairedSeconds_)
-            return {DelayKind::Worker, busiest, perStep(repairedSeconds_ - better->seconds), cause};
+            return delayBy(stage, perStep(repairedSeconds_ - better->seconds));
         for (WorkerOverride& own : cluster.overrides) own.speed *= std::max(kNegligible, workOf(own.worker));
-        return {DelayKind::Worker, busiest, std::max(0.0, gain(cluster)), cause};
+        return delayBy(stage, std::max(0.0, gain(cluster)));
     }
 
     const RunSpec& spec_;
@@ -605,6 +521,7 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
         return rounds ? std::optional(rounds->roundSeconds) : std::nullopt;
     };
     auto delay = WhatIf(simulated, model, makeDryRun, predictRound, uneven, real).longestDelay();
+    if (delay) delay->cause = describeCause(delay->parts, spec, real);
     // The ranks of a simulated federated run are its clients, which need not match the workers.
     if (const ClientsSpec* clients = clientsOf(spec);
         delay && clients && real.names.empty() && (clients->clients != spec.workers || clients->fraction < 1))

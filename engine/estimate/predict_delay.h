@@ -2,19 +2,11 @@
 
 #include <span>
 
-#include "engine/estimate/delay.h"
+#include "engine/estimate/cause_words.h"
 #include "engine/model/model_plan.h"
 #include "engine/spec/run_spec.h"
 
 namespace rondo {
-
-/// What the wording of a delay must know if the simulated cluster stands for real machines.
-struct RealMachines {
-    std::vector<std::string> names = {};  ///< by rank; empty if it does not. Or those of clientTitles()
-    bool linksAreLowerBounds = false, serverLinkIsLowerBound = false;
-    /// What workers without names are called after others have left; empty if each has its rank as number.
-    std::vector<std::int32_t> numbers = {};
-};
 
 /// Finds the property of a simulated cluster that costs a run the most time, by dry runs that add or remove
 /// one property at a time: slow workers, slow NICs, latency, bandwidth, and a pipeline's bubble. With shaped

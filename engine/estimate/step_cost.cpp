@@ -153,6 +153,10 @@ struct StepCostBuilder {
     StepCost operator()(const LargeModelAlgorithm&) const { return {}; }
 };
 
+std::string serverTerm(const ParameterServerAlgorithm& algorithm, const std::string& push) {
+    return (algorithm.mode == ServerMode::Async ? "2α + (S/K + " : "2α + (N·S/K + ") + push + ")/β";
+}
+
 /// Visits an AlgorithmSpec.
 struct FormulaBuilder {
     const RunSpec& spec;
@@ -165,7 +169,9 @@ struct FormulaBuilder {
     std::string operator()(const AllReduceAlgorithm& algorithm) const {
         const NetworkTerms network = networkTermsOf(spec.cluster, static_cast<int>(spec.workers));
         const std::string slowest = " (both between racks)";
-        if (compressed) return (network.grouped() ? "at most " : "") + compressedFormula(spec.compression);
+        if (compressed)
+            return (network.grouped() ? "at most " : "") + compressedFormula(spec.compression) +
+                   "\nN workers, c compressed gradient size in bytes, " + link;
         const Collective collective = algorithm.collective;
         if (network.grouped()) {
             // Between racks, the next chunk leaves while the previous one is still in flight.
@@ -186,9 +192,9 @@ struct FormulaBuilder {
 
     std::string operator()(const ParameterServerAlgorithm& algorithm) const {
         const std::string push = compressed ? "c" : "S";
-        return (algorithm.mode == ServerMode::Async
-                    ? "2α + (S/K + " + push + ")/β, but a step takes at least N·S/(Kβ)"
-                    : "2α + (N·S/K + " + push + ")/β, plus (N−1)·" + push + "/(Kβ) in the first step") +
+        return serverTerm(algorithm, push) +
+               (algorithm.mode == ServerMode::Async ? ", but a step takes at least N·S/(Kβ)"
+                                                    : ", plus (N−1)·" + push + "/(Kβ) in the first step") +
                legend + ", K servers" + (compressed ? ", c compressed gradient size in bytes" : "");
     }
 
@@ -247,8 +253,7 @@ struct FormulaBuilder {
             letters += "t tensor ranks, a activation bytes per all-reduce, ";
         }
         if (mesh.data > 1 && compressed) {
-            const std::string formula = compressedFormula(spec.compression);
-            formulas += formula.substr(0, formula.find('\n')) + " for the compressed gradients\n";
+            formulas += compressedFormula(spec.compression) + " for the compressed gradients\n";
             letters += "N replicas, c compressed gradient bytes per rank, ";
         } else if (mesh.data > 1) {
             formulas += "2(d−1)(α + S/(dβ)) for the gradient all-reduce\n";
@@ -263,6 +268,18 @@ struct FormulaBuilder {
 StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets,
                     const RunningStatistics& statistics) {
     return std::visit(StepCostBuilder{spec, buckets, statistics}, spec.algorithm);
+}
+
+std::string communicationTerm(const RunSpec& spec) {
+    if (communicationFormula(spec).empty()) return {};
+    const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
+    if (const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm))
+        return serverTerm(*server, compressed ? "c" : "S");
+    const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+    if (!allReduce) return {};
+    const NetworkTerms network = networkTermsOf(spec.cluster, static_cast<int>(spec.workers));
+    if (compressed) return network.grouped() ? "" : compressedFormula(spec.compression);
+    return exactFormulaOf(allReduce->collective, network);
 }
 
 std::string communicationFormula(const RunSpec& spec) {

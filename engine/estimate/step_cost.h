@@ -33,5 +33,8 @@ StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets,
 /// The communication time of a step as a formula, followed by its legend on a new line. Empty for a single
 /// worker, a graph without edges, serving, fair sharing and a server link. Reads no files.
 std::string communicationFormula(const RunSpec& spec);
+/// The expression in it for an all-reduce or a parameter server, without remarks and legend. Empty if no
+/// single expression holds for this run.
+std::string communicationTerm(const RunSpec& spec);
 
 }  // namespace rondo

@@ -299,11 +299,13 @@ std::string labelOf(RunOutcome::Flaw flaw) {
 }
 
 std::string measureTitle(Metric metric, const RunSpec& spec) {
-    std::string title = infoOf(metric).label;
-    if (traitsOf(spec).hasClients() && title.starts_with("Step")) title.replace(0, 4, "Round");
-    if (const std::size_t target = title.find("target"); target != std::string::npos && spec.stop.accuracy)
-        title.replace(target, title.size(), formatPercent(*spec.stop.accuracy));
-    return title;
+    const bool hasRounds = traitsOf(spec).hasClients();
+    const std::string steps = hasRounds ? "Rounds" : "Steps";
+    const std::string target = spec.stop.accuracy ? formatPercent(*spec.stop.accuracy) : "target";
+    if (metric == Metric::SecondsToTarget) return "Time to " + target;
+    if (metric == Metric::StepsToTarget) return steps + " to " + target;
+    if (metric == Metric::Steps) return steps;
+    return metric == Metric::StepSeconds && hasRounds ? "Round time" : infoOf(metric).label;
 }
 
 std::string measureText(Metric metric, double value) {

@@ -40,10 +40,6 @@ FaultSpec plannedAgain(const FaultHappened& fault, const RunSpec& spec, const Me
 
 }  // namespace
 
-bool endedAsPlanned(const Report& report) {
-    return report.status == RunState::Finished && !report.spec.stop.accuracy && !report.spec.stop.seconds;
-}
-
 std::optional<FaultCosts> replayFaults(const ResolvedRun& run, const MeasuredInterval& measured,
                                        bool endsAsPlanned) {
     if (measured.faults.empty() || !measured.places.empty()) return std::nullopt;

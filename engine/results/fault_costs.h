@@ -21,13 +21,4 @@ struct FaultCosts {
 std::optional<FaultCosts> replayFaults(const ResolvedRun& run, const MeasuredInterval& measured,
                                        bool endsAsPlanned);
 
-/// False if it was stopped, or may have met a condition before its last step.
-bool endedAsPlanned(const Report& report);
-
-// diagnose() of bottleneck.h and time_shares.h for a run whose model is known, so that its faults can be
-// replayed.
-Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares, bool endsAsPlanned = false);
-Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const Report& report);
-
 }  // namespace rondo

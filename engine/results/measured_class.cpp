@@ -16,6 +16,7 @@ std::string MeasuredMachine::text() const {
         text += upMbitPerS < downMbitPerS ? " up (faster down)" : " down (faster up)";
     if (roundTripMs) text += ", " + formatLatency(*roundTripMs / 1e3) + " round trip";
     if (gflops) text += ", " + roundedNumber(*gflops, 2) + " GFLOP/s on this model";
+    if (secondSwitch) text += ", on a second switch";
     return relayed ? text + ", relayed" : text;
 }
 

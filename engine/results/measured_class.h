@@ -17,6 +17,8 @@ struct MeasuredMachine {
     std::optional<double> roundTripMs = {};
     std::optional<double> gflops = {};  ///< what it achieved on this run's model
     bool relayed = false;
+    bool secondSwitch = false;  ///< it reaches the host through MeasuredClass::uplinkMbitPerS
+    std::optional<double> peerRoundTripMs = {};  ///< to other workers, whereas `roundTripMs` is to the host
 
     /// The slower direction.
     std::optional<double> mbitPerS() const { return std::min(upMbitPerS, downMbitPerS); }
@@ -43,6 +45,7 @@ struct MeasuredClass {
     std::vector<MeasuredMachine> machines;  ///< by rank; empty outside a class
     MeasuredMachine host;                   ///< only its link
     std::optional<double> mediumMbitPerS;   ///< that all machines share
+    std::optional<double> uplinkMbitPerS;   ///< between two switches
     OverheadBytes overhead;
     std::vector<std::string> remedies;  ///< that a simulation of the class found for the run's bottleneck
 
@@ -59,9 +62,12 @@ struct MeasuredClass {
             item("round_trip_ms", machine.roundTripMs, 0.0, 1e6);
             item("gflops", machine.gflops, 1e-3, 1e9);
             item("relayed", machine.relayed);
+            item("second_switch", machine.secondSwitch);
+            item("peer_round_trip_ms", machine.peerRoundTripMs, 0.0, 1e6);
         });
         io.object("host_link", [&](auto& link) { MeasuredMachine::linkFields(link, all.host); });
         io("medium_mbit_per_s", all.mediumMbitPerS, 1e-3, 1e9);
+        io("uplink_mbit_per_s", all.uplinkMbitPerS, 1e-3, 1e9);
         io.object("overhead_bytes", [&](auto& bytes) {
             bytes("data", all.overhead.data);
             bytes("evaluations", all.overhead.evaluations);

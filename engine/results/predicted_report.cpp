@@ -11,6 +11,7 @@
 #include "engine/estimate/predict_quickly.h"
 #include "engine/results/large_model_report.h"
 #include "engine/results/step_trace.h"
+#include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {

@@ -9,6 +9,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/events/recording.h"
+#include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {

@@ -25,6 +25,7 @@
 namespace rondo {
 
 struct OutsideReport;
+struct Prediction;
 
 struct HistoryEntry {
     std::int64_t step = 0, round = 0, payloadBytes = 0;

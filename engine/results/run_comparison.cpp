@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/results/run_names.h"
+#include "engine/results/time_shares.h"
 #include "engine/settings/released_names.h"
 
 namespace rondo {

@@ -28,7 +28,8 @@ struct RunDifference {
     std::string phrase;  ///< follows "with"
 };
 
-constexpr const char *kStrategyPath = "algorithm", *kPlacePath = "run_on";
+constexpr const char *kStrategyPath = "algorithm", *kPlacePath = "run_on",
+                     *kOverridesPath = "cluster.overrides";
 
 bool isPartOf(std::string_view path, std::string_view group) {
     return path == group || (path.starts_with(group) && path[group.size()] == '.');
@@ -41,9 +42,14 @@ bool haveSameStrategy(const RunSpec& a, const RunSpec& b) {
 std::string strategyPhrase(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     const std::string title = strategyTitle(spec);
-    if (title == "Ring all-reduce" || title == "Tree all-reduce") return "the " + std::string(traits.variant);
-    if (title == "Single worker") return "a single worker";
-    if (title.ends_with("server") || title.ends_with("pipeline")) return "the " + asCommonNoun(title);
+    if (!traits.trains || traits.outside) return asCommonNoun(title);
+    if (const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+        allReduce && (allReduce->collective == Collective::Ring || allReduce->collective == Collective::Tree))
+        return "the " + std::string(traits.variant);
+    if (std::holds_alternative<SingleAlgorithm>(spec.algorithm)) return "a single worker";
+    if (std::holds_alternative<ParameterServerAlgorithm>(spec.algorithm) ||
+        std::holds_alternative<PipelineAlgorithm>(spec.algorithm))
+        return "the " + asCommonNoun(title);
     return traits.represented ? title : asCommonNoun(title);
 }
 
@@ -65,6 +71,7 @@ std::string overridePhrase(const WorkerOverride& one) {
     if (one.memoryGb)
         parts.push_back("with " + quantityText(*one.memoryGb * 1e9, Quantity::Bytes) + " of memory");
     if (one.relayed) parts.emplace_back("relayed");
+    if (one.secondSwitch) parts.emplace_back("on a second switch");
     return "worker " + std::to_string(one.worker) + ' ' + joinedWithAnd(parts);
 }
 
@@ -259,7 +266,7 @@ std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& ot
     if (placeName(spec) != placeName(other)) add(kPlacePath, placePhrase(spec, other));
     for (const std::string& phrase : overridePhrases(withOverridesInEffect(spec.cluster, spec),
                                                      withOverridesInEffect(other.cluster, spec)))
-        add("cluster.overrides", phrase);
+        add(kOverridesPath, phrase);
     if (spec.faults != other.faults) add("faults", faultsPhrase(spec, other));
     const std::string variantPath = "algorithm." + std::string(traitsOf(spec).variantKey);
     std::string replaced;  // a group of another kind, which its kind describes
@@ -313,8 +320,7 @@ std::vector<RunDifference> differencesFromAll(const RunSpec& run, std::span<cons
         for (RunDifference& one : runDifferences(run, *other, question)) {
             const auto isNamed = [&](const RunDifference& named) {
                 // Each unequal worker has a phrase of its own.
-                return named.phrase == one.phrase ||
-                       (named.path == one.path && !one.phrase.starts_with("worker "));
+                return named.phrase == one.phrase || (named.path == one.path && one.path != kOverridesPath);
             };
             if (std::ranges::none_of(own, isNamed)) own.push_back(std::move(one));
         }

@@ -10,6 +10,7 @@
 #include "engine/results/report.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -17,6 +18,7 @@ namespace {
 
 // Ratios below these arise by chance.
 constexpr double kLinkNoise = 1.25, kSpeedNoise = 1.3, kLatencyNoise = 2;
+constexpr double kNoticeableUs = 500;
 
 constexpr const char* kErrorInName = " (the simulation is ";
 
@@ -41,6 +43,13 @@ std::optional<double> medianMachine(const MeasuredClass& measured, auto valueOf)
     return values.empty() ? std::nullopt : std::optional(values[values.size() / 2]);
 }
 
+double leastRoundTripToHost(const MeasuredClass& measured) {
+    std::optional<double> least;
+    for (const MeasuredMachine& machine : measured.machines)
+        if (machine.roundTripMs) least = std::min(least.value_or(*machine.roundTripMs), *machine.roundTripMs);
+    return least.value_or(0);
+}
+
 void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int servers) {
     const auto gigabits = [](double mbitPerS) { return settingValue(mbitPerS / 1e3); };
     const double medium = measured.mediumMbitPerS.value_or(0);
@@ -48,8 +57,14 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
         return machine.atLeast ? std::max(machine.mbitPerS(), measured.mediumMbitPerS) : machine.mbitPerS();
     };
     const double usual = medianMachine(measured, rateOf).value_or(*measured.host.mbitPerS());
-    const auto latencyOf = [](const MeasuredMachine& machine) {
-        return machine.roundTripMs.value_or(0) * 500;
+    // The host's distance from a room, as from a laptop at home, does not lie between the room's machines.
+    const double toHost = leastRoundTripToHost(measured);
+    const double amongPeers = medianMachine(measured, &MeasuredMachine::peerRoundTripMs).value_or(toHost);
+    const bool hostIsDistant = toHost > kLatencyNoise * amongPeers + 2 * kNoticeableUs / 1e3;
+    const auto latencyOf = [&](const MeasuredMachine& machine) {
+        const double roundTripMs = machine.roundTripMs.value_or(0);
+        const bool isInRoom = hostIsDistant && roundTripMs < kLatencyNoise * toHost;
+        return 500 * (isInRoom ? machine.peerRoundTripMs.value_or(amongPeers) : roundTripMs);
     };
     const double latency =
         -*medianMachine(measured, [&](const auto& machine) { return -latencyOf(machine); });
@@ -60,14 +75,15 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
     // All servers run on the host, and send and receive at the same time.
     const MeasuredMachine& host = measured.host;
     const double floor = host.atLeast ? std::max(medium, usual) : 0, parts = std::max(1, servers);
-    cluster.serverLink = {0, gigabits(std::max(floor, *host.upMbitPerS) / parts)};
+    cluster.serverLink = {hostIsDistant ? settingValue(500 * toHost) : 0,
+                          gigabits(std::max(floor, *host.upMbitPerS) / parts)};
     if (host.downMbitPerS != host.upMbitPerS)
         cluster.serverLink.downGbitPerS = gigabits(*host.downMbitPerS / parts);
 
     for (WorkerOverride& own : cluster.overrides) {
-        constexpr double kNoticeableUs = 500;
         const MeasuredMachine& machine = measured.machines[static_cast<std::size_t>(own.worker)];
         own.relayed = machine.relayed;
+        own.secondSwitch = machine.secondSwitch && measured.uplinkMbitPerS;
         if (std::abs(latencyOf(machine) - latency) > kNoticeableUs &&
             differBy(kLatencyNoise, latencyOf(machine), latency))
             own.latencyUs = settingValue(latencyOf(machine));
@@ -82,8 +98,11 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
             own.gbitPerS = denoised(*machine.upMbitPerS);
         if (machine.downMbitPerS != machine.upMbitPerS) own.downGbitPerS = denoised(*machine.downMbitPerS);
     }
-    // A class has one switch, so its racks only group the workers of a hierarchical collective.
-    if (cluster.groups.size > 0) cluster.groups = {cluster.groups.size, 0, 1e6};
+    // The racks of a class only group the workers of a hierarchical collective.
+    if (hasSecondSwitch(cluster))
+        cluster.groups = {cluster.groups.size, 0, gigabits(*measured.uplinkMbitPerS)};
+    else if (cluster.groups.size > 0)
+        cluster.groups = {cluster.groups.size, 0, 1e6};
 }
 
 void takeTimes(Prediction& into, const Prediction& from) {
@@ -171,8 +190,7 @@ Prediction predictOnClass(Prediction real, const ResolvedRun& run, const Measure
         if (!validate(run.with(spec)).empty()) return real;
         Prediction simulated = predict(spec, samples, run.data().shape, amounts);
         simulated.delay =
-            predictDelay(spec, run.model(), samples, amounts, simulated.steps,
-                         {real.machines, mostLinksAreLowerBounds(measured), measured.host.atLeast});
+            predictDelay(spec, run.model(), samples, amounts, simulated.steps, realMachinesOf(measured));
         takeTimes(real, simulated);
     } catch (
         const std::runtime_error&) {  // NOLINT(bugprone-empty-catch): the steps would outlast simulated time
@@ -180,8 +198,8 @@ Prediction predictOnClass(Prediction real, const ResolvedRun& run, const Measure
     return real;
 }
 
-bool isPredictedCause(const Bottleneck& bottleneck, const Prediction& prediction) {
-    return prediction.delay && bottleneck.cause == prediction.delay->cause + '.';
+RealMachines realMachinesOf(const MeasuredClass& measured) {
+    return {measured.names(), mostLinksAreLowerBounds(measured), measured.host.atLeast};
 }
 
 std::vector<RunRemedy> remediesOnClass(const ResolvedRun& run, const MeasuredClass& measured,

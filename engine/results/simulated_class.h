@@ -3,13 +3,13 @@
 #include <span>
 #include <stop_token>
 
+#include "engine/estimate/cause_words.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/measured_class.h"
 #include "engine/results/run_remedy.h"
 
 namespace rondo {
 
-struct Bottleneck;
 struct ClassMeasured;
 struct Report;
 
@@ -33,8 +33,7 @@ RunSpec simulationOf(const Report& report, const std::string& name);
 /// `real` with the times and the delay of the simulated class. `amounts` are those of predict().
 Prediction predictOnClass(Prediction real, const ResolvedRun& run, const MeasuredClass& measured,
                           std::span<const std::int64_t> amounts);
-/// True if the simulation of the class has found this bottleneck, so that it can also find remedies.
-bool isPredictedCause(const Bottleneck& bottleneck, const Prediction& prediction);
+RealMachines realMachinesOf(const MeasuredClass& measured);
 /// speedRemedies() for the real run, without those that need other hardware.
 std::vector<RunRemedy> remediesOnClass(const ResolvedRun& run, const MeasuredClass& measured,
                                        const MinorDelay& cause, const std::stop_token& stop = {});

@@ -9,6 +9,7 @@
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/predict.h"
 #include "engine/model/large/gpu.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -121,7 +122,7 @@ void addHardwareChanges(const RunSpec& spec, RemedyCandidates& all) {
             2 * *cluster.serverLink.gbitPerS);
     if (cluster.mediumGbitPerS)
         add("Double the shared bandwidth", "cluster.medium_gbit_per_s", 2 * *cluster.mediumGbitPerS);
-    if (cluster.groups.size > 0)
+    if (hasUplinks(cluster))
         add(kDoubleRackBandwidth, "cluster.groups.gbit_per_s", 2 * cluster.groups.gbitPerS);
     all.push_back({kEqualWorkers,
                    {"cluster.overrides=[]"},

@@ -1,7 +1,6 @@
 #include "engine/results/step_formula.h"
 
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <utility>
 
@@ -30,18 +29,6 @@ std::string equationOf(const RunSpec& spec, std::string symbols, std::string num
     }
     return (spec.faults.empty() ? "Step = " : "Step without faults = ") + symbols + " = " + numbers + " = " +
            timeOfTerm(stepSeconds);
-}
-
-/// The communication formula without its remarks; empty if it is not a single expression for this run.
-std::string communicationTerm(const RunSpec& spec) {
-    std::string formula = communicationFormula(spec);
-    if (formula.starts_with("at most")) return {};
-    for (const char* remark : {"\n", ", but", ", plus"})
-        formula.resize(std::min(formula.size(), formula.find(remark)));
-    if (const auto condition = formula.find(" if "); condition != std::string::npos)
-        return std::has_single_bit(static_cast<std::uint64_t>(spec.workers)) ? formula.substr(0, condition)
-                                                                             : "";
-    return formula.starts_with("between") || formula.starts_with("the") ? "" : formula;
 }
 
 std::string networkValues(const ResolvedRun& run, const Prediction& prediction, const std::string& formula) {

@@ -11,6 +11,7 @@
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_quickly.h"
 #include "engine/estimate/predict_rounds.h"
+#include "engine/results/diagnosis.h"
 #include "engine/results/step_trace.h"
 #include "engine/serving/queue_theory.h"
 #include "engine/settings/run_spec_json.h"

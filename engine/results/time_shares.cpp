@@ -31,6 +31,11 @@ double withoutRoundingError(double fraction) {
 
 }  // namespace
 
+bool computesIn(Phase phase) {
+    return phase != Phase::Wait && phase != Phase::Synchronise && phase != Phase::Evaluate &&
+           phase != Phase::Preprocess;
+}
+
 double idleFractionOf(const RunSpec& spec, const TimeSplit& stage) {
     const double idle = stage.waiting + (isPlainPipeline(spec) ? stage.transfer : 0);
     return idle > 0 ? withoutRoundingError(idle / (stage.compute + stage.transfer + stage.waiting)) : 0;

@@ -3,10 +3,27 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "engine/results/report.h"
 
 namespace rondo {
+
+/// What was measured in a whole run, or in one of its steps.
+struct MeasuredInterval {
+    double begin = 0, seconds = 0;  ///< in run time
+    std::int64_t steps = 0;
+    std::vector<double> computing;      ///< seconds in phases that computesIn(), by rank
+    std::vector<FaultHappened> faults;  ///< of the whole run
+    /// After workers have left or joined: what faults and the diagnosis call each entry of `computing`. The
+    /// first workers and the servers have their first ranks, and workers that joined follow them.
+    std::vector<std::int32_t> places = {};
+    std::optional<double> coreWait = {};  ///< the fraction of `seconds` that was lost to the CPU, if measured
+    bool isPredictedAgain = false;        ///< the prediction is for the workers in `places`
+};
+
+/// True for the phases in which a rank works on a step instead of waiting.
+bool computesIn(Phase phase);
 
 /// How the workers spent an interval, as fractions of it. resources/manual/predictions-and-verdicts.md
 /// defines both figures, and every view takes them from here.
@@ -27,11 +44,6 @@ std::string remainderClause(double first, double second);
 
 /// The whole run as one interval.
 MeasuredInterval intervalOf(const Report& report);
-
-/// diagnose() of bottleneck.h for an interval whose time split is known, by rank. The text states the
-/// `shares` that are set and, if one worker holds up the others, how long they wait.
-Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares);
 
 /// A diagnosis with the figures that it rests on.
 struct SpeedVerdict {

@@ -6,6 +6,7 @@
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/federated.h"
+#include "engine/results/time_shares.h"
 
 namespace rondo {
 

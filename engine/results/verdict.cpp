@@ -381,7 +381,8 @@ class VerdictRules {
             "the CPU",
             "data loading",
             "compression",
-            "the pass overhead"};
+            "the pass overhead",
+            "recovery"};
         const std::string& limit = limits.at(static_cast<std::size_t>(known_.bottleneck.kind));
         const bool isWatched = outside_ && spec_.origin == RunOrigin::Live;
         const bool hasOnlyHostTimes =

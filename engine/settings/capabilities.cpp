@@ -253,8 +253,8 @@ const std::string& Announcement::own() {
         std::string names;
         for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
         for (const std::string_view name :
-             {kRunningFiguresCapability, kAddressesCapability, kTransfersCapability, kProgressCapability,
-              kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability})
+             {kArrivalsCapability, kRunningFiguresCapability, kAddressesCapability, kTransfersCapability,
+              kProgressCapability, kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability})
             names.append(name).append(" ");
         names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
         return std::string(kProduct) + programVersion() + " (" + names + ")";

@@ -41,6 +41,8 @@ inline constexpr std::string_view kImageTransformsCapability = "image_transforms
 inline constexpr std::string_view kAddressesCapability = "addresses";
 /// Announced by a host that reads its workers' TCP statistics (net/PROTOCOL.md, "Progress").
 inline constexpr std::string_view kTransfersCapability = "transfers";
+/// The host also reads the transfers that a worker has measured as their receiver.
+inline constexpr std::string_view kArrivalsCapability = "arrivals";
 /// Announced by a worker that reaches the host through a tunnel, so that the host does not see its address.
 inline constexpr std::string_view kTunnelCapability = "tunnel";
 /// The host reads FiguresSoFar.

@@ -47,9 +47,8 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
         !spec.cluster.clientsOnWorkers || (traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual),
         "cluster.clients_on_workers", "it needs federated clients and run_on simulated");
     if (spec.cluster.link.sharing != LinkSharing::Fair) {
-        check.require(!spec.cluster.mediumGbitPerS &&
-                          std::ranges::none_of(spec.cluster.overrides, &WorkerOverride::relayed),
-                      where, "a shared medium or a relayed worker needs fair instead of fifo");
+        check.require(!needsFairSharing(spec.cluster), where,
+                      "a shared medium, a second switch or a relayed worker needs fair instead of fifo");
         return;
     }
     check.require(hasModelledLinks(spec), where, "fair needs run_on simulated or cluster.shaped");

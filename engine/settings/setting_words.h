@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/phrases.h"
 #include "engine/settings/form.h"
 
 // The names of settings' values in the window and in sentences.
@@ -22,9 +23,6 @@ std::string placeName(const RunSpec& spec);
 std::string slowdownLabel(const RunSpec& spec);
 /// A label within a sentence. Acronyms and names keep their capitals.
 std::string asCommonNoun(std::string label);
-std::string capitalised(std::string text);
-/// "a, b and c"
-std::string joinedWithAnd(const std::vector<std::string>& parts);
 
 /// "micro-batch" for "micro-batches".
 std::string singularNoun(std::string noun);

@@ -246,6 +246,14 @@ void WorkerOverride::describe(SpecVisitor& v) {
                .newer = true,
                .unset = !relayed},
               relayed);
+    v.boolean(
+        {.key = "second_switch",
+         .label = "Second switch",
+         .help = "The worker is on a second switch, which reaches all other machines through one uplink "
+                 "with the bandwidth and latency of the racks. It needs fair link sharing",
+         .newer = true,
+         .unset = !secondSwitch},
+        secondSwitch);
 }
 
 void LayerTimesSpec::describe(SpecVisitor& v) {

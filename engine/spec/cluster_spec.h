@@ -52,6 +52,7 @@ struct WorkerOverride {
     std::optional<double> memoryGb = {};
     std::optional<double> downGbitPerS = {};  ///< if it differs from the upload's `gbitPerS`
     bool relayed = false;                     ///< it reaches other workers through the server's link
+    bool secondSwitch = false;                ///< it is behind an uplink with the terms of `groups`
     void describe(SpecVisitor&);
     bool operator==(const WorkerOverride&) const = default;
 };

@@ -4,13 +4,18 @@
 
 namespace rondo {
 
-namespace {
-
-bool hasMediumOrRelay(const ClusterSpec& cluster) {
-    return cluster.mediumGbitPerS || std::ranges::any_of(cluster.overrides, &WorkerOverride::relayed);
+bool hasSecondSwitch(const ClusterSpec& cluster) {
+    return std::ranges::any_of(cluster.overrides, &WorkerOverride::secondSwitch);
 }
 
-}  // namespace
+bool hasUplinks(const ClusterSpec& cluster) {
+    return cluster.groups.size > 0 || hasSecondSwitch(cluster);
+}
+
+bool needsFairSharing(const ClusterSpec& cluster) {
+    return cluster.mediumGbitPerS || hasSecondSwitch(cluster) ||
+           std::ranges::any_of(cluster.overrides, &WorkerOverride::relayed);
+}
 
 bool workerLinksDiffer(const RunSpec& spec) {
     const auto hasOwnLink = [&link = spec.cluster.link](const WorkerOverride& own) {
@@ -28,7 +33,7 @@ bool workerLinksDiffer(const RunSpec& spec) {
 bool sharesLinksBetweenRanks(const RunSpec& spec) {
     const std::int64_t rackSize = spec.cluster.groups.size;
     const bool hasRacks = rackSize > 0 && rackSize < spec.workers + serversOf(spec) && !clientsOf(spec);
-    return hasRacks || hasMediumOrRelay(spec.cluster);
+    return hasRacks || needsFairSharing(spec.cluster);
 }
 
 bool canShareFairly(const RunSpec& spec) {
@@ -42,7 +47,7 @@ bool canShareFairly(const RunSpec& spec) {
 void resolveSharing(RunSpec& spec) {
     LinkSpec& link = spec.cluster.link;
     if (!link.autoSharing) return;
-    const bool needsFair = hasMediumOrRelay(spec.cluster);
+    const bool needsFair = needsFairSharing(spec.cluster);
     const bool isFair = needsFair || (canShareFairly(spec) && workerLinksDiffer(spec));
     link.sharing = isFair ? LinkSharing::Fair : LinkSharing::Fifo;
 }

@@ -7,6 +7,14 @@
 
 namespace rondo {
 
+/// True if overrides put some workers on a second switch. The size of the racks then only groups the workers
+/// of a hierarchical collective.
+bool hasSecondSwitch(const ClusterSpec& cluster);
+/// True if there are racks or a second switch.
+bool hasUplinks(const ClusterSpec& cluster);
+/// True if there is a shared medium, a second switch or a relay, which fifo cannot describe.
+bool needsFairSharing(const ClusterSpec& cluster);
+
 /// True if a worker's link differs from the others, from the start or through a fault.
 bool workerLinksDiffer(const RunSpec& spec);
 

@@ -211,6 +211,7 @@ void WsConnection::readOn() {
     if (paused_) return;
     if (end != End::OfSocket) return io_.post([self = shared_from_this()] { self->readOn(); });
     if (writeFailed_) return broken(ws_.writer.error());
+    if (!ws_.reader.text() && !incoming_.bytes().empty()) call(&Handlers::partial, incoming_.bytes().size());
     waitToRead();
 }
 

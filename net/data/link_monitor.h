@@ -20,6 +20,9 @@ class LinkMonitor {
         std::atomic<std::int64_t> bytes = 0;                 ///< received, also of incomplete messages
         std::atomic<bool> writing = false, reading = false;  ///< at some time since the last sample
         std::atomic<bool> broken = false, closed = false;
+        /// For an ArrivalCounter. The connection keeps it up to date if the flag is set when it is made.
+        std::atomic<std::int64_t> awaitedBytes = 0;
+        bool countsArrivals = false;
     };
 
     LinkMonitor(Rank rank, int worldSize);

@@ -59,6 +59,10 @@ void PeerConnection::readMessage() {
         if (end == End::OfSocket || end == End::OfTurn) {
             if (incoming_ && !incoming_->complete()) progressed();
             mayHaveMore_ = end == End::OfTurn;
+            if (!mayHaveMore_ && incoming_ && options_.awaitedBytes)
+                *options_.awaitedBytes =
+                    receivedBytes() +
+                    static_cast<std::int64_t>(incoming_->size - incoming_->at - incoming_->got);
             if (!mayHaveMore_) waitForMore();
             return;
         }
@@ -185,6 +189,7 @@ void PeerConnection::wakeAfter(std::size_t bytes) {
 }
 
 void PeerConnection::messageDone() {
+    if (options_.awaitedBytes) *options_.awaitedBytes = 0;
     Incoming incoming = std::move(*incoming_);
     incoming_.reset();
     mayHaveMore_ = true;

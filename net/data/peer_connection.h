@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -70,6 +71,8 @@ class PeerConnection {
         Lane lane = Lane::Compute;
         bool dialled = false;  ///< so what this side sends is masked
         DataLimits limits;
+        /// If set, it gets what receivedBytes() will be once an incomplete message has arrived, and then 0.
+        std::atomic<std::int64_t>* awaitedBytes = nullptr;
     };
     /// `connection`: detached from its io_context.
     PeerConnection(std::unique_ptr<WebSocket> connection, asio::io_context& context, ConnectionOwner& owner,

@@ -1,6 +1,7 @@
 #include "net/data/transfer_sampler.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace rondo::net {
@@ -11,6 +12,8 @@ TransferCounts TransferCounter::advance(const platform::TcpState& now, Nanosecon
     TransferCounts counts;
     counts.bytes = std::max<std::int64_t>(0, now.delivered - before.delivered);
     counts.segments = std::max<std::int64_t>(0, now.segments - before.segments);
+    constexpr double kMaxRoundTrip = 10;  // the kernel reports over an hour until it has measured one
+    if (now.minRoundTrip < kMaxRoundTrip) counts.minRoundTripUs = std::llround(now.minRoundTrip * 1e6);
     if (now.roundTrip - now.minRoundTrip < kQueueSeconds)
         counts.lost = now.retransmitted - before.retransmitted;
 
@@ -28,6 +31,30 @@ TransferCounts TransferCounter::advance(const platform::TcpState& now, Nanosecon
         counts.backlogUs = microseconds;
     }
     return counts;
+}
+
+TransferCounts ArrivalCounter::advance(const platform::TcpState& now, Nanoseconds passed) {
+    const std::int64_t arrived = now.received - std::exchange(received_, now.received);
+    TransferCounts counts;
+    if (waited_) *waited_ += passed;
+    if (waited_ && arrived > 0) {
+        counts.bytes = counts.backlogBytes = arrived;
+        counts.activeUs = counts.backlogUs =
+            std::chrono::duration_cast<std::chrono::microseconds>(*waited_).count();
+    }
+    if (*awaited_ <= now.received)
+        waited_.reset();
+    else if (arrived > 0 || !waited_)
+        waited_.emplace(0);
+    return counts;
+}
+
+void TransferSampler::watchArrivals(Rank own, Rank peer, int socket,
+                                    const std::atomic<std::int64_t>& awaited) {
+    if (const auto state = platform::tcpStateOf(socket))
+        watched_.push_back(
+            {socket, platform::socketIdentity(socket), ArrivalCounter(*state, awaited),
+             TransferSlice{.from = own.value, .to = peer.value, .counts = {}, .received = true}});
 }
 
 void TransferSampler::watch(Rank from, Rank to, int socket, bool relayed) {
@@ -63,7 +90,8 @@ void TransferSampler::sample(Nanoseconds now, Nanoseconds passed) {
         }
         const auto state = platform::tcpStateOf(one.socket);
         if (!state || platform::socketIdentity(one.socket) != one.identity) continue;
-        const TransferCounts counts = one.counter.advance(*state, passed);
+        const TransferCounts counts =
+            std::visit([&](auto& counter) { return counter.advance(*state, passed); }, one.counter);
         one.slice.counts += counts;
         one.total += counts;
     }

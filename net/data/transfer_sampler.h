@@ -1,8 +1,10 @@
 #pragma once
 
+#include <atomic>
 #include <mutex>
 #include <optional>
 #include <thread>
+#include <variant>
 #include <vector>
 
 #include "engine/base/clock.h"
@@ -24,12 +26,29 @@ class TransferCounter {
     double backlogAge_ = 0;
 };
 
+/// Measures a connection at its receiver. That is the only way through a tunnel or the relay, whose buffers
+/// hide the network from the sender's kernel. Only the time between two parts of one message counts.
+class ArrivalCounter {
+  public:
+    /// `awaited` is what TcpState::received will be at the end of the message that is arriving, or else less.
+    ArrivalCounter(const platform::TcpState& first, const std::atomic<std::int64_t>& awaited)
+        : awaited_(&awaited), received_(first.received) {}
+    TransferCounts advance(const platform::TcpState& now, Nanoseconds passed);
+
+  private:
+    const std::atomic<std::int64_t>* awaited_;
+    std::int64_t received_;
+    std::optional<Nanoseconds> waited_;  ///< since the last bytes of an incomplete message
+};
+
 /// Reads the kernel's statistics of a rank's connections to other computers, every 5 ms on a thread of its
 /// own. It does not own the sockets, which may be closed at any time. Thread: any.
 class TransferSampler {
   public:
     /// Only before start().
     void watch(Rank from, Rank to, int socket, bool relayed);
+    /// The same with an ArrivalCounter. `awaited` must outlive the sampler.
+    void watchArrivals(Rank own, Rank peer, int socket, const std::atomic<std::int64_t>& awaited);
     /// `clockOffset` is this computer's clock minus the host's.
     void start(Nanoseconds clockOffset);
     void stop() { thread_.request_stop(); }
@@ -43,7 +62,7 @@ class TransferSampler {
     struct Watched {
         int socket;
         std::uint64_t identity;
-        TransferCounter counter;
+        std::variant<TransferCounter, ArrivalCounter> counter;
         TransferSlice slice;
         TransferCounts total = {};
     };

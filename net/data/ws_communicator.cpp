@@ -38,8 +38,10 @@ WsCommunicator::~WsCommunicator() {
 
 void WsCommunicator::add(const std::vector<Rank>& ranks, bool dialled,
                          std::unique_ptr<WebSocket> connection) {
-    const PeerConnection::Options options{options_.rank, options_.generation, options_.lane, dialled,
-                                          options_.limits};
+    PeerConnection::Options options{options_.rank, options_.generation, options_.lane, dialled,
+                                    options_.limits};
+    if (LinkMonitor::Link& monitored = link(ranks.front()); monitored.countsArrivals)
+        options.awaitedBytes = &monitored.awaitedBytes;
     connections_.push_back(std::make_unique<PeerConnection>(std::move(connection), context_, *this, options));
     for (const Rank rank : ranks) peer(rank).connection = connections_.back().get();
 }

@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/base/clock.h"
+
 namespace rondo::net {
 
 namespace {
@@ -19,6 +21,26 @@ struct End {
     std::shared_ptr<Connection> connection;
     std::optional<Connection::Closed>
         over;  ///< how it was closed; the other end follows when it has got everything
+    // Of the message that is arriving from this end.
+    std::size_t partialBytes = 0;
+    Nanoseconds partialAt{0};
+    std::vector<TransferSlice> arrivals = {};
+
+    /// `bytes` of that message have arrived so far.
+    void countArrival(std::size_t bytes) {
+        constexpr std::size_t kMaxSlices = 100;
+        if (bytes == partialBytes) return;
+        const Nanoseconds now = steadyNow();
+        const auto waited =
+            std::chrono::ceil<std::chrono::microseconds>(now - std::exchange(partialAt, now)).count();
+        const std::size_t before = std::exchange(partialBytes, bytes);
+        if (before == 0 || waited == 0) return;
+        if (arrivals.size() > kMaxSlices) arrivals.clear();  // nobody takes them
+        if (arrivals.empty() || arrivals.back().slice != now / kTransferSlice)
+            arrivals.push_back({.slice = now / kTransferSlice, .counts = {}});
+        const auto more = static_cast<std::int64_t>(bytes - before);
+        arrivals.back().counts += {more, waited, more, waited};
+    }
 };
 
 /// Why the message doesn't belong on this connection; empty: it does.
@@ -79,6 +101,7 @@ struct Relay::Impl : std::enable_shared_from_this<Impl> {
         handlers.binary = [self = shared_from_this(), link, which](std::span<const std::byte> bytes) {
             self->carry(link, which, bytes);
         };
+        handlers.partial = [link, which](std::size_t bytes) { link->ends[which]->countArrival(bytes); };
         handlers.drained = [self = shared_from_this(), link, which] { self->drained(link, which); };
         handlers.closed = [self = shared_from_this(), link, which](const Connection::Closed& closed) {
             self->closed(link, which, closed);
@@ -114,6 +137,8 @@ struct Relay::Impl : std::enable_shared_from_this<Impl> {
     void carry(const LinkPtr& link, std::size_t which, std::span<const std::byte> bytes) {
         Connection& from = *link->ends[which]->connection;
         if (!link->whole()) return from.close(CloseCode::OutOfTurn, "sent data before its peer connected");
+        link->ends[which]->countArrival(bytes.size());
+        link->ends[which]->partialBytes = 0;
         const auto frame = readFrame(bytes);
         if (!frame) return from.close(CloseCode::Unreadable, frame.error());
         const std::string bad = complaint(frame->header, link->part(which), link->rank(which));
@@ -213,6 +238,21 @@ std::int64_t Relay::bytesFrom(Rank rank, const RelayPart& part) const {
     const auto link = impl_->links.find({part.generation, low, high, part.lane});
     if (link == impl_->links.end() || !link->second->whole()) return 0;
     return link->second->ends[rank.value == low ? 0 : 1]->connection->binaryBytes();
+}
+
+std::vector<TransferSlice> Relay::takeArrivals(std::uint32_t generation) const {
+    const std::int64_t present = steadyNow() / kTransferSlice;
+    std::vector<TransferSlice> all;
+    for (const auto& [key, link] : impl_->links) {
+        if (std::get<0>(key) != generation || !link->whole()) continue;
+        for (const std::size_t which : {0U, 1U})
+            for (TransferSlice& one : std::exchange(link->ends[which]->arrivals, {})) {
+                one.from = link->rank(which).value;
+                one.to = link->rank(1 - which).value;
+                (one.slice < present ? all : link->ends[which]->arrivals).push_back(one);
+            }
+    }
+    return all;
 }
 
 Relay::Figures Relay::figures() const {

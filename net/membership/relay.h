@@ -4,7 +4,9 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <vector>
 
+#include "engine/comm/probe/transfer_slice.h"
 #include "net/membership/host.h"
 
 namespace rondo::net {
@@ -38,6 +40,11 @@ class Relay {
     /// Changes while bytes move on that relay connection of the rank; 0 if it has none. Only on the io
     /// thread.
     std::int64_t bytesFrom(Rank rank, const RelayPart& part) const;
+
+    /// What has reached the relay in that generation since the last call, measured as by an ArrivalCounter.
+    /// The relay forwards only whole messages, so their receivers cannot see how fast they were sent. Only on
+    /// the io thread.
+    std::vector<TransferSlice> takeArrivals(std::uint32_t generation) const;
 
     struct Figures {
         std::size_t waiting = 0;  ///< ranks whose partner hasn't come

@@ -47,7 +47,17 @@ std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan&
     for (Rendezvous::Connected& one : connections) {
         PeerRoute& route = impl->routes[one.peer];
         route = {one.dialled, one.address, one.relayed || route.relayed, one.sameComputer};
-        if (!one.sameComputer) impl->monitor->transfers().watch(plan.rank, one.peer, one.socket, one.relayed);
+        // A server is on the host, so a tunnel or the relay leads over the same links as a direct connection.
+        // The relay itself measures what is sent to a server.
+        const int firstServer = plan.worldSize - plan.servers;
+        const bool withServer = std::max(plan.rank, one.peer).value >= firstServer;
+        LinkMonitor::Link& link = impl->monitor->link(one.peer, one.lane);
+        link.countsArrivals = plan.clockOffset && withServer &&
+                              (one.relayed ? plan.rank.value < firstServer : one.sameComputer);
+        if (link.countsArrivals)
+            impl->monitor->transfers().watchArrivals(plan.rank, one.peer, one.socket, link.awaitedBytes);
+        else if (!one.sameComputer && !(one.relayed && withServer))
+            impl->monitor->transfers().watch(plan.rank, one.peer, one.socket, one.relayed);
         impl->at(one.lane).add({one.peer}, one.dialled, std::move(one.connection));
     }
     if (plan.clockOffset) impl->monitor->transfers().start(*plan.clockOffset);

@@ -202,6 +202,7 @@ struct WireFormat : PlainJson {
         io("slice", m.slice, -kMax, kMax);
         io("peer", m.to, 0);
         io.optional("relayed", m.relayed);
+        io.optional("received", m.received);
         io("bytes", m.counts.bytes, 0, kMax);
         io("active_us", m.counts.activeUs, 1, kMax);
         io.optional("backlog_bytes", m.counts.backlogBytes, 0, kMax);

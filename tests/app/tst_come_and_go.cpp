@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include <QJsonArray>
+#include <QRegularExpression>
 #include <QTemporaryDir>
 #include <QTest>
 #include <map>
@@ -191,6 +192,25 @@ class TestComeAndGo : public QObject {
         for (const QStringList& span : exportedTable(recording, "spans"))
             if (span[2] == "forward" && span[3].toInt() >= kSteps) finishers.insert(span[0].toInt());
         QVERIFY2(finishers == story.present, account());
+    }
+
+    void frozenWorker_isNamedWithItsStep() {
+        Engine engine;
+        engine.send(StartRun{
+            R"({"run_on":"processes","workers":3,"batch":4,"model":{"kind":"logistic"},"evaluate_every":0,
+            "data":{"kind":"digits","train":600,"test":50},"cluster":{"paced":true,"times":{"forward_ms":100}},"stop":{"steps":16}})",
+            {}});
+        QVERIFY(engine.until([&] { return engine.steps >= 4; }));
+        const pid_t process = engine.placed.back().processes.at(1);
+        ::kill(process, SIGSTOP);
+        QTest::qSleep(2800);
+        ::kill(process, SIGCONT);
+        QVERIFY(engine.until([&] { return !engine.ends.empty(); }));
+        const QJsonValue found = reportOf(engine.ends.back())["bottleneck"];
+        // On a busy computer, the worker may stay silent until it counts as lost.
+        QVERIFY2(found["text"].toString().contains(
+                     QRegularExpression("Worker 1 was frozen for|Recovery .* worker-1 was lost")),
+                 qPrintable(found["text"].toString()));
     }
 };
 

@@ -7,7 +7,8 @@ STEPS = 12
 SERVED = ("server", "async", "fedavg", "large-batch")
 STRATEGIES = ("ring", "tree", "pipeline", "zero", "gossip", *SERVED)
 CAUSES = ("none", "slow link", "slow download", "changed link", "slow CPU", "packet loss", "slow link, one leaves", "two slow links",
-          "slow link and host")
+          "slow link and host", "two switches", "distant host", "sampled clients", "temporary slowdown", "changed link, relayed")
+HOST_DELAY = 0.025
 
 
 @dataclass
@@ -21,6 +22,13 @@ class Room:
     later_rate: float = 0  # of the first guilty desk, from the fourth step on
     loss_percent: int = 0
     leaves: int = 0  # an innocent desk that is killed in the fourth step
+    behind: list[int] = field(default_factory=list)  # the desks on a second switch
+    uplink: float = 0
+
+    @property
+    def recovers(self):
+        """The changed link is fast again from the tenth step on."""
+        return self.cause == "temporary slowdown"
 
     @property
     def desks(self):
@@ -33,49 +41,72 @@ class Room:
                      "server": {"kind": "parameter_server"}, "async": {"kind": "parameter_server", "mode": "async"},
                      "fedavg": {"kind": "federated", "clients": self.desks, "fraction": 1},
                      "large-batch": {"kind": "large_batch", "clients": self.desks, "fraction": 1}}[self.strategy]
+        if self.cause == "sampled clients":
+            algorithm |= {"clients": 20, "fraction": 0.1}
         batch = 2048 if self.cause == "slow CPU" else 256 if self.strategy == "pipeline" else 32
         return {"algorithm": algorithm, "batch": batch, "data": {"kind": "digits", "train": max(1536, batch * self.desks), "test": 100},
                 "model": {"kind": "mlp", "hidden": [128] * (self.desks - 1 if self.strategy == "pipeline" else 1)},
-                "stop": {"rounds" if "clients" in algorithm else "steps": STEPS},
+                "stop": {"rounds" if "clients" in algorithm else "steps": 2 * STEPS if self.recovers else STEPS},
                 "evaluate_every": 3 if self.later_rate or self.leaves else 0}
 
     def expected(self):
-        """The patterns that the cause must match."""
+        """The patterns that the verdict must match."""
         if self.cause == "slow CPU":
             return [rf"desk-{self.guilty[0]}\b.*(straggler|compute time)"]
-        patterns = [rf"desk-{desk}'s [^;]*link" for desk in self.guilty]
-        patterns += ["since (step|round) [3-6]"] * bool(self.later_rate) + ["packet loss"] * bool(self.loss_percent)
+        if self.behind:
+            return ["uplink to the switch of " + ".*".join(f"desk-{desk}" for desk in self.behind)]
+        # If a machine exchanges data with only one other, either may be at fault.
+        in_pair = r"|connection between [^;]*desk-{0}\b" * bool(self.later_rate)
+        patterns = [(r"desk-{0}'s [^;]*link" + in_pair).format(desk) for desk in self.guilty]
+        when = "describes (step|round)s [3-6] to (8|9|10|11)\\b" if self.recovers else "since (step|round) [3-6]"
+        patterns += [when] * bool(self.later_rate) + ["packet loss"] * bool(self.loss_percent)
         if self.cause == "slow link and host":
             patterns.append("host's")
-        host_limits = self.strategy in SERVED and self.rates[0] < self.desks * self.rates[1]
+        host_limits = self.strategy in SERVED and self.rates[0] < (2 if self.cause == "sampled clients" else self.desks) * self.rates[1]
         return patterns or ["host's .*link" if host_limits else "links|transfers"]
 
-    def judge(self, cause):
+    def judge(self, bottleneck, simulated_by_real):
         """A verdict is wrong if it blames something that is not there, and unexplained if it misses something."""
-        innocent = {int(desk) for desk in re.findall(r"desk-(\d+)", cause.split("; the limit may")[0])} - set(self.guilty)
-        invented = re.search("Wi-Fi|relay" + "|packet loss" * (not self.loss_percent) + "|slow since" * (not self.later_rate), cause)
-        other_kind = re.search(r"desk-\d+'s [^;]*link" if self.cause == "slow CPU" else "straggler|slower comput", cause)
-        if innocent or invented or other_kind:
+        text = bottleneck["text"]
+        # A pair is as guilty as one of its machines, and the machines behind an uplink are not blamed.
+        pairs = [{int(desk) for desk in re.findall(r"\d+", pair)} for pair in re.findall(r"between (\S+ and (?:the host|\S+))", text)]
+        blamed = re.sub(r"between \S+ and (the host|\S+)|switch of (desk-\d+(, | and )?)+|because .*", "", text)
+        innocent = {int(desk) for desk in re.findall(r"desk-(\d+)", blamed)} - set(self.guilty)
+        absent = ["Wi-Fi", "relay", "frozen", *["packet loss"] * (not self.loss_percent), *["slow since"] * (not self.later_rate),
+                  *["uplink"] * (not self.behind), *["host's"] * (self.cause == "sampled clients"), *["latency"] * (self.cause == "distant host"),
+                  r"desk-\d+'s [^;]*link" if self.cause == "slow CPU" else "straggler|slower comput"]
+        if innocent or re.search("|".join(absent), text) or not all(pair & set(self.guilty) for pair in pairs):
             return "WRONG"
-        return "explained" if all(re.search(pattern, cause) for pattern in self.expected()) else "unexplained"
+        if self.cause == "distant host" and simulated_by_real > 1.3:
+            return "WRONG"
+        first = text.split(" Another cause")[0]
+        return "explained" if all(re.search(pattern, first) for pattern in self.expected()) else "unexplained"
 
 
 def draw_room(draw, strategy=None, cause=None):
     """A planted cause is large enough to cost at least half of a step."""
     cause = cause or draw.choice(CAUSES)
-    fitting = {"slow link and host": SERVED, "slow link, one leaves": ("ring", "tree", "server", "gossip")}.get(cause, STRATEGIES)
+    fitting = {"slow link and host": SERVED, "slow link, one leaves": ("ring", "tree", "server", "gossip"),
+               "distant host": ("ring", "tree", "zero", "gossip"), "sampled clients": ("fedavg", "large-batch"),
+               "temporary slowdown": tuple(one for one in STRATEGIES if one != "async"),
+               "changed link, relayed": ("server", "fedavg", "large-batch")}.get(cause, STRATEGIES)
     strategy = strategy or draw.choice(fitting)
     desks = draw.randint(4 if "two" in cause or "leaves" in cause else 3, 5)
     usual = draw.choice([200, 300] if cause == "slow CPU" else [30, 50, 100])
     room = Room(strategy, cause, [usual * draw.choice([1, 1, 10] if strategy not in SERVED or cause == "none" else [10])] + [usual] * desks)
     slow = usual / draw.uniform(6, 14)
-    room.guilty = draw.sample(range(1, desks + 1), {"none": 0, "two slow links": 2}.get(cause, 1))
+    culprits = {"none": 0, "two switches": 0, "distant host": 0, "sampled clients": 0, "two slow links": 2}.get(cause, 1)
+    room.guilty = draw.sample(range(1, desks + 1), culprits)
     if cause == "slow CPU" and strategy == "pipeline":
         room.guilty = [1]  # The first layer has most of the work.
     elif cause == "slow download":
         room.download = slow
-    elif cause == "changed link":
+    elif cause.startswith("changed link") or room.recovers:
         room.later_rate = slow
+    elif cause == "two switches":
+        room.behind, room.uplink = sorted(draw.sample(range(1, desks + 1), draw.randint(2, desks - 1))), slow
+    elif cause == "sampled clients":
+        room.rates[0] = usual * (desks - 0.5)
     elif cause == "packet loss":
         room.loss_percent = draw.choice([10, 15])
     elif cause != "slow CPU":

@@ -36,6 +36,7 @@ class Net:
     def __init__(self):
         self.names, self.groups = [], []
         self.netem = None
+        self.delay_line = None
 
     def open(self):
         if os.geteuid() != 0:
@@ -112,6 +113,24 @@ class Net:
             ip("netns", "exec", LAN, "tc", "filter", "add", "dev", f"port{number}", "parent", "ffff:", "u32", "match", "u32", "0", "0",
                "action", "mirred", "egress", "redirect", "dev", "air")
 
+    def plug(self, number, switch="switch"):
+        ip("-n", LAN, "link", "set", f"port{number}", "master", switch)
+
+    def add_switches(self, delay):
+        """The switch "second" has an uplink to the first, and "distant" a cable that takes `delay` seconds each way."""
+        for switch in "second", "distant":
+            ip("-n", LAN, "link", "add", "name", switch, "up", "type", "bridge")
+        ip("-n", LAN, "link", "add", "name", "near", "up", "master", "switch", "type", "veth", "peer", "name", "far")
+        ip("-n", LAN, "link", "set", "dev", "far", "master", "second", "up")
+        line = [sys.executable, Path(__file__).with_name("delay_line.py"), "switch", "distant", str(delay)]
+        self.delay_line = subprocess.Popen(["ip", "netns", "exec", LAN, *line], stdout=subprocess.PIPE)
+        if not self.delay_line.stdout.readline():
+            raise Skip("the kernel has no TAP devices")
+
+    def limit_uplink(self, mbit):
+        for end in "near", "far":
+            self.throttle(LAN, end, mbit)
+
     def cable(self, number, plugged):
         # At the switch's end.
         ip("-n", LAN, "link", "set", f"port{number}", "up" if plugged else "down")
@@ -123,6 +142,8 @@ class Net:
             file.write("\n".join(["127.0.0.1 localhost", *lines]) + "\n")
 
     def close(self):
+        if self.delay_line:
+            self.delay_line.kill()
         for group in self.groups:
             subprocess.run(["rmdir", group], capture_output=True)
         for name in self.names:

@@ -2,8 +2,10 @@
 // such clusters.
 #include <boost/json/parse.hpp>
 
+#include "engine/results/diagnosis.h"
 #include "engine/results/simulated_class.h"
 #include "engine/results/step_formula.h"
+#include "engine/training/coordinator/class_findings.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -222,6 +224,52 @@ class TestNetworkCapacities : public QObject {
         QCOMPARE(diagnosis(1.1).rank, 1);
         QVERIFY(!diagnosis(10).rank && diagnosis(10).cause.starts_with("Communication takes longer"));
         QVERIFY(!diagnosis(0.1).rank && diagnosis(0.1).remark.ends_with("out of date."));
+    }
+
+    void secondSwitch_sharesOneUplinkWithTheServer() {
+        const QString apart =
+            R"( cluster.overrides=[{"worker":0,"second_switch":true},{"worker":2,"second_switch":true}])"
+            " cluster.groups.gbit_per_s=0.0001 cluster.groups.latency_us=0 cluster.server_link.gbit_per_s=1";
+        // Two of three models cross the uplink, up and then down.
+        for (const QString& strategy : {kServer, kFedAvg + " cluster.clients_on_workers=true"}) {
+            const Report report = train(runWith(kFair + apart + strategy).spec()).report;
+            QVERIFY2(std::abs(report.seconds / 4 / (4 * 10 * kTransfer) - 1) < 0.02,
+                     qPrintable(QString::number(report.seconds)));
+            QCOMPARE(report.bottleneck.cause,
+                     "The 100 kbit/s uplink to the switch of worker 0 and worker 2 is the largest overhead.");
+        }
+        QVERIFY_THROWS_EXCEPTION(BadInput, runWith(apart + " cluster.link.sharing=fifo"));
+    }
+
+    void distantHost_putsNoLatencyBetweenTheMachines() {
+        MeasuredClass measured = desks();
+        for (MeasuredMachine& machine : measured.machines) {
+            machine.peerRoundTripMs = 0.2;
+            machine.roundTripMs = 50;
+        }
+        const ClusterSpec cluster =
+            simulatedClass(runWith("run_on=class cluster={}").spec(), measured).cluster;
+        QCOMPARE(cluster.link.latencyUs, 100.0);
+        QCOMPARE(cluster.serverLink.latencyUs, 25'000.0);
+        QVERIFY(cluster.overrides.empty());
+    }
+
+    void linkThatIsSlowWithOnlyOnePeer_isNamedAsAPair() {
+        ClassEvidence evidence{desks(), std::vector<MachineFindings>(4)};
+        evidence.measured.machines[1].downMbitPerS = 2;
+        const ResolvedRun run = runWith("run_on=class cluster={}");
+        const auto worded = [&](const char* peer, bool isFastHost) {
+            evidence.findings[1].onlyPeer = peer;
+            evidence.findings[1].peerIsFastHost = isFastHost;
+            Delay delay = predictOnClass({}, run, evidence.measured, {}).delay.value();
+            wordWithFindings(delay, run.spec(), evidence, std::vector<std::string>{"", "step 4", "", ""});
+            return delay;
+        };
+        const std::string since = " is the bottleneck; it has been this slow since step 4";
+        QCOMPARE(worded("", false).cause, "bo's 2 Mbit/s link" + since);
+        QCOMPARE(worded("the host", true).cause, "bo's 2 Mbit/s link to the host" + since);
+        QCOMPARE(worded("ada", false).cause, "The 2 Mbit/s connection between bo and ada" + since);
+        QVERIFY(!worded("ada", false).rank && worded("", false).rank == 1);
     }
 
     void causeInAClass_mayBeWhatAllShare() {

@@ -3,7 +3,7 @@
 
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/bottleneck.h"
+#include "engine/results/diagnosis.h"
 #include "engine/results/step_meters.h"
 #include "engine/training/ranks/pacer.h"
 #include "tests/support/test_main.h"

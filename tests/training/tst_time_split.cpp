@@ -3,6 +3,7 @@
 
 #include "engine/data/data_files.h"
 #include "engine/results/step_preview.h"
+#include "engine/results/time_shares.h"
 #include "tests/support/runs/every_algorithm.h"
 #include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"

@@ -3,6 +3,7 @@
 
 #include "engine/base/platform/cores.h"
 #include "engine/estimate/predict.h"
+#include "engine/results/diagnosis.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/random_runs.h"
 #include "tests/support/test_main.h"

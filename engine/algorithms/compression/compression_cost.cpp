@@ -118,17 +118,15 @@ CodecFlops allReduceFlops(const CompressionSpec& spec, const BucketRange& bucket
 }
 
 std::string compressedFormula(const CompressionSpec& spec) {
-    const std::string letters =
-        "\nN workers, c compressed gradient size in bytes, α link latency, β link bandwidth";
     switch (methodOf(spec).route) {
         case CompressedRoute::None:
             notCompressed();
         case CompressedRoute::Gather:
-            return "(N−1)(α + c/β)" + letters;
+            return "(N−1)(α + c/β)";
         case CompressedRoute::Chunks:
-            return "Nα + 2(N−1)/N·c/β" + letters;
+            return "Nα + 2(N−1)/N·c/β";
         case CompressedRoute::Reduce:
-            return "4(N−1)α + 2(N−1)/N·c/β" + letters;
+            return "4(N−1)α + 2(N−1)/N·c/β";
     }
     return {};
 }

@@ -31,7 +31,7 @@ double compressedSeconds(const CompressionSpec& spec, const BucketRange& bucket,
 CodecFlops messageFlops(const CompressionSpec& spec, std::int64_t elements);
 /// A rank's work before and after the transfers. Zero for `none`.
 CodecFlops allReduceFlops(const CompressionSpec& spec, const BucketRange& bucket, int ranks);
-/// The seconds as a formula, with the meaning of its letters: "(N−1)(α + c/β)".
+/// The seconds as a formula, where c is the compressed size: "(N−1)(α + c/β)".
 std::string compressedFormula(const CompressionSpec& spec);
 
 }  // namespace rondo

@@ -8,6 +8,7 @@
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/virtual_time/shared_links.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -61,6 +62,10 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
 
     void playOnWorkers() {
         const auto workers = static_cast<int>(network_.speeds_.size());
+        if (const LinkTerms uplink = network_.links_.terms({{NetworkLink::Kind::Uplink}});
+            network_.hasSecondSwitch_)
+            uplink_ = {links_.addLink(uplink.bytesPerSecond), links_.addLink(uplink.bytesPerSecond),
+                       uplink.latency};
         std::vector<std::deque<NewTask>> queues(network_.clientsStay_ ? network_.speeds_.size() : 1);
         for (const NewTask& own : tasks_)
             queues[static_cast<std::size_t>(homeOf(own.task->client, workers)) % queues.size()].push_back(
@@ -74,6 +79,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     struct Device {
         int out, in;  ///< among links_
         double latency;
+        bool crossesUplink = false;
     };
 
     Device deviceOfRank(int rank) {
@@ -97,6 +103,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
         for (const NewTask& own : alike) bytes += ClientTransfer(own, upload, latency).bytes;
         SharedLinks::Path path{upload ? device.out : server_.out, upload ? server_.in : device.in};
         if (medium_) path.push_back(*medium_);
+        if (device.crossesUplink) path.push_back(upload ? uplink_->out : uplink_->in);
         links_.start(path, bytes, *this, scheduler_.current());
         suspend();
         sleep(ClientTransfer(alike.front(), upload, latency).delay);
@@ -128,7 +135,10 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     /// Follows RoundServer: a worker hears that the last round is over and asks for work, and the server
     /// reads the updates in the order in which they began.
     void work(Rank worker, std::deque<NewTask>& waiting) {
-        const Device device = deviceOfRank(worker.value);
+        Device device = deviceOfRank(worker.value);
+        device.crossesUplink =
+            uplink_ && network_.links_.rackOf(worker.value) != network_.links_.rackOf(network_.server_);
+        if (device.crossesUplink) device.latency = std::max(device.latency, uplink_->latency);
         double roundTrip = 0;
         for (int rank = 0; rank <= network_.server_; ++rank)
             roundTrip = std::max(roundTrip, 2 * network_.links_.nic(rank).latency);
@@ -162,6 +172,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     SharedLinks links_{scheduler_, LinkSharing::Fair};
     const Device server_;
     std::optional<int> medium_;
+    std::optional<Device> uplink_;
     std::deque<Upload> uploads_;
 };
 
@@ -170,6 +181,7 @@ ClientNetwork::ClientNetwork(const RunSpec& spec)
       server_(static_cast<int>(spec.workers)),
       clientsStay_(clientsRemember(spec) || usesSecureAggregation(spec.privacy)) {
     if (!spec.cluster.clientsOnWorkers) return;
+    hasSecondSwitch_ = hasSecondSwitch(spec.cluster);
     speeds_.assign(static_cast<std::size_t>(spec.workers), 1);
     for (const WorkerOverride& own : spec.cluster.overrides)
         speeds_.at(static_cast<std::size_t>(own.worker)) = own.speed;

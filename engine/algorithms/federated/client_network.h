@@ -37,6 +37,7 @@ class ClientNetwork {
     class Round;
 
     ClusterLinks links_;
+    bool hasSecondSwitch_ = false;
     int server_;
     std::vector<double> speeds_;  ///< of the workers, if they host the clients
     bool clientsStay_;            ///< on one worker, which has their memory

@@ -93,7 +93,8 @@ std::vector<AccountingRule> accountingRules() {
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
         {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
         {"cluster.groups.", "size latency_us gbit_per_s"},
-        {"cluster.overrides.", "worker speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed"},
+        {"cluster.overrides.",
+         "worker speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed second_switch"},
         {"cluster.devices.",
          "kind fraction gflops down_mbit_per_s up_mbit_per_s joules_per_gflop joules_per_mb available "
          "dropout "

@@ -29,6 +29,7 @@ std::optional<TcpState> tcpStateOf(int socket) {
     state.minRoundTrip = info.tcpi_min_rtt * 1e-6;
     state.windowLimitedSeconds = static_cast<double>(info.tcpi_rwnd_limited) * 1e-6;
     state.recoversLoss = info.tcpi_ca_state >= TCP_CA_Recovery;
+    state.received = static_cast<std::int64_t>(info.tcpi_bytes_received);
     return state;
 }
 

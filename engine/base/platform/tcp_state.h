@@ -5,7 +5,7 @@
 
 namespace rondo::platform {
 
-/// The sending side of a TCP connection, from TCP_INFO. Counters are totals.
+/// The state of a TCP connection, from TCP_INFO. Counters are totals.
 struct TcpState {
     std::int64_t delivered = 0;    ///< bytes that the peer's kernel has acknowledged
     std::int64_t outstanding = 0;  ///< bytes that are queued or in flight
@@ -14,6 +14,7 @@ struct TcpState {
     double roundTrip = 0, minRoundTrip = 0;        ///< in seconds
     double windowLimitedSeconds = 0;               ///< in which the peer had no room for more
     bool recoversLoss = false;
+    std::int64_t received = 0;  ///< bytes that have arrived, whether they have been read or not
 };
 
 /// None if the descriptor is no TCP socket, or the kernel is older than Linux 5.4.

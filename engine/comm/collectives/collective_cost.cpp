@@ -277,6 +277,15 @@ std::string formulaOfTreeAcrossRacks(const NetworkTerms& network) {
            "(α' + S/β')";
 }
 
+std::string exactFormulaOf(Collective collective, const NetworkTerms& network) {
+    if (collective == Collective::Auto) return {};
+    if (collective == Collective::Hierarchical || collective == Collective::SendFirst)
+        return std::string(formulaOf(collective));
+    if (network.grouped()) return collective == Collective::Tree ? formulaOfTreeAcrossRacks(network) : "";
+    if (collective != Collective::HalvingDoubling) return std::string(formulaOf(collective));
+    return std::has_single_bit(static_cast<unsigned>(network.ranks)) ? "2·log₂N·α + 2(N−1)/N·S/β" : "";
+}
+
 std::string_view formulaOf(Collective collective) {
     switch (collective) {
         case Collective::Ring:

@@ -43,6 +43,8 @@ std::vector<DirectedLink> linksOf(Collective collective, int ranks, int groupSiz
 /// such as "2(N−1)(α + S/(Nβ))". Hierarchical has groups of g workers, each of which all-reduces S/g bytes
 /// with the other groups, over links with α' and β'.
 std::string_view formulaOf(Collective collective);
+/// The same without remarks; empty unless a single expression is exact on this network.
+std::string exactFormulaOf(Collective collective, const NetworkTerms& network);
 /// Counts the tree's rounds within racks and between them: "4(α + S/β) + 2(α' + S/β')".
 std::string formulaOfTreeAcrossRacks(const NetworkTerms& network);
 

@@ -4,6 +4,8 @@
 #include <numeric>
 #include <set>
 
+#include "engine/comm/probe/second_switch.h"
+
 namespace rondo {
 
 namespace {
@@ -58,10 +60,10 @@ std::optional<double> sharedMediumIn(std::span<const ProbeRound> rounds,
     return totals[totals.size() / 2];
 }
 
-/// The machines that have filled their link with a flow although the partner could have given it twice as
-/// much.
-std::set<int> machinesThatLag(std::span<const ProbeRound> rounds, const std::vector<double>& capacity) {
-    std::set<int> lagging;
+/// For each port, the partners with which it was full, although they could have given it twice as much.
+std::vector<std::set<int>> partnersOfLaggingPorts(std::span<const ProbeRound> rounds,
+                                                  const std::vector<double>& capacity) {
+    std::vector<std::set<int>> lagging(capacity.size());
     for (const ProbeRound& round : rounds) {
         const std::vector<double> load = loadByPort(round, capacity.size());
         std::vector<double> offered(capacity.size());  // its spare capacity, or its fastest flow
@@ -74,8 +76,8 @@ std::set<int> machinesThatLag(std::span<const ProbeRound> rounds, const std::vec
                 return flow.saturated && load[own] >= kFullLink * capacity[own] &&
                        offered[partner] > 2 * flow.bytesPerSecond;
             };
-            if (lags(sendingPort(flow), receivingPort(flow))) lagging.insert(flow.from);
-            if (lags(receivingPort(flow), sendingPort(flow))) lagging.insert(flow.to);
+            if (lags(sendingPort(flow), receivingPort(flow))) lagging[sendingPort(flow)].insert(flow.to);
+            if (lags(receivingPort(flow), sendingPort(flow))) lagging[receivingPort(flow)].insert(flow.from);
         }
     }
     return lagging;
@@ -85,6 +87,7 @@ std::set<int> machinesThatLag(std::span<const ProbeRound> rounds, const std::vec
 struct PortSamples {
     double highest = 0;
     std::vector<double> full = {};
+    bool lagsWithSeveral = false;  ///< of its partners
     bool isExact() const { return !full.empty(); }
     double capacity() const {
         return isExact() ? std::accumulate(full.begin(), full.end(), 0.0) / static_cast<double>(full.size())
@@ -95,15 +98,14 @@ struct PortSamples {
 LinkEstimate joinDirections(const PortSamples& up, const PortSamples& down) {
     constexpr double kAsymmetric = 1.5;
     const auto& [slower, faster] = std::ranges::minmax(up, down, {}, &PortSamples::capacity);
+    if ((slower.isExact() || slower.lagsWithSeveral) && faster.capacity() > kAsymmetric * slower.capacity())
+        return {up.capacity(), down.capacity(), false};
     if (!slower.isExact()) return {faster.capacity(), faster.capacity(), !faster.isExact()};
-    if (faster.capacity() > kAsymmetric * slower.capacity()) return {up.capacity(), down.capacity(), false};
     const double both = std::midpoint(up.capacity(), down.capacity());
     return {both, both, false};
 }
 
-}  // namespace
-
-NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) {
+NetworkEstimate estimateOnOneSwitch(int machines, std::span<const ProbeRound> rounds) {
     const std::size_t ports = 2 * static_cast<std::size_t>(machines);
     std::vector<double> capacity(ports);
     for (const ProbeRound& round : rounds)
@@ -112,7 +114,10 @@ NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) 
 
     std::vector<PortSamples> samples;
     samples.reserve(ports);
-    for (const double highest : capacity) samples.push_back({highest});
+    const std::vector<std::set<int>> lagging = partnersOfLaggingPorts(rounds, capacity);
+    for (std::size_t port = 0; port < ports; ++port)
+        samples.push_back(
+            {.highest = capacity[port], .lagsWithSeveral = !estimate.medium && lagging[port].size() > 2});
     for (const ProbeRound& round : rounds) {
         if (round.disjoint || (estimate.medium && totalGoodput(round) > *estimate.medium / 2)) continue;
         const std::vector<double> load = loadByPort(round, ports);
@@ -132,10 +137,53 @@ NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) 
 
     // A low rate that is due to a busy CPU or to slow partners says nothing about the link.
     const double typical = typicalLinkRate(estimate.machines);
-    const std::set<int> lagging = machinesThatLag(rounds, capacity);
-    for (int machine = 0; machine + 1 < machines; ++machine) {
-        LinkEstimate& link = estimate.machines[static_cast<std::size_t>(machine)];
-        if (link.atLeast && 2 * link.up < typical && !lagging.contains(machine)) link = {};
+    for (std::size_t machine = 0; machine + 1 < estimate.machines.size(); ++machine) {
+        LinkEstimate& link = estimate.machines[machine];
+        const bool lags = !lagging[2 * machine].empty() || !lagging[2 * machine + 1].empty();
+        if (link.atLeast && 2 * link.up < typical && !lags) link = {};
+    }
+    return estimate;
+}
+
+/// Of a worker's pairs, the lower median: a distant peer does not make it distant.
+void setPeerRoundTrips(std::span<LinkEstimate> workers, std::span<const ProbeRound> rounds) {
+    std::vector<std::map<int, double>> byPeer(workers.size());
+    for (const ProbeRound& round : rounds)
+        for (const ProbeFlow& flow : round.flows) {
+            if (flow.roundTrip <= 0 || std::max(flow.from, flow.to) >= std::ssize(workers)) continue;
+            for (const auto& [own, peer] : {std::pair(flow.from, flow.to), std::pair(flow.to, flow.from)}) {
+                double& shortest =
+                    byPeer[static_cast<std::size_t>(own)].try_emplace(peer, flow.roundTrip).first->second;
+                shortest = std::min(shortest, flow.roundTrip);
+            }
+        }
+    for (std::size_t worker = 0; worker < workers.size(); ++worker) {
+        std::vector<double> all;
+        all.reserve(byPeer[worker].size());
+        for (const auto& [peer, seconds] : byPeer[worker]) all.push_back(seconds);
+        std::ranges::sort(all);
+        if (!all.empty()) workers[worker].peerRoundTrip = all[(all.size() - 1) / 2];
+    }
+}
+
+}  // namespace
+
+NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) {
+    const std::optional<SecondSwitch> second = findSecondSwitch(machines, rounds);
+    std::vector<ProbeRound> ofLinks(rounds.begin(), rounds.end());
+    for (ProbeRound& round : ofLinks)
+        for (ProbeFlow& flow : round.flows)
+            flow.saturated = flow.saturated && !(second && second->isCrossedBy(flow));
+    NetworkEstimate estimate = estimateOnOneSwitch(machines, ofLinks);
+    setPeerRoundTrips(std::span(estimate.machines).first(estimate.machines.size() - 1), rounds);
+    if (!second) return estimate;
+    estimate.uplink = second->bytesPerSecond;
+    for (std::size_t machine = 0; machine < estimate.machines.size(); ++machine) {
+        LinkEstimate& link = estimate.machines[machine];
+        link.secondSwitch = second->behind[machine];
+        // Such a machine may have met only those across the uplink.
+        const bool isUnmeasured = link.atLeast && link.up < 2 * second->bytesPerSecond;
+        if (isUnmeasured && machine + 1 < estimate.machines.size()) link.up = link.down = 0;
     }
     return estimate;
 }

@@ -17,6 +17,7 @@ struct ProbeFlow {
     bool saturated = false;  ///< the network limited it, rather than a CPU or TCP's slow start
     double backlog = 1;      ///< the fraction of the round for which the kernel confirms that
     std::int64_t segments = 0, lost = 0;
+    double roundTrip = 0;  ///< the shortest, in seconds; 0 if it is unknown
 };
 /// Flows that ran at the same time.
 struct ProbeRound {
@@ -27,18 +28,22 @@ struct ProbeRound {
 /// The capacity of a machine's link, in bytes per second. Both directions are 0 if no flow used it.
 struct LinkEstimate {
     double up = 0, down = 0;
-    bool atLeast = true;  ///< something else limited all of its flows
+    bool atLeast = true;        ///< something else limited all of its flows
+    bool secondSwitch = false;  ///< NetworkEstimate::uplink lies between it and the host
+    double peerRoundTrip = 0;   ///< in seconds, to most of the workers that it has met; 0 if it is unknown
 };
 struct NetworkEstimate {
     std::vector<LinkEstimate> machines;
     std::optional<double> medium;                               ///< bytes per second that all flows share
     std::map<std::pair<int, int>, TransferCounts> losses = {};  ///< the segments of the flows, by their ends
+    std::optional<double> uplink = {};  ///< bytes per second between two switches, in each direction
 };
 
 /// A link's capacity is the most that it carried in a round. That is only a lower bound, unless one of its
 /// peers in such a round had capacity to spare. Directions that differ by less than 1.5× are taken to be
 /// equal. There is a shared medium if disjoint flows together fall well short of their links, although the
-/// kernel had data waiting for each of them.
+/// kernel had data waiting for each of them. Flows across a second switch's uplink (second_switch.h) say
+/// nothing about the links at their ends.
 NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds);
 
 /// The median of the measured links' slower directions; 0 if there is none. It leaves out the last one, the

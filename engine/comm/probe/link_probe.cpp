@@ -8,6 +8,7 @@
 #include <numeric>
 
 #include "engine/base/random.h"
+#include "engine/comm/probe/second_switch.h"
 
 namespace rondo {
 
@@ -36,7 +37,7 @@ struct ProbeNote {
     double seconds = 0, bytes = 0, detail = 0;
     /// Of a Result, from the kernel. `backlog` is the fraction of the time for which data waited for the
     /// network.
-    double backlog = 0, segments = 0, lost = 0;
+    double backlog = 0, segments = 0, lost = 0, roundTrip = 0;
 };
 /// Older releases send and read only this part.
 constexpr std::size_t kMinNoteBytes = offsetof(ProbeNote, backlog);
@@ -147,11 +148,11 @@ class ProbeNode {
         const Rank from = own_.comm.receiveAny(0, [&](Rank, ReceivedBytes bytes) {
             if (bytes.size() >= kMinNoteBytes)
                 std::memcpy(static_cast<void*>(&note), bytes.data(), kMinNoteBytes);
-            if (bytes.size() >= sizeof note && note.kind == ProbeNote::Kind::Result)
-                std::memcpy(&note, bytes.data(), sizeof note);
+            if (bytes.size() >= kMinNoteBytes && note.kind == ProbeNote::Kind::Result)
+                std::memcpy(static_cast<void*>(&note), bytes.data(), std::min(bytes.size(), sizeof note));
         });
         for (const double number :
-             {note.seconds, note.bytes, note.detail, note.backlog, note.segments, note.lost})
+             {note.seconds, note.bytes, note.detail, note.backlog, note.segments, note.lost, note.roundTrip})
             if (std::isnan(number) || number < 0 || number > 1e14)
                 throw CommError(CommError::Kind::WrongSize, "a machine sent an invalid probe message");
         if (own_.now() > began_ + 4 * kProbeSeconds)
@@ -182,6 +183,7 @@ class ProbeNode {
         result.backlog = static_cast<double>(after->backlogUs - before->backlogUs) * 1e-6 / seconds;
         result.segments = static_cast<double>(after->segments - before->segments);
         result.lost = std::max(0.0, static_cast<double>(after->lost - before->lost));
+        result.roundTrip = static_cast<double>(after->minRoundTripUs) * 1e-6;
         if (result.backlog < kMinBacklog) result.seconds = 0;
         return result;
     }
@@ -213,6 +215,9 @@ class ProbeLeader {
         for (ProbeRound& round : plan())
             if (!round.flows.empty() && own_.now() < end)
                 done.push_back(play(std::move(round), secondsAfter(done)));
+        for (const int rank : workersToTryAlone(done))
+            if (own_.now() < end + 2 * kMaxRoundSeconds)
+                done.push_back(play({{{host_, rank}}}, secondsAfter(done)));
         for (int rank = 0; rank < host_; ++rank) node_.tell(rank, {ProbeNote::Kind::Done});
         own_.comm.flushSends();
         ProbeResult result{estimateLinks(host_ + 1, done), static_cast<std::int64_t>(bytes_)};
@@ -253,6 +258,18 @@ class ProbeLeader {
                 turns[rank - probeGroupOf(rank, host_) * kProbeGroup].flows.push_back({rank, helper});
         for (const auto& [turn, round] : turns) addBothWays(rounds, round);
         return rounds;
+    }
+
+    /// Workers that have only sent at the same time look alike with slow links of their own and behind one
+    /// uplink.
+    std::vector<int> workersToTryAlone(std::span<const ProbeRound> done) const {
+        const std::vector<SecondSwitch> possible = possibleSecondSwitches(host_ + 1, done);
+        std::vector<int> workers;
+        if (possible.empty() || findSecondSwitch(host_ + 1, done)) return workers;
+        for (int rank = 0; rank < host_ && workers.size() < 2; ++rank)
+            if (possible.front().behind[static_cast<std::size_t>(rank)] && isDirect(rank, host_))
+                workers.push_back(rank);
+        return workers;
     }
 
     /// The rest of its group, and the host.
@@ -296,6 +313,7 @@ class ProbeLeader {
             ended->second->backlog = note.backlog;
             ended->second->segments = std::llround(note.segments);
             ended->second->lost = std::llround(note.lost);
+            ended->second->roundTrip = note.roundTrip;
             bytes_ += note.bytes;
             running.erase(ended);
         }

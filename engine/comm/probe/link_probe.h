@@ -10,10 +10,10 @@
 
 namespace rondo {
 
-// Measures the links of a class in at most 11 short rounds, however many machines it has. The host is the
+// Measures the links of a class in at most 13 short rounds, however many machines it has. The host is the
 // last rank. It sends to all workers, they all send to it, and then every machine sends to the next. Finally,
-// within groups of three, each worker in turn sends to the others and receives from them. net/PROTOCOL.md has
-// the messages.
+// within groups of three, each worker in turn sends to the others and receives from them. If some workers may
+// share an uplink, the host also sends to two of them alone. net/PROTOCOL.md has the messages.
 
 /// True if these two of `ranks` ranks need a connection for the probe.
 bool areProbePartners(int a, int b, int ranks);

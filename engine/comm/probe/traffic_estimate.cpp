@@ -109,6 +109,7 @@ class TrafficAnalysis {
             ports_[machine][0].capacity = link.up > 0 ? link.up : typical_;
             ports_[machine][1].capacity = link.down > 0 ? link.down : typical_;
         }
+        for (TrafficPort& direction : uplink_) direction.capacity = probe.uplink.value_or(0);
         for (const TransferSlice& transfer : transfers) add(transfer);
     }
 
@@ -133,9 +134,18 @@ class TrafficAnalysis {
         return side == 0 ? findingOf(machine).link.up : findingOf(machine).link.down;
     }
 
+    /// The direction of the uplink that the transfer uses, or the opposite one; null if it stays on one
+    /// switch.
+    TrafficPort* uplinkOf(const TransferSlice& transfer, bool opposite = false) {
+        const bool fromSecond = findingOf(transfer.from).link.secondSwitch;
+        if (!probe_.uplink || fromSecond == findingOf(transfer.to).link.secondSwitch) return nullptr;
+        return &uplink_.at(fromSecond == opposite ? 0 : 1);
+    }
+
     void add(const TransferSlice& transfer) {
         const TransferCounts& counts = transfer.counts;
-        for (TrafficPort* port : {&portOf(transfer.from, 0), &portOf(transfer.to, 1)}) {
+        for (TrafficPort* port : {&portOf(transfer.from, 0), &portOf(transfer.to, 1), uplinkOf(transfer)}) {
+            if (!port) continue;
             PortLoad& load = port->loads[transfer.slice];
             load.carriesRelay = load.carriesRelay || transfer.relayed;
             if (transfer.relayed) continue;
@@ -181,6 +191,9 @@ class TrafficAnalysis {
 
     bool isExplained(const TransferSlice& transfer) {
         const std::int64_t slice = transfer.slice;
+        if (uplinkOf(transfer) &&
+            (uplinkOf(transfer)->isFull(slice) || uplinkOf(transfer, true)->isCongested(slice)))
+            return true;
         return portOf(transfer.from, 0).isFull(slice) || portOf(transfer.to, 1).isFull(slice) ||
                portOf(transfer.from, 1).isCongested(slice) || portOf(transfer.to, 0).isCongested(slice) ||
                (probe_.medium && totalRates_.at(slice) >= kBusyLink * *probe_.medium / 2);
@@ -254,8 +267,8 @@ class TrafficAnalysis {
             const TrafficPort& other = portOf(side == 0 ? ends.second : ends.first, 1 - side);
             for (const TransferSlice* transfer : flow) {
                 const std::int64_t slice = transfer->slice;
-                if (slice >= since && own.isFull(slice) && !own.loads.at(slice).carriesRelay &&
-                    !other.isFull(slice))
+                if (slice >= since && !uplinkOf(*transfer) && own.isFull(slice) &&
+                    !own.loads.at(slice).carriesRelay && !other.isFull(slice))
                     rate.add(own.loads.at(slice).backlogRate(), secondsOfUs(transfer->counts.backlogUs));
             }
         }
@@ -272,7 +285,7 @@ class TrafficAnalysis {
         for (const std::size_t side : {0U, 1U}) {
             const TrafficPort& port = portOf(machine, side);
             const double shown = port.shownRate(since);
-            if (port.loss > 0 || 2 * shown < typical_) continue;
+            if (port.loss > 0 || 2 * shown < typical_ || shown < 2 * probe_.uplink.value_or(0)) continue;
             if (probed.up == 0)
                 link.up = link.down = std::max(link.up, shown);
             else if (shown > kClearlyFaster * port.capacity)
@@ -294,6 +307,11 @@ class TrafficAnalysis {
         return ports_.size() > 2 && machines.size() == 2 && *machines.rbegin() + 1 == std::ssize(ports_);
     }
 
+    /// The receiver, unless that is the host.
+    int workerAmong(const SlowFlow& flow) const {
+        return flow.machines[flow.machines[1] + 1 == std::ssize(ports_) ? 0 : 1];
+    }
+
     /// Blames the machines that can explain the most flows, and removes these flows.
     void blameLikeliest(std::vector<SlowFlow>& slow) {
         std::map<int, int> counts;
@@ -312,13 +330,9 @@ class TrafficAnalysis {
             if (std::ranges::count_if(flow.machines, isCandidate) == 1)
                 indispensable.insert(*std::ranges::find_if(flow.machines, isCandidate));
         }
-        if (const auto [from, to] = slow.front().machines;
-            indispensable.empty() && (most == 1 || isLoneWorker(likeliest))) {
-            const int host = static_cast<int>(ports_.size()) - 1;
-            const int chosen = most > 1 ? *likeliest.begin() : to;
-            findingOf(chosen).orOther = most > 1 ? host : from;
-            indispensable = {chosen};
-        }
+        // One of a pair stands for both in the simulation.
+        if (indispensable.empty() && (most == 1 || isLoneWorker(likeliest)))
+            indispensable = {most > 1 ? *likeliest.begin() : workerAmong(slow.front())};
         const std::set<int>& blamed = indispensable.empty() ? likeliest : indispensable;
         for (const int machine : blamed) lowerLink(machine, slow);
         std::erase_if(slow, [&](const SlowFlow& flow) {
@@ -328,22 +342,31 @@ class TrafficAnalysis {
 
     void lowerLink(int machine, const std::vector<SlowFlow>& slow) {
         LinkFinding& finding = findingOf(machine);
+        std::set<int> peers;
+        bool mayBePeer = false;
         for (const std::size_t side : {0U, 1U}) {
             double rate = 0;
             for (const SlowFlow& flow : slow) {
                 if (flow.machines[side] != machine || !flow.suspects[side]) continue;
                 rate = std::max(rate, flow.rates[side]);
+                peers.insert(flow.machines[1 - side]);
+                mayBePeer = mayBePeer || flow.suspects[1 - side];
                 finding.slowSince = std::min(finding.slowSince.value_or(flow.since), flow.since);
             }
             rateOf(machine, side) =
                 rate > 0 ? rate : std::max(rateOf(machine, side), portOf(machine, side).capacity);
         }
         finding.link.atLeast = false;
+        // Packet loss has been seen with several peers.
+        if (peers.size() != 1 || finding.loss > 0) return;
+        finding.onlyPeer = *peers.begin();
+        finding.peerWasFaster = !mayBePeer;
     }
 
     const NetworkEstimate& probe_;
     const double typical_;
     std::vector<std::array<TrafficPort, 2>> ports_;  ///< by machine: up, down
+    std::array<TrafficPort, 2> uplink_;
     std::vector<LinkFinding> findings_;
     std::map<std::pair<int, int>, Flow> flows_;  ///< the slices with a backlog
     std::map<std::pair<int, int>, TransferCounts> losses_;

@@ -14,14 +14,16 @@ struct LinkFinding {
     std::optional<std::int64_t> slowSince =
         {};           ///< the slice from which it has been slower than in the probe
     double loss = 0;  ///< the fraction of its packets, if that is notable
-    /// Only transfers with this other machine are affected, so the cause may as well be that one's link.
-    std::optional<int> orOther = {};
+    /// Set if the transfers with only this machine have become slower. The cause may lie anywhere between
+    /// them.
+    std::optional<int> onlyPeer = {};
+    bool peerWasFaster = false;  ///< with other machines, so its own link is not the cause
 };
 
 /// Corrects the probe's estimate with the run's transfers, which are sorted by slice. The host is the last
 /// machine.
 ///
-/// A backlogged transfer is explained if the link at one of its ends is full. If it has been unexplained
+/// A backlogged transfer is explained if a link on its way is full. If it has been unexplained
 /// since some slice up to `latestChange`, one of these links has become slower. A link that has recently
 /// carried much more is ruled out, and of the rest, the fewest machines are blamed that explain all such
 /// transfers.

@@ -16,6 +16,7 @@ struct TransferCounts {
     std::int64_t backlogBytes = 0, backlogUs = 0;
     /// `lost` leaves out what an overflowing queue has dropped, which is how TCP finds any link's limit.
     std::int64_t segments = 0, lost = 0;
+    std::int64_t minRoundTripUs = 0;  ///< of the connection so far; 0 if it is unknown
 
     TransferCounts& operator+=(const TransferCounts& more) {
         bytes += more.bytes;
@@ -24,6 +25,7 @@ struct TransferCounts {
         backlogUs += more.backlogUs;
         segments += more.segments;
         lost += more.lost;
+        if (more.minRoundTripUs > 0) minRoundTripUs = more.minRoundTripUs;
         return *this;
     }
     bool operator==(const TransferCounts&) const = default;
@@ -34,6 +36,7 @@ struct TransferSlice {
     std::int32_t from = 0, to = 0;
     bool relayed = false;
     TransferCounts counts;
+    bool received = false;  ///< `from` has measured the bytes that arrived from `to`
     bool operator==(const TransferSlice&) const = default;
 };
 

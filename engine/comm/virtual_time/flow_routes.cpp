@@ -24,7 +24,7 @@ class FairRoutes final : public FlowRoutes {
           jitter_(cluster.link.jitterUs * 1e-6),
           random_(seedFor(seed, "network")) {
         addLinks(NetworkLink::Kind::Machine, ranks + 1);
-        addLinks(NetworkLink::Kind::Uplink, cluster_.rackSize() > 0 ? ranks / cluster_.rackSize() + 1 : 0);
+        addLinks(NetworkLink::Kind::Uplink, cluster_.racksOf(ranks));
         addLinks(NetworkLink::Kind::Medium, 1);
     }
 

@@ -8,7 +8,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/data/client_split.h"
-#include "engine/results/fault_costs.h"
+#include "engine/results/diagnosis.h"
 #include "engine/training/branch/branch.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"

@@ -1,81 +1,48 @@
 #include "engine/training/coordinator/class_findings.h"
 
 #include <algorithm>
-#include <span>
 
-#include "engine/base/quantity.h"
+#include "engine/results/simulated_class.h"
 
 namespace rondo {
 
-void StepLog::add(const Mark& mark) {
-    constexpr std::size_t kMaxMarks = 100'000;
-    constexpr std::chrono::milliseconds kMinGap{100};
-    if (!marks_.empty() && marks_.back().stepsDone == mark.stepsDone) return;
-    while (!marks_.empty() && marks_.back().stepsDone >= mark.stepsDone)
-        marks_.pop_back();  // after a rollback
-    if (marks_.size() >= 3 && marks_.back().at - marks_[marks_.size() - 2].at < kMinGap) marks_.pop_back();
-    if (marks_.size() == kMaxMarks) {
-        for (std::size_t i = 0; i < kMaxMarks / 2; ++i) marks_[i] = marks_[2 * i];
-        marks_.resize(kMaxMarks / 2);
-    }
-    marks_.push_back(mark);
+void wordWithFindings(Delay& delay, const RunSpec& real, const ClassEvidence& evidence,
+                      std::span<const std::string> since) {
+    if (delay.parts.empty()) return;
+    RealMachines machines = realMachinesOf(evidence.measured);
+    for (const MachineFindings& found : evidence.findings)
+        machines.links.push_back(
+            {since[machines.links.size()], found.packetLoss, found.onlyPeer, found.peerIsFastHost});
+    delay.cause = describeCause(delay.parts, simulatedClass(real, evidence.measured), machines);
+    if (isLinkOfPair(delay.parts.front(), machines)) delay.rank.reset();
 }
 
-StepLog::Mark StepLog::markOf(std::int64_t stepsDone) const {
-    const auto mark = std::ranges::lower_bound(marks_, stepsDone, {}, &Mark::stepsDone);
-    return mark == marks_.end() ? marks_.back() : *mark;
-}
-
-std::int64_t StepLog::stepAt(Nanoseconds at) const {
-    const auto next = std::ranges::upper_bound(marks_, at, {}, &Mark::at);
-    return next == marks_.begin() ? 1 : std::prev(next)->stepsDone + 1;
-}
-
-void addLinkFindings(Delay& delay, const ClassEvidence& evidence, const std::vector<std::string>& since) {
-    if (delay.kind == BottleneckKind::None) return;
-    constexpr std::size_t kMaxClauses = 2;
-    const std::string cause = delay.cause;
-    std::vector<std::string> names = evidence.measured.names();
-    names.emplace_back("the host");
-    std::size_t clauses = 0;
-    for (std::size_t machine = 0; machine < names.size() && clauses < kMaxClauses; ++machine) {
-        const MachineFindings& found = evidence.findings[machine];
-        const std::string owner = names[machine] + "'s ";
-        const bool isFirst = cause.starts_with(machine + 1 == names.size() ? "The host's " : owner);
-        const bool isNamed = isFirst || cause.find(' ' + owner) != std::string::npos;
-        std::string clause;
-        if (found.packetLoss > 0)
-            clause = " has " + formatPercent(found.packetLoss) + " packet loss";
-        else if (isNamed && !since[machine].empty())
-            clause = " has been this slow since " + since[machine];
-        if (!clause.empty()) {
-            const bool isOnlyCause =
-                isFirst && !cause.ends_with("together") && delay.kind != BottleneckKind::Worker;
-            delay.cause.append("; ")
-                .append(isOnlyCause && clauses == 0 ? "it" : owner + "link")
-                .append(clause);
-            ++clauses;
-        }
-        if (isNamed && !found.orOther.empty())
-            delay.cause += "; the limit may also be " + found.orOther + "'s link";
-    }
+void addCaveat(Bottleneck& found, const Prediction& prediction, const ClassEvidence& evidence) {
+    const auto mayBeForeignTraffic = [&](const CausePart& part) {
+        using enum CausePart::What;
+        if (part.what != SlowLink && part.what != ServerLink && part.what != SaturatedServerLink)
+            return part.what == Uplink;
+        const MachineFindings& machine = evidence.findings.at(static_cast<std::size_t>(*part.rank));
+        return machine.slowSince && machine.packetLoss == 0;
+    };
+    if (found.isSimulated && std::ranges::any_of(prediction.delay.value().parts, mayBeForeignTraffic))
+        found.addRemark("Other people's traffic on the same link would look the same.");
 }
 
 void explainLackingTime(Delay& delay, const ClassEvidence& evidence, double simulatedStep,
                         double measuredStep) {
     constexpr double kLongWait = 0.3, kOutlier = 2.5, kNotableFraction = 0.25;
     const double lacking = measuredStep - simulatedStep;
-    const std::vector<std::string> names = evidence.measured.names();
-    if (lacking < kNotableFraction * measuredStep || names.size() < 2) return;
-    const auto workers = std::span(evidence.findings).first(names.size());
-    const auto blame = [&](auto machine, BottleneckKind kind, double maxSeconds,
-                           const std::string& predicate) {
+    const std::size_t machines = evidence.measured.machines.size();
+    if (lacking < kNotableFraction * measuredStep || machines < 2) return;
+    const auto workers = std::span(evidence.findings).first(machines);
+    const auto blame = [&](auto machine, CausePart::What what, double fraction) {
         const auto rank = static_cast<std::int32_t>(machine - workers.begin());
-        const double seconds = std::min(maxSeconds, lacking + (delay.rank == rank ? delay.stepSeconds : 0));
+        const double seconds =
+            std::min(fraction * measuredStep, lacking + (delay.rank == rank ? delay.stepSeconds : 0));
         // What all machines share is no excuse for one that holds up the others.
         const bool isShared = !delay.rank || delay.kind == BottleneckKind::Server;
-        if (isShared || seconds > delay.stepSeconds)
-            delay = {kind, rank, seconds, names[static_cast<std::size_t>(rank)] + predicate};
+        if (isShared || seconds > delay.stepSeconds) delay = Delay::of({{what, rank, fraction}}, seconds);
     };
 
     const auto starved = std::ranges::max_element(workers, {}, &MachineFindings::coreWait);
@@ -84,11 +51,9 @@ void explainLackingTime(Delay& delay, const ClassEvidence& evidence, double simu
     };
     if (starved->coreWait >= kLongWait &&
         2 * std::ranges::count_if(workers, waitsFarLess) >= std::ssize(workers))
-        return blame(starved, BottleneckKind::Worker, starved->coreWait * measuredStep,
-                     " is a straggler that waits for a CPU core for " + formatPercent(starved->coreWait) +
-                         " of the time");
+        return blame(starved, CausePart::What::CoreWait, starved->coreWait);
     const auto lossy = std::ranges::max_element(workers, {}, &MachineFindings::packetLoss);
-    if (lossy->packetLoss > 0) blame(lossy, BottleneckKind::Link, measuredStep, "'s link is the bottleneck");
+    if (lossy->packetLoss > 0) blame(lossy, CausePart::What::LossyLink, 1);
 }
 
 }  // namespace rondo

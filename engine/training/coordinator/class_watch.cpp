@@ -1,11 +1,11 @@
 #include "engine/training/coordinator/class_watch.h"
 
 #include "engine/algorithms/federated/federated.h"
-#include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/probe/transfer_slice.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/results/step_preview.h"
+#include "engine/results/time_shares.h"
 #include "engine/results/verdict_remedies.h"
 
 namespace rondo {
@@ -37,9 +37,6 @@ void limitByShaping(MeasuredMachine& machine, const LinkTerms& shaped) {
     machine.atLeast = false;
 }
 
-/// A world with fewer steps says little about its machines.
-constexpr std::int64_t kMinStableSteps = 3;
-
 bool linksDiffer(const MeasuredClass& one, const MeasuredClass& other) {
     const auto differ = [](const MeasuredMachine& a, const MeasuredMachine& b) {
         const double before = a.mbitPerS().value_or(0), now = b.mbitPerS().value_or(0);
@@ -54,37 +51,27 @@ bool linksDiffer(const MeasuredClass& one, const MeasuredClass& other) {
 ClassWatch::ClassWatch(RunContext& run, Prediction prediction, std::span<const std::int64_t> amounts)
     : run_(run), prediction_(std::move(prediction)), amounts_(amounts) {}
 
-double ClassWatch::Snapshot::stableStepSeconds() const {
-    return stableSteps() > 0 ? (end.runSeconds - stableFrom.runSeconds) / static_cast<double>(stableSteps())
-                             : 0;
-}
-
-ClassWatch::Snapshot ClassWatch::snapshot() const {
-    // An asynchronous run counts the steps of its fastest worker, so they do not divide it into parts.
+ClassWatch::Snapshot ClassWatch::snapshot(const StepPeriod& period) const {
     const AlgorithmTraits traits = traitsOf(world_.spec());
-    const bool hasCommonSteps = traits.lockStep() || traits.hasClients();
-    const Nanoseconds latestChange = hasCommonSteps
-                                         ? steps_.markOf(std::max(firstStep_ + 1, stepsDone_ - 2)).at
-                                         : run_.pool.now() - std::chrono::seconds(2);
+    const bool isFirst = period.begin.stepsDone <= firstPeriodFrom_.value_or(period.begin.stepsDone);
+    EvidenceWindow window{isFirst ? steps_.timeOf(firstStep_) : period.begin.at, run_.pool.now()};
+    if (period.steadyUntil > period.begin.at)
+        window.end = *period.steadyUntil;
+    else if (period.steadyUntil)
+        window.end = period.end.at;
+    // An asynchronous run counts the steps of its fastest worker.
+    window.latestChange = traits.lockStep() || traits.hasClients()
+                              ? steps_.timeOf(std::max(period.begin.stepsDone + 1, period.end.stepsDone - 2))
+                              : window.end - std::chrono::seconds(2);
     Snapshot now{.run = world_,
-                 .evidence = run_.pool.describe(workers_, latestChange),
-                 .steps = stepsDone_ - firstStep_};
-    // The first step includes connecting and LibTorch's warm-up.
-    std::int64_t stableFrom = firstStep_ + 1;
+                 .period = period,
+                 .evidence = run_.pool.describe(workers_, window),
+                 .isWholeWorld = isFirst && !period.steadyUntil};
     for (const MachineFindings& found : now.evidence.findings) {
         const std::int64_t step = found.slowSince ? steps_.stepAt(*found.slowSince + kTransferSlice) : 0;
-        const bool hasChanged = step > firstStep_ + 1;
+        const bool isStillSlow = step > firstStep_ + 1 && !period.steadyUntil;
         const char* noun = traits.hasClients() ? "round " : "step ";
-        now.slowSince.push_back(hasChanged ? noun + std::to_string(step) : "");
-        now.linkHasChanged = now.linkHasChanged || hasChanged;
-        stableFrom = std::max(stableFrom, step);
-    }
-    now.stableFrom = steps_.markOf(stableFrom);
-    now.end = steps_.markOf(stepsDone_);
-    if (!hasCommonSteps) {
-        now.stableFrom = steps_.markOf(firstStep_);
-        now.end = {stepsDone_, secondsOf(run_.clock.now())};
-        now.linkHasChanged = false;
+        now.slowSince.push_back(isStillSlow ? noun + std::to_string(step) : "");
     }
     now.batchSizes = run_.monitor.batchSizes();
     if (!world_.spec().cluster.shaped) return now;
@@ -106,12 +93,14 @@ void ClassWatch::beginWorld(const WorldStart& start) {
         names_.resize(std::max(names_.size(), number + 1));
         names_[number] = run_.pool.nameOf(workers_[rank]);
     }
-    stepsDone_ = firstStep_ = start.first.value;
-    steps_.add({firstStep_, secondsOf(run_.clock.now()), run_.pool.now()});
+    periodFrom_ = firstStep_ = start.first.value;
+    firstPeriodFrom_.reset();
+    const StepMark now{firstStep_, secondsOf(run_.clock.now()), run_.pool.now()};
+    steps_.add(firstStep_, now.at);
     dueStep_ = firstStep_ + 2;
     due_ = steadyNow() + std::chrono::seconds(1);
     isWholeRun_ = start.generation == 0 && firstStep_ == 0 && start.spec.workers == run_.spec.workers;
-    publish({snapshot().evidence.measured, prediction_});
+    publish({snapshot({now, now}).evidence.measured, prediction_});
 }
 
 ClassWatch::Update ClassWatch::simulate(const Snapshot& snapshot) const {
@@ -121,12 +110,19 @@ ClassWatch::Update ClassWatch::simulate(const Snapshot& snapshot) const {
     MeasuredClass measured = snapshot.evidence.measured;
     const bool ofClients = traitsOf(spec).hasClients();
     const bool knowsAmounts = ofClients || amounts_.empty() || spec.workers == run_.spec.workers;
+    Prediction prediction = prediction_;
+    prediction.machines = measured.names();
     if (tallies.size() != measured.machines.size() || tallies.empty() || !knowsAmounts)
-        return {measured, prediction_};
+        return {measured, prediction};
+    // The clients of a round differ, so a machine's speed needs all rounds.
+    const std::vector<double> inPeriod =
+        snapshot.isWholeWorld || ofClients ? std::vector<double>() : snapshot.period.computing();
     const std::vector<double> work = workOfWorkers(snapshot.run, amounts_, tallies.front().steps);
     bool anySpeed = false;
     for (Rank rank{0}; rank.index() < std::min(work.size(), tallies.size()); ++rank.value) {
-        const ComputeTally& tally = tallies[rank.index()];
+        ComputeTally tally = tallies[rank.index()];
+        if (rank.index() < inPeriod.size() && inPeriod[rank.index()] > 0)
+            tally = {inPeriod[rank.index()], snapshot.period.steps()};
         double gflop = work[rank.index()] * static_cast<double>(ofClients ? tally.samples : tally.steps);
         if (std::ssize(batchSizes) == meshOf(spec).data)
             gflop *=
@@ -136,38 +132,42 @@ ClassWatch::Update ClassWatch::simulate(const Snapshot& snapshot) const {
         measured.machines[rank.index()].gflops = std::clamp(gflop / tally.seconds, 1e-3, 1e9);
         anySpeed = true;
     }
-    if (!anySpeed || !measured.hasLinks()) return {measured, prediction_};
-    Prediction prediction = predictOnClass(prediction_, snapshot.run, measured, amounts_);
+    if (!anySpeed || !measured.hasLinks()) return {measured, prediction};
+    prediction = predictOnClass(prediction_, snapshot.run, measured, amounts_);
     if (const auto step = meanStepSeconds(prediction); step && prediction.delay) {
-        explainLackingTime(*prediction.delay, snapshot.evidence, *step, snapshot.stableStepSeconds());
-        addLinkFindings(*prediction.delay, snapshot.evidence, snapshot.slowSince);
+        explainLackingTime(*prediction.delay, snapshot.evidence, *step, snapshot.period.stepSeconds());
+        wordWithFindings(*prediction.delay, spec, snapshot.evidence, snapshot.slowSince);
     }
     return {measured, prediction};
 }
 
-void ClassWatch::follow(std::int64_t stepsDone) {
+void ClassWatch::follow(std::int64_t stepsDone, const PeriodCutter& periods) {
     if (workers_.empty()) return;
-    stepsDone_ = std::max(stepsDone, firstStep_);
-    steps_.add({stepsDone_, secondsOf(run_.clock.now()), run_.pool.now()});
+    steps_.add(std::max(stepsDone, firstStep_), run_.pool.now());
+    if (!firstPeriodFrom_) firstPeriodFrom_ = periods.current().begin.stepsDone;
     if (pending_.valid()) {
         if (pending_.wait_for(std::chrono::seconds(0)) == std::future_status::ready) publish(pending_.get());
         return;
     }
     if (stepsDone < firstStep_ + 2 || steadyNow() < due_ || !run_.sink.wantsSamples()) return;
     due_ = steadyNow() + std::chrono::seconds(2);
-    Snapshot now = snapshot();
-    if (stepsDone < dueStep_ && !linksDiffer(now.evidence.measured, published_)) return;
-    if (stepsDone >= dueStep_) dueStep_ = firstStep_ + 2 * (stepsDone - firstStep_);
+    Snapshot now = snapshot(periods.current());
+    const bool isNewPeriod =
+        std::exchange(periodFrom_, now.period.begin.stepsDone) != now.period.begin.stepsDone;
+    if (stepsDone < dueStep_ && !isNewPeriod && !linksDiffer(now.evidence.measured, published_)) return;
+    if (stepsDone >= dueStep_ || isNewPeriod) dueStep_ = periodFrom_ + 2 * (stepsDone - periodFrom_);
     now.tallies = run_.pool.computeTallies(workers_);
     pending_ = std::async(std::launch::async, &ClassWatch::simulate, this, std::move(now));
 }
 
-ClassWatch::Snapshot ClassWatch::finalSnapshot(const FiguresOfRanks& figures) const {
-    Snapshot last = snapshot();
+void ClassWatch::endWorld(const FiguresOfRanks& figures, std::int64_t stepsDone, const StepPeriod& last) {
+    if (workers_.empty()) return;
+    pending_ = {};
+    last_ = snapshot(last);
     const Rank server{static_cast<std::int32_t>(workers_.size())};
-    last.tallies.resize(workers_.size(), {.steps = last.steps});
+    last_.tallies.resize(workers_.size(), {.steps = stepsDone - firstStep_});
     for (Rank rank{0}; rank < server; ++rank.value) {
-        ComputeTally& tally = last.tallies[rank.index()];
+        ComputeTally& tally = last_.tallies[rank.index()];
         const RankFigures& own = figures.at(rank.index()).value();
         for (std::size_t phase = 0; phase < kBuiltInPhases; ++phase)
             if (computesIn(static_cast<Phase>(phase))) tally.seconds += own.phaseSeconds[phase];
@@ -177,74 +177,39 @@ ClassWatch::Snapshot ClassWatch::finalSnapshot(const FiguresOfRanks& figures) co
         const auto& trained = figures.at(server.index()).value().trainedSamples;
         if (trained.contains(rank)) tally.samples = trained.at(rank);
     }
-    return last;
 }
 
-void ClassWatch::endWorld(const FiguresOfRanks& figures) {
-    if (!workers_.empty() && stepsDone_ - firstStep_ >= kMinStableSteps)
-        earlierWorld_ = finalSnapshot(figures);
-}
-
-Bottleneck ClassWatch::diagnoseStablePart(const Snapshot& snapshot, const Prediction& prediction) {
-    MeasuredInterval part{.begin = snapshot.stableFrom.runSeconds,
-                          .seconds = snapshot.end.runSeconds - snapshot.stableFrom.runSeconds,
-                          .steps = snapshot.stableSteps()};
-    for (const ComputeTally& tally : snapshot.tallies)
-        part.computing.push_back(tally.seconds * static_cast<double>(part.steps) /
-                                 static_cast<double>(snapshot.steps));
-    part.computing.resize(part.computing.size() + static_cast<std::size_t>(serversOf(snapshot.run.spec())));
-    RunSpec spec = snapshot.run.spec();
-    spec.faults.clear();
-    return diagnose(spec, prediction, part);
-}
-
-ClassWatch::Conclusion ClassWatch::finish(Report& report, const FiguresOfRanks& lastWorld) {
+ClassWatch::Conclusion ClassWatch::finish(Report& report, bool hasSeveralPeriods) {
     if (workers_.empty()) return {prediction_};
-    pending_ = {};
-    stepsDone_ = report.steps;
-    Snapshot judged = finalSnapshot(lastWorld);
-    judged.batchSizes = report.batchSizes;
-    Update update = simulate(judged);
+    last_.batchSizes = report.batchSizes;
+    const Update update = simulate(last_);
     publish(update);
     report.measuredClass = update.measured;
-    prediction_.machines = names_;
-    if (update.measured.machines.empty()) return {prediction_};
-
-    const bool judgesEarlierWorld = judged.steps < kMinStableSteps && earlierWorld_;
-    if (judgesEarlierWorld) {
-        judged = *earlierWorld_;
-        update = simulate(judged);
+    Conclusion conclusion{prediction_};
+    conclusion.prediction.machines = names_;
+    if (update.measured.machines.empty()) return conclusion;
+    if (isWholeRun_) {
+        conclusion.prediction = update.prediction;
+        report.predicted = toJson(update.prediction);
     }
-    update.prediction.machines = update.measured.names();
-    Conclusion conclusion{isWholeRun_ ? update.prediction : prediction_};
-    // Faults are recorded by the workers' numbers, and for the whole run.
     const bool onlyKills = std::ranges::all_of(
         report.faults, [](const FaultHappened& fault) { return fault.kind == FaultKind::Kill; });
-    const bool judgesPart = (!isWholeRun_ || judged.linkHasChanged) && onlyKills && judged.stableSteps() > 0;
-    if (!isWholeRun_ && !judgesPart) return conclusion;
-    if (isWholeRun_) report.predicted = toJson(update.prediction);
-    Bottleneck found =
-        judgesPart ? diagnoseStablePart(judged, update.prediction) : diagnose(report, update.prediction);
-    if (!isWholeRun_ && judged.steps < report.steps)
-        found.remark += std::string(found.remark.empty() ? "" : " ") + "This describes " +
-                        counted(judged.steps, traitsOf(world_.spec()).hasClients() ? "round" : "step") +
-                        " with " + counted(std::ssize(update.measured.machines), "machine") + '.';
-    if (judgesEarlierWorld) found.rank.reset();  // the report's machines are the later ones
-    if (judgesPart) conclusion.bottleneck = found;
-    if (judgesEarlierWorld) return conclusion;
-
-    conclusion.prediction.delay = update.prediction.delay;
     const double measuredStep =
-        judgesPart ? judged.stableStepSeconds() : report.seconds / static_cast<double>(report.steps);
+        hasSeveralPeriods ? last_.period.stepSeconds() : report.seconds / static_cast<double>(report.steps);
     if (const auto step = meanStepSeconds(update.prediction); step && measuredStep > 0 && onlyKills)
         conclusion.stepRatio = *step / measuredStep;
-    constexpr std::size_t kMaxSearchedMachines = 64;
-    if (isWholeRun_ && report.measuredClass.hasLinks() && report.faults.empty() &&
-        workers_.size() <= kMaxSearchedMachines && isPredictedCause(found, update.prediction))
-        for (const RunRemedy& remedy :
-             remediesOnClass(world_, report.measuredClass, namedCause(found, update.prediction)))
-            report.measuredClass.remedies.push_back(remedy.text());
     return conclusion;
+}
+
+void ClassWatch::addRemedies(Report& report, const Bottleneck& found, const Prediction& prediction) const {
+    constexpr std::size_t kMaxSearchedMachines = 64;
+    const bool stillLimits = found.isSimulated && found.lastStep.value_or(report.steps) == report.steps;
+    if (workers_.empty() || !isWholeRun_ || !report.measuredClass.hasLinks() || !report.faults.empty() ||
+        workers_.size() > kMaxSearchedMachines || !stillLimits)
+        return;
+    for (const RunRemedy& remedy :
+         remediesOnClass(world_, report.measuredClass, namedCause(found, prediction)))
+        report.measuredClass.remedies.push_back(remedy.text());
 }
 
 void ClassWatch::publish(const Update& update) {

@@ -14,8 +14,7 @@
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/sharded_state.h"
 #include "engine/training/checkpoint/weights_file.h"
-#include "engine/training/coordinator/class_watch.h"
-#include "engine/training/coordinator/member_periods.h"
+#include "engine/training/coordinator/run_periods.h"
 #include "engine/training/coordinator/training_frame.h"
 #include "engine/training/coordinator/world.h"
 #include "engine/training/ranks/shared_run.h"
@@ -77,7 +76,6 @@ class CoordinatedRun final : public TrainingFrame {
     void notifyOthers(const WorldStart& start) const;
     /// Ends the world, and begins the next one.
     void regroup(RunContext& worlds);
-    void endPeriod();
     /// Null if there is none. Throws BadInput if it is unusable.
     std::shared_ptr<const Checkpoint> latestCheckpoint() const;
     /// The same after a part of the model was lost, with a notice instead of an exception.
@@ -96,8 +94,7 @@ class CoordinatedRun final : public TrainingFrame {
     std::optional<WorkerRoster> roster_;
     std::optional<Checkpoint> reduced_;  ///< the resumed checkpoint without the workers that did not join
     std::optional<CoordinatorClock> clock_;
-    std::optional<ClassWatch> class_;
-    std::vector<MemberPeriod> periods_;
+    std::optional<RunPeriods> periods_;
     std::unique_ptr<World> world_;  ///< the present one
     static constexpr int kMostTimesBack = 3;
     std::int64_t wentBackTo_ = -1;  ///< steps done after the last rollback
@@ -220,18 +217,11 @@ void CoordinatedRun::probeLinks() {
 }
 
 std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, WorldStart& start) {
-    if (world_) class_->endWorld(world_->figures());
+    if (world_) periods_->endWorld(*world_);
     auto world = std::make_unique<World>(worlds, start);
-    if (world_) endPeriod();
-    periods_.push_back({start.spec, start.first.value});
     notifyOthers(start);
-    class_->beginWorld(start);
+    periods_->beginWorld(start);
     return world;
-}
-
-void CoordinatedRun::endPeriod() {
-    periods_.back().endStep = world_->totals().stepsCompleted();
-    periods_.back().figures = world_->numberedFigures();
 }
 
 void CoordinatedRun::runToEnd(std::int64_t) {
@@ -275,10 +265,10 @@ void CoordinatedRun::runToEnd(std::int64_t) {
                       split_.amounts()};
     if (resumed_) shared.finishedWorlds = resumed_->progress.worlds;
     if (resumed_) shared.latest = {resumedWeights(), totalsBefore(*resumed_), resumed_->place};
-    class_.emplace(shared, prediction_, traits_.hasClients() ? split_.amounts() : own_.amounts());
+    periods_.emplace(shared, prediction_, traits_.hasClients() ? split_.amounts() : own_.amounts());
     const ScopeExit destroyWorld([this] {  // both use `shared`
         world_.reset();
-        class_.reset();
+        periods_.reset();
     });
     const ScopeExit states = publishStates();
     std::exception_ptr failure;
@@ -300,9 +290,9 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     Report& report = result_.report;
     report.steps = world_->totals().stepsCompleted();
     measure(std::move(shared.finishedWorlds), world_->numberedFigures(), world_->totals().samplesTrained());
-    const ClassWatch::Conclusion ofClass = class_->finish(report, world_->figures());
+    periods_->endWorld(*world_);
+    const ClassWatch::Conclusion ofClass = periods_->concludeClass(report);
     prediction_ = ofClass.prediction;
-    periodBottleneck_ = ofClass.bottleneck;
     classStepRatio_ = ofClass.stepRatio;
     // The run's time includes the recovery, which must not be taken for a computer that cannot keep up.
     if (spec_.cluster.paced && (world_->generation() > 0 || world_->numberedFigures().workers != ranks_))
@@ -313,11 +303,13 @@ void CoordinatedRun::runToEnd(std::int64_t) {
         if (report.steps > 0)
             monitor_->finish(world_->first(), report.steps, weights.distance, result_.weights);
     }
-    conclude(world_->plannedSteps(), failure);
-    if (periods_.size() > 1 && spec_.runOn != RunOn::Lab && !traits_.hasClients() && !failure) {
-        endPeriod();
-        periodBottleneck_ = diagnosePeriods(periods_, {data_->train.shape, data_->train.size()}, report);
+    // conclude() rethrows a failure, and otherwise sets the status.
+    if (failure) {
+        report.status = RunState::Failed;
+        periodBottleneck_ = periods_->diagnose(report, prediction_);
     }
+    conclude(world_->plannedSteps(), failure);
+    periodBottleneck_ = periods_->diagnose(report, prediction_);
 }
 
 void CoordinatedRun::saveWithoutWorkers() {
@@ -357,7 +349,7 @@ void CoordinatedRun::carryOut(RunContext& shared) {
     shared.spares = pool_.workers();
     std::erase_if(shared.spares,
                   [&](MemberId member) { return std::ranges::count(first.workers, member) > 0; });
-    const auto meanwhile = [&] { class_->follow(world_->totals().stepsCompleted()); };
+    const auto meanwhile = [&] { periods_->follow(*world_); };
     while (world_->carryOut(meanwhile) != World::Outcome::Ended) regroup(shared);
 }
 

@@ -28,7 +28,7 @@
 #include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/quantization/float_model.h"
-#include "engine/results/fault_costs.h"
+#include "engine/results/diagnosis.h"
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
@@ -489,8 +489,7 @@ std::string RunFrame::withKilledWorkers(const std::string& why) const {
         lost += "worker " + std::to_string(fault.stamp.rank.value) + " was killed before step " +
                 std::to_string(fault.step) + ", ";
     }
-    const bool saysSo = why.find("cannot continue without") != std::string::npos;
-    if (workers == 0 || traits_.hasClients() || saysSo) return why;
+    if (workers == 0 || traits_.hasClients()) return why;
     // The number of workers never changes on threads and in virtual time.
     const bool fixedWorkers = !cutsModel(spec_) && !traits_.sharding &&
                               (spec_.runOn == RunOn::Threads || spec_.runOn == RunOn::Virtual);

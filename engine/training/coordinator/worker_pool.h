@@ -113,8 +113,15 @@ struct ComputeTally {
 struct MachineFindings {
     std::optional<Nanoseconds> slowSince;  ///< when its link became slower, by the host's clock
     double packetLoss = 0;
-    std::string orOther;  ///< the machine whose link may be the cause instead
+    std::string onlyPeer;  ///< see LinkNotes
+    bool peerIsFastHost = false;
     double coreWait = 0;  ///< the fraction of the present world's time for which it has waited for a core
+};
+/// The transfers that describe a period, by the host's clock.
+struct EvidenceWindow {
+    Nanoseconds begin{0}, end{0};
+    /// A link that has become slower only after this may have had a mere hiccup, and does not count yet.
+    Nanoseconds latestChange{0};
 };
 struct ClassEvidence {
     MeasuredClass measured;
@@ -153,11 +160,12 @@ class WorkerPool {
     virtual std::string probeLinks(std::span<const MemberId> /*workers*/, const std::stop_token& /*stop*/) {
         return {};
     }
-    /// Everything that is known about these workers, except their speeds. A link that has become slower only
-    /// after `latestChange` may have had a mere hiccup, and does not count yet.
-    virtual ClassEvidence describe(std::span<const MemberId> /*workers*/, Nanoseconds /*latestChange*/) {
+    /// Everything that is known about these workers, except their speeds.
+    virtual ClassEvidence describe(std::span<const MemberId> /*workers*/, const EvidenceWindow& /*window*/) {
         return {};
     }
+    /// The longest time for which a member has sent no heartbeat, between `since` and now.
+    virtual Nanoseconds silenceOf(MemberId /*member*/, Nanoseconds /*since*/) { return {}; }
     /// From their spans, so it is empty for a run that nobody watches.
     virtual std::vector<ComputeTally> computeTallies(std::span<const MemberId> /*workers*/) { return {}; }
     /// Changes while bytes move to or from a rank.

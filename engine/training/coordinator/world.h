@@ -154,6 +154,8 @@ class World {
     std::uint32_t generation() const { return generation_; }
     const StepTotals& totals() const { return *totals_; }
     FiguresOfRanks figures() const;
+    /// What the rank has sent last, which may be a step old.
+    const RankFigures& reportedBy(Rank rank) const { return members_.at(rank.index()).figures; }
     WorldFigures numberedFigures() const { return {static_cast<int>(spec_.workers), figures(), numbers_}; }
 
     struct Weights {

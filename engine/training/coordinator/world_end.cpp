@@ -107,8 +107,7 @@ WorldStart World::end(const Checkpoint* checkpoint) {
     const auto gone = [](const Member& m) { return !m.survived(); };
     for (const Member& member : members_)
         if (member.server && gone(member))
-            throw CommError(CommError::Kind::PeerGone,
-                            why_ + ", and the run cannot continue without a parameter server");
+            throw std::runtime_error(why_ + ", and the run cannot continue without a parameter server");
     // All members answer, but can't reach each other. The same would happen in the next world.
     const auto failed =
         std::find_if(members_.begin(), members_.end(), [](const Member& m) { return m.failed; });

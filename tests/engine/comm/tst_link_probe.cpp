@@ -6,6 +6,7 @@
 #include "engine/base/random.h"
 #include "engine/comm/probe/link_probe.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
 namespace tst_link_probe {
@@ -112,11 +113,18 @@ class TestLinkProbe : public QObject {
         QVERIFY(isNear(link.up, 5) && isNear(link.down, 40));
     }
 
+    void slowDownload_isFoundAlthoughItsPartnersAreFullToo() {
+        ClusterSpec cluster = room(Rates(4, 30), 30);
+        cluster.overrides[3].downGbitPerS = 0.0024;
+        const LinkEstimate link = probe(cluster).network.machines[3];
+        QVERIFY(isNear(link.up, 30) && isNear(link.down, 2.4));
+    }
+
     void sharedMedium_isNotBlamedOnALink() {
         ClusterSpec cluster = room(Rates(5, 300), 300);
         cluster.mediumGbitPerS = 0.04;
         const NetworkEstimate network = probe(cluster).network;
-        QVERIFY(isNear(network.medium.value_or(0), 40));
+        QVERIFY(isNear(network.medium.value_or(0), 40) && !network.uplink);
         QVERIFY(std::ranges::all_of(network.machines, &LinkEstimate::atLeast));
     }
 
@@ -145,14 +153,14 @@ class TestLinkProbe : public QObject {
     void randomRooms_getNoWrongCapacity() {
         constexpr std::array kRates{2.0, 5.0, 10.0, 20.0, 20.0, 20.0, 50.0};
         Random random(5);
-        for (int trial = 0; trial < 60; ++trial) {
+        for (int trial = 0; trial < (test::exhaustive() ? 1000 : 60); ++trial) {
             Rates rates(3 + random.below(7));
             for (double& rate : rates) rate = kRates.at(random.below(kRates.size()));
             const NetworkEstimate network =
                 probe(room({rates.begin(), rates.end() - 1}, rates.back())).network;
             QString where;
             QDebug(&where) << rates;
-            QVERIFY2(!network.medium, qPrintable(where));
+            QVERIFY2(!network.medium && !network.uplink, qPrintable(where));
             for (std::size_t rank = 0; rank < rates.size(); ++rank) {
                 const LinkEstimate& link = network.machines[rank];
                 const double slower = std::min(link.up, link.down);
@@ -160,6 +168,51 @@ class TestLinkProbe : public QObject {
                          qPrintable(where));
             }
         }
+    }
+
+    void slowUplink_isFoundWhereverItsMachinesAreInTheList() {
+        Random random(7);
+        for (int trial = 0; trial < (test::exhaustive() ? 1000 : 60); ++trial) {
+            const Rates rates(3 + random.below(9), 40);
+            ClusterSpec cluster = room(rates, trial % 2 == 0 ? 40 : 400);
+            const double uplink = 3 + static_cast<double>(random.below(8));
+            cluster.groups = {.latencyUs = 0, .gbitPerS = uplink / 1e3};
+            const auto wanted = static_cast<std::ptrdiff_t>(2 + random.below(rates.size() - 2));
+            while (std::ranges::count(cluster.overrides, true, &WorkerOverride::secondSwitch) < wanted)
+                cluster.overrides[random.below(rates.size())].secondSwitch = true;
+            QByteArray where;
+            for (const WorkerOverride& own : cluster.overrides) where += own.secondSwitch ? '2' : '1';
+
+            const NetworkEstimate network = probe(cluster).network;
+            QVERIFY2(!network.medium && isNear(network.uplink.value_or(0), uplink), where);
+            for (const WorkerOverride& own : cluster.overrides) {
+                const LinkEstimate& link = network.machines.at(static_cast<std::size_t>(own.worker));
+                QVERIFY2(link.secondSwitch == own.secondSwitch, where);
+                QVERIFY2(link.atLeast || isNear(link.up, 40), where);
+            }
+        }
+    }
+
+    void equallySlowLinks_areNoUplink() {
+        for (const Rates& rates :
+             {Rates{4, 40, 40, 4, 40, 40}, Rates{40, 4, 4, 40}, Rates{4, 40, 4, 40, 4}}) {
+            const NetworkEstimate network = probe(room(rates, 40)).network;
+            QVERIFY(!network.uplink);
+            for (std::size_t rank = 0; rank < rates.size(); ++rank)
+                QVERIFY(rates[rank] > 4 || isNear(network.machines[rank].up, 4));
+        }
+    }
+
+    void roundTripOfAWorker_isThatToMostOfItsPeers() {
+        ProbeRound round;
+        for (int from = 0; from < 4; ++from)
+            for (int to = from + 1; to < 4; ++to)
+                round.flows.push_back(
+                    {.from = from, .to = to, .bytesPerSecond = 1e6, .roundTrip = to >= 2 ? 0.05 : 0.001});
+        const auto machines = estimateLinks(4, {&round, 1}).machines;
+        QCOMPARE(machines[0].peerRoundTrip, 0.001);
+        QCOMPARE(machines[2].peerRoundTrip, 0.05);
+        QCOMPARE(machines[3].peerRoundTrip, 0.0);  // the host
     }
 
     void invalidMessage_endsTheProbe() {

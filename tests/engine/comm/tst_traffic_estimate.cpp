@@ -37,21 +37,25 @@ class Traffic {
         QStringList all;
         const std::vector<LinkFinding> found = findings(latestChange);
         for (std::size_t machine = 0; machine < found.size(); ++machine) {
-            const auto& [link, since, loss, orOther] = found[machine];
+            const auto& [link, since, loss, onlyPeer, peerWasFaster] = found[machine];
             if (since)
                 all << QString("%1: %2/%3 from %4")
                                .arg(machine)
                                .arg(link.up / 1e6)
                                .arg(link.down / 1e6)
                                .arg(*since) +
-                           (orOther ? QString(" or %1").arg(*orOther) : "");
+                           (onlyPeer ? QString(peerWasFaster ? " only with %1" : " or %1").arg(*onlyPeer)
+                                     : "");
         }
         return all.join(", ");
     }
     std::vector<LinkFinding> findings(std::int64_t latestChange = 1000) const {
-        return estimateFromTraffic({std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}},
-                                   slices_, latestChange);
+        NetworkEstimate probe{std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}, {}, uplink};
+        probe.machines[2].secondSwitch = probe.machines[3].secondSwitch = uplink.has_value();
+        return estimateFromTraffic(probe, slices_, latestChange);
     }
+
+    std::optional<double> uplink;  ///< to the workers 2 and 3
 
   private:
     std::int64_t now_ = 0;
@@ -93,12 +97,19 @@ class TestTrafficEstimate final : public QObject {
         QCOMPARE(Traffic().then(20, pushes(kRate)).then(30, {{3, kHost, 1e6}, {kHost, 3, 1e6}}).changes(),
                  "3: 1/1 from 20 or 5");
     }
+    void transfersAcrossAFullUplink_blameNoMachine() {
+        Traffic traffic;
+        traffic.then(30, ring({1, 3}));
+        QCOMPARE(traffic.changes(), "2: 10/1 from 0 or 1, 4: 10/1 from 0 or 3");
+        traffic.uplink = kRate / 10;
+        QCOMPARE(traffic.changes(), "");
+    }
     void underAServer_theHostIsToldFromAWorker() {
         QCOMPARE(Traffic().then(20, pushes(kRate)).then(30, pushes(2e6)).changes(), "5: 10/2 from 20");
         Traffic traffic;
         for (int step = 0; step < 6; ++step)
             traffic.then(1, {{0, kHost, 9e6}, {3, kHost, 1e6}}).then(8, {{3, kHost, 1e6}});
-        QCOMPARE(traffic.changes(), "3: 1/10 from 1");
+        QCOMPARE(traffic.changes(), "3: 1/10 from 1 only with 5");
     }
     void hiccupsAndRecoveredLinks_areNotBlamed() {
         QCOMPARE(Traffic().then(20, ring()).then(3, ring({1, 2})).changes(), "");

@@ -144,8 +144,13 @@ inline Report fullReport() {
     measuredClass = {{{"desk-1", 20, 50, false, 0.5, 12, true}, {"desk-2", 90, 90, true, 1.5, 8}},
                      {"", 200, 200, true},
                      400,
+                     40,
                      {1, 2, 3, 4, 5, 6},
                      {"Use a ring."}};
+    bottleneck.firstStep = 2;
+    bottleneck.lastStep = 3;
+    measuredClass.machines.front().secondSwitch = true;
+    for (MeasuredMachine& machine : measuredClass.machines) machine.peerRoundTripMs = 0.25;
     deadlocked = true;
     predicted = toJson(fullPrediction());
     eventsDropped = 3;

@@ -248,8 +248,11 @@ void DemoEditor::presentChoices() {
 /// What is merely missing is pointed out only when the user wants to finish.
 void DemoEditor::presentProblem() {
     QString text;
+    const ExampleQuestion& question = document_.example().question;
     for (const Problem& problem : document_.example().problems) {
-        const bool isMissing = problem.what.starts_with("a demo needs");
+        const bool isMissing =
+            (problem.where == "demo.question" && QString::fromStdString(question.text).trimmed().isEmpty()) ||
+            (problem.where == "demo.controls" && question.controls.empty());
         if (!text.isEmpty() || problem.where.starts_with("demo.controls.")) continue;
         if (isMissing || problem.where == "demo.measure")
             text = !triedToFinish_ ? QString()

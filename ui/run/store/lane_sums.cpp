@@ -4,6 +4,8 @@
 #include <cmath>
 #include <limits>
 
+#include "engine/results/time_shares.h"
+
 namespace rondo::ui {
 
 namespace {

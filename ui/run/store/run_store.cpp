@@ -220,7 +220,7 @@ void RunStore::take(const WorldChanged& event, Changes&) {
             entry.stamp.at.count() == 0 && place.value != kNone && run_.places.isAnnounced())
             entry.rank = place;
     listOf<ModelAnswered>().clear();  // some may be of workers that have left
-    // Ranks are numbered anew, so their faults end here; one that goes on is published again.
+    // Ranks are renumbered, so their faults end here; one that goes on is published again.
     for (FaultHappened& fault : listOf<FaultHappened>())
         if (!clientsOf(spec()))
             fault.seconds =
@@ -235,15 +235,17 @@ void RunStore::take(const RouteChosen& event, Changes&) {
 }
 
 void RunStore::take(const ClassMeasured& event, Changes&) {
-    MeasuredClass measured = readClassEvent(event, run_.prediction);
+    Prediction prediction = run_.prediction;
+    MeasuredClass measured = readClassEvent(event, prediction);
+    const bool ofClass = !measured.machines.empty();
     const std::vector<MeasuredMachine> byRank = std::move(measured.machines);
     for (Rank rank{0}; rank.index() < byRank.size() && !cutsModel(spec()); ++rank.value)
         run_.places.identify(rank, byRank[rank.index()].name);
     // The machines are listed by their workers' numbers, and those that have left keep their entries.
     const RankPlaces& places = run_.places;
     measured.machines = places.isRegroupedAt(duration()) ? capacities().measured().machines : byRank;
-    std::vector<std::string>& names = run_.prediction.machines;
-    names.clear();
+    std::vector<std::string>& names = prediction.machines;
+    names = ofClass ? std::vector<std::string>() : run_.prediction.machines;
     for (Rank rank{0}; rank.index() < byRank.size() && rank.value < places.workersAt(duration());
          ++rank.value) {
         const Rank place = places.placeOf(rank, duration());
@@ -253,12 +255,30 @@ void RunStore::take(const ClassMeasured& event, Changes&) {
         names.resize(std::max(names.size(), place.index() + 1));
         names[place.index()] = byRank[rank.index()].name;
     }
-    if (std::optional<Delay>& delay = run_.prediction.delay) {
+    if (std::optional<Delay>& delay = prediction.delay) {
         if (delay->rank) delay->rank = places.placeOf(Rank{*delay->rank}, duration()).value;
         if (delay->minor && delay->minor->rank)
             delay->minor->rank = places.placeOf(Rank{*delay->minor->rank}, duration()).value;
     }
-    run_.capacities = LinkCapacities(spec(), std::move(measured));
+    if (ofClass) {
+        run_.prediction = prediction;
+        run_.capacities = LinkCapacities(spec(), std::move(measured));
+    }
+    prediction.memory.reset();
+    if (run_.renewed.size() == most_.notices) run_.renewed.erase(run_.renewed.begin());
+    run_.renewed.push_back({worlds().size(), secondsAt(event.stamp), std::move(prediction)});
+}
+
+const Prediction* RunStore::renewedPredictionAt(double seconds) const {
+    const auto begun = std::ranges::count_if(
+        worlds(), [&](const WorldChanged& world) { return secondsAt(world.stamp) <= seconds; });
+    const Prediction* found = nullptr;
+    for (const auto& [world, at, prediction] : run_.renewed) {
+        if (std::cmp_not_equal(world, std::max<std::ptrdiff_t>(1, begun)) || !prediction.delay) continue;
+        found = &prediction;
+        if (at >= seconds) break;
+    }
+    return found;
 }
 
 bool RunStore::isRelayed(LinkId link) const {

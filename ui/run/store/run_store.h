@@ -96,6 +96,8 @@ class RunStore final : public QObject {
     const RunSpec& spec() const { return run_.resolved.spec(); }
     const ResolvedRun& resolved() const { return run_.resolved; }
     const Prediction& prediction() const { return run_.prediction; }
+    /// Of the workers and speeds at that time, if the run has simulated them again; otherwise null.
+    const Prediction* renewedPredictionAt(double seconds) const;
     RunState state() const { return run_.state; }
     bool interrupted() const { return run_.interrupted; }
     /// The run ended or was interrupted: nothing on the screen moves any more.
@@ -208,6 +210,12 @@ class RunStore final : public QObject {
         bool splitBackward = false, transferIncludesWaiting = false;
 
         std::map<LinkId, LinkCounter> links;
+        struct RenewedPrediction {
+            std::size_t worlds = 0;  ///< that had begun
+            double seconds = 0;
+            Prediction prediction;
+        };
+        std::vector<RenewedPrediction> renewed;
         std::set<LinkId> relayed;  ///< of the present world, from the lower rank to the higher
         LinkCapacities capacities;
         LinkHistory linkHistory;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/results/fault_costs.h"
+#include "engine/results/diagnosis.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/lane_sums.h"
 #include "ui/run/store/local_steps.h"
@@ -64,8 +64,10 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
     if (const auto* waited = latestEventUpTo<CoreWaited>(store, end)) measured.coreWait = waited->fraction;
     const bool complete = store.eventsDropped() == 0;  // missing spans would count as waiting
     if (complete) verdict.shares = timeSharesOf(store.spec(), measured, present);
+    const Prediction* renewed = store.renewedPredictionAt(moment);
+    measured.isPredictedAgain = renewed || store.spec().runOn == RunOn::Lab;
     verdict.bottleneck =
-        diagnose(store.resolved(), store.prediction(), measured,
+        diagnose(store.resolved(), renewed ? *renewed : store.prediction(), measured,
                  complete ? std::span(present) : std::span<const TimeSplit>(), verdict.shares);
 }
 
@@ -76,8 +78,17 @@ void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& re
     if (report.steps <= 0 || !(report.seconds > 0)) return;
     verdict.stepSeconds = report.seconds / static_cast<double>(report.steps);
     if (const TimeShares shares = timeSharesOf(report); shares.compute) verdict.shares = shares;
-    if (report.compression) verdict.compressionRatio = report.compression->ratio();
-    if (report.epsilon) verdict.epsilon = report.epsilon;
+}
+
+/// The steps that a bottleneck names, if they are several and the store still has them.
+std::optional<RunInterval> periodOf(const Bottleneck& bottleneck, std::span<const StepPoint> steps) {
+    if (!bottleneck.firstStep || bottleneck.lastStep <= bottleneck.firstStep) return std::nullopt;
+    const auto last = std::ranges::find(steps, *bottleneck.lastStep - 1, &StepPoint::step);
+    // The first of them may include a recovery.
+    const std::int64_t count = *bottleneck.lastStep - *bottleneck.firstStep;
+    if (last == steps.end() || last - steps.begin() < count) return std::nullopt;
+    const StepPoint& first = *(last - count + 1);
+    return RunInterval{first.begin, last->seconds, last->step - first.step + 1};
 }
 
 /// The verdict on a script or trace rests on more than its spans, so it is always that of the whole run.
@@ -166,8 +177,15 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
     if (verdict.ofWholeRun && !reported && !steps.empty())
         verdict.interval = {steps.front().begin, steps.back().seconds,
                             steps.back().step - steps.front().step + 1};
+    if (const auto period = reported ? periodOf(report->bottleneck, steps) : std::nullopt) {
+        verdict.interval = *period;
+        verdict.period = {*report->bottleneck.firstStep, *report->bottleneck.lastStep};
+    }
     measureFromSpans(verdict, store);
-    if (reported) takeFromReport(verdict, store, *report);
+    if (reported && !verdict.period) takeFromReport(verdict, store, *report);
+    if (reported && report->compression && report->steps > 0)
+        verdict.compressionRatio = report->compression->ratio();
+    if (reported && report->epsilon && report->steps > 0) verdict.epsilon = report->epsilon;
     const bool isDiagnosed = report && !report->bottleneck.cause.empty();
     if (isDiagnosed &&
         (verdict.bottleneck.cause.empty() || (verdict.ofWholeRun && store.state() != RunState::Failed))) {
@@ -177,7 +195,7 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
                        ? store.workers()
                        : store.places().placeOfNumber(*rank).value;
     }
-    if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
+    if (verdict.ofWholeRun && !verdict.period) verdict.interval.begin = forkSeconds(store);
     return verdict;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "engine/results/time_shares.h"
@@ -29,7 +30,9 @@ const Report* reportOfOwnSteps(const RunStore& store);
 /// What the banner, the metrics and the timeline say about a run.
 struct RunVerdict : SpeedVerdict {
     RunInterval interval;
-    bool ofWholeRun = false;            ///< for a branch, of all its own steps
+    bool ofWholeRun = false;  ///< for a branch, of all its own steps
+    /// From 1. Set if the run is over, but its verdict and these figures describe only some of its steps.
+    std::optional<std::pair<std::int64_t, std::int64_t>> period;
     bool stale = false;                 ///< a run on real machines has stood still since `interval`
     std::optional<int> step;            ///< at the cursor
     std::optional<double> stepSeconds;  ///< the mean, without evaluations

@@ -5,6 +5,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/spec/link_sharing.h"
 #include "ui/kit/rank_words.h"
 #include "ui/tr.h"
 
@@ -128,8 +129,7 @@ QString Part::whyFixed(const RunSpec& spec) const {
         return tr("Each client has the speed and link of its device type.");
     if (hasOwner() && worker >= spec.workers)
         return tr("The current settings have no worker %1.").arg(worker);
-    if (kind == Kind::Uplink && spec.cluster.groups.size == 0)
-        return tr("The current settings have no racks.");
+    if (kind == Kind::Uplink && !hasUplinks(spec.cluster)) return tr("The current settings have no racks.");
     return {};
 }
 

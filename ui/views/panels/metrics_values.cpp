@@ -1,6 +1,7 @@
 #include "ui/views/panels/metrics_values.h"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <span>
 
@@ -26,30 +27,45 @@ struct MetricNumbers {
     std::optional<int> step;       ///< at the cursor
     bool ofWholeRun = false;       ///< else of the latest steps
     bool ofFastestWorker = false;  ///< `stepSeconds`; theory has that of the slowest
+    std::optional<std::pair<std::int64_t, std::int64_t>> period = {};  ///< see RunVerdict
 };
 
-/// The mean over all steps so far, because a step may be counted before all of its bytes are.
-std::optional<double> bytesPerStep(const RunStore& store) {
-    if (const Report* report = reportOfOwnSteps(store); report && report->steps > 0)
+/// The mean over all steps of the same workers so far, because a step may be counted before all of its bytes
+/// are.
+std::optional<double> bytesPerStep(const RunStore& store, const RunVerdict& verdict) {
+    const bool ofOneWorld = store.worlds().size() > 1 && (!verdict.ofWholeRun || verdict.period);
+    if (const Report* report = reportOfOwnSteps(store); report && report->steps > 0 && !ofOneWorld)
         return infoOf(Metric::StepTraffic).measured(*report);
-    const std::span<const StepPoint> all = ownSteps(store);
+    std::span<const StepPoint> all = ownSteps(store);
+    for (const WorldChanged& world : store.worlds()) {
+        if (!ofOneWorld || world.generation == 0) continue;
+        const double began = secondsOf(world.stamp.at);
+        const auto earlier = static_cast<std::size_t>(
+            std::ranges::upper_bound(all, began, {}, &StepPoint::seconds) - all.begin());
+        all = began < verdict.interval.end ? all.subspan(earlier) : all.first(earlier);
+    }
     if (all.empty()) return std::nullopt;
-    const StepPoint& last = latestPeriods(all, traitsOf(store.spec()).stepsPerRound, 1).back();
-    const StepPoint before = all.size() < store.steps().size() ? *(all.data() - 1) : StepPoint{.step = -1};
+    const std::int64_t period = traitsOf(store.spec()).stepsPerRound;
+    const StepPoint& last = latestPeriods(all, period, 1).back();
+    StepPoint before = all.data() > store.steps().data() ? *(all.data() - 1) : StepPoint{.step = -1};
+    // A world's first step may include what an interrupted one has sent, or follow a rollback.
+    if (ofOneWorld && period == 1 && last.step > all.front().step) before = all.front();
+    if (last.step <= before.step) return std::nullopt;
     return static_cast<double>(last.payloadBytes - before.payloadBytes) / (last.step - before.step);
 }
 
 MetricNumbers measuredNumbers(const RunStore& store, const RunVerdict& verdict) {
     MetricNumbers numbers{.stepSeconds = verdict.stepSeconds,
-                          .stepBytes = bytesPerStep(store),
+                          .stepBytes = bytesPerStep(store, verdict),
                           .efficiency = verdict.shares.compute,
                           .bubble = verdict.shares.bubble,
                           .compression = verdict.compressionRatio,
                           .epsilon = verdict.epsilon,
                           .serving = servingFigures(store).value_or(ServingFigures{}),
                           .step = verdict.interval.steps == 1 ? verdict.step : std::nullopt,
-                          .ofWholeRun = verdict.ofWholeRun && verdict.stepSeconds,
-                          .ofFastestWorker = countsFastestWorker(store)};
+                          .ofWholeRun = verdict.ofWholeRun && verdict.stepSeconds && !verdict.period,
+                          .ofFastestWorker = countsFastestWorker(store),
+                          .period = verdict.period};
     if (const ClientHistory::Round& round = store.clients().round(); round.all() > 0)
         numbers.updates = round.counted + round.masked;
     return numbers;
@@ -160,6 +176,12 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
                         {},
                         rounds ? tr("The duration of one round.") : tr("The duration of one step.")};
     if (measured.step) choice.names.prepend(stepTitle(spec, *measured.step));
+    if (measured.period) {
+        const auto [first, last] = *measured.period;
+        choice.names.prepend((rounds ? tr("Rounds %1–%2") : tr("Steps %1–%2")).arg(first).arg(last));
+        choice.tip = rounds ? tr("The mean duration of the rounds that the verdict describes.")
+                            : tr("The mean duration of the steps that the verdict describes.");
+    }
     if (measured.ofWholeRun) {
         choice.names.prepend(rounds ? tr("Mean round time") : tr("Mean step time"));
         choice.names.insert(1, rounds ? tr("Mean round") : tr("Mean step"));
@@ -254,8 +276,11 @@ HeadlineMetrics measuredMetrics(const RunStore& store, const RunVerdict& verdict
         verdict.ofWholeRun && report && report->steps > 0 && !isBranch(store))
         if (const auto seconds = predictedSeconds(store.prediction(), *report))
             theory.stepSeconds = *seconds / static_cast<double>(report->steps);
-    // Only a class is simulated again when its workers change.
-    if (store.spec().runOn != RunOn::Lab && store.places().isRegroupedAt(verdict.interval.end))
+    const double moment = std::nextafter(verdict.interval.end, 0.0);
+    if (const Prediction* renewed =
+            verdict.ofWholeRun && !verdict.period ? nullptr : store.renewedPredictionAt(moment))
+        theory.stepSeconds = predictedNumbers(*renewed).stepSeconds;
+    else if (store.spec().runOn != RunOn::Lab && store.places().isRegroupedAt(verdict.interval.end))
         theory.stepSeconds.reset();
     return chosenMetrics(store.resolved(), measuredNumbers(store, verdict), theory);
 }

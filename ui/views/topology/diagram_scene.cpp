@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/spec/link_sharing.h"
 #include "ui/run/store/fault_times.h"
 
 namespace rondo::ui {
@@ -40,7 +41,7 @@ bool endedInHang(const RunStore& run) {
         return fault.kind == FaultKind::Kill || (!slowsDown && std::isinf(fault.seconds));
     };
     if (run.state() != RunState::Failed) return false;
-    const bool deadlocked = run.result() && run.result()->error.find("deadlock") != std::string::npos;
+    const bool deadlocked = run.result() && run.result()->deadlocked;
     return deadlocked || std::ranges::any_of(run.faults(), blocks);
 }
 
@@ -216,7 +217,7 @@ bool DiagramScene::isBottleneck(LinkId link) const {
 }
 
 bool DiagramScene::crossesRacks(LinkId link) const {
-    if (cluster().groups.size == 0 || !hasKnownBandwidth(spec()) || clientsOf(spec())) return false;
+    if (!hasUplinks(cluster()) || !hasKnownBandwidth(spec()) || clientsOf(spec())) return false;
     const ClusterLinks all = links();
     return all.rackOf(link.from) != all.rackOf(link.to);
 }

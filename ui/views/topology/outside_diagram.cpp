@@ -3,6 +3,7 @@
 #include <numbers>
 
 #include "engine/base/rank_list.h"
+#include "engine/results/time_shares.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"

@@ -2,6 +2,7 @@
 #include <QPainterPath>
 #include <map>
 
+#include "engine/spec/link_sharing.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
@@ -15,7 +16,11 @@ constexpr std::size_t kMaxOutlinedRacks = 16;
 constexpr double kRackMarginUnits = 0.3;
 
 bool hasSeveralRacks(const DiagramScene& scene) {
-    return scene.crossesRacks({0, scene.workers() + scene.servers() - 1});
+    const auto isApart = [&scene](const WorkerOverride& own) {
+        return own.secondSwitch && scene.crossesRacks({0, static_cast<int>(own.worker)});
+    };
+    return scene.crossesRacks({0, scene.workers() + scene.servers() - 1}) ||
+           std::ranges::any_of(scene.cluster().overrides, isApart);
 }
 
 /// Empty if there are too many to outline.
@@ -100,7 +105,8 @@ void paintRackNames(QPainter& painter, LabelPlacer& labels, const DiagramScene& 
             paint(name, LabelTone::Pill);
     }
     if (statesRate) return;
-    const QString name = tr("Racks of %1").arg(scene.links().rackSize());
+    const QString name = hasSecondSwitch(scene.cluster()) ? tr("Two switches")
+                                                          : tr("Racks of %1").arg(scene.links().rackSize());
     labels.paintInCorner(painter, scene.theme,
                          {tr("%1 · %2").arg(name, uplink), tr("%1\n%2").arg(name, uplink), name},
                          LabelTone::Pill);

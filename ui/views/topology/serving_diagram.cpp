@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/results/time_shares.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/plot_frame.h"
 #include "ui/tr.h"

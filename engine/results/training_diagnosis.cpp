@@ -1,10 +1,9 @@
-#include "engine/results/bottleneck.h"
+#include "engine/results/training_diagnosis.h"
 
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <cmath>
-#include <cstdlib>
 #include <map>
 #include <numeric>
 #include <set>
@@ -12,20 +11,12 @@
 #include <utility>
 
 #include "engine/algorithms/shared_budget.h"
+#include "engine/base/phrases.h"
 #include "engine/base/plain_number.h"
-#include "engine/base/platform/cores.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/comm/cluster_links.h"
 #include "engine/estimate/longest_delay.h"
-#include "engine/estimate/predict.h"
 #include "engine/planner/plan_text.h"
-#include "engine/results/fault_costs.h"
-#include "engine/results/report.h"
-#include "engine/results/time_shares.h"
-#include "engine/serving/saturation.h"
-#include "engine/serving/serving_parts.h"
-#include "engine/settings/setting_words.h"
 
 namespace rondo {
 
@@ -121,7 +112,7 @@ class TrainingDiagnosis {
         const bool outrunsSimulation = simulatesClass() && step_ < *predictedStep() / 2;
         const bool hasDelay = prediction_.delay && predictionHolds();
         if (hasDelay && !repeatsFault && !outrunsSimulation) {
-            longest_.consider(limitedToIdleTime(*prediction_.delay));
+            consider(limitedToIdleTime(*prediction_.delay), Source::Simulation);
             explained += prediction_.delay->stepSeconds;
         }
         if (const double lag = lagBehindPace(); lag >= kLagAsCause * step_) return cannotKeepUp(lag);
@@ -149,6 +140,12 @@ class TrainingDiagnosis {
 
   private:
     static constexpr double kLagAsCause = 0.2, kLagAsRemark = 0.1;
+    enum class Source { Measurement, Simulation, Fault };
+
+    void consider(Delay delay, Source source = Source::Measurement) {
+        if (source == Source::Fault) longestFault_.consider(delay);
+        if (longest_.consider(std::move(delay))) source_ = source;
+    }
 
     Bottleneck longestCause(bool outrunsSimulation) {
         if (!longest_.found() && shares_.bubble) considerBubble(*shares_.bubble * step_);
@@ -157,6 +154,7 @@ class TrainingDiagnosis {
         const double fraction = fractionOf(delay.kind, delay.stepSeconds);
         Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.',
                          effectOf(delay, fraction) + '.'};
+        found.isSimulated = source_ == Source::Simulation;
         if (delay.kind == BottleneckKind::Worker && !traits_.lockStep() && !traits_.hasClients() &&
             !spec_.stop.accuracy && !spec_.stop.seconds && measured_.faults.empty())
             found.remark = sharesBudget(spec_)
@@ -166,7 +164,7 @@ class TrainingDiagnosis {
         if (outrunsSimulation)
             found.remark =
                 "The run is much faster than its simulation, so the measured links may be out of date.";
-        if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
+        if (const Delay& fault = longestFault_.delay(); longestFault_.found() && source_ != Source::Fault)
             found.remark = (replayed_ && replayed_->named.size() > 1
                                 ? "The faults of " + namesOfStruck(replayed_->named) + " cost "
                                 : "The fault of " + nameOf(*fault.rank) + " costs ") +
@@ -174,8 +172,7 @@ class TrainingDiagnosis {
         return found;
     }
 
-    /// A class is simulated again whenever its workers change. Other predictions are for the first workers.
-    bool predictionHolds() const { return measured_.places.empty() || spec_.runOn == RunOn::Lab; }
+    bool predictionHolds() const { return measured_.places.empty() || measured_.isPredictedAgain; }
     std::optional<double> predictedStep() const {
         if (!predictionHolds()) return std::nullopt;
         if (prediction_.stepSeconds || !prediction_.seconds || !(prediction_.steps > 0))
@@ -242,7 +239,7 @@ class TrainingDiagnosis {
             cause = sharedCoresText() + ", so they take turns on the CPU";
         else if (sharesCores())
             cause = sharedCoresText() + " with each other and with other programs, so they wait for the CPU";
-        longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds, cause});
+        consider({BottleneckKind::Cpu, std::nullopt, seconds, cause});
         return seconds;
     }
 
@@ -278,8 +275,8 @@ class TrainingDiagnosis {
         constexpr double kTolerance = 1.0 / 3;
         const double rest = step_ - std::max(*predictedStep(), busiest_ + explained);
         if (rest > kTolerance * step_ && spec_.workers + traits_.servers > 1)
-            longest_.consider({BottleneckKind::Link, std::nullopt, rest,
-                               "Communication takes longer than the measured links explain"});
+            consider({BottleneckKind::Link, std::nullopt, rest,
+                      "Communication takes longer than the measured links explain"});
     }
 
     double fractionOf(BottleneckKind kind, double seconds) const {
@@ -290,6 +287,8 @@ class TrainingDiagnosis {
     /// A prediction is for the average step, but in these steps only a faster worker can shorten the
     /// computation.
     Delay limitedToIdleTime(Delay delay) const {
+        // A class that is faster than its simulation loses the same share of its step, not as many seconds.
+        if (simulatesClass()) delay.stepSeconds *= std::min(1.0, step_ / *predictedStep());
         const double idle = (1 - shares_.compute.value_or(0)) * step_;
         if (!isSpentComputing(delay.kind)) delay.stepSeconds = std::min(delay.stepSeconds, idle);
         if (delay.minor && !isPartOfComputation(*delay.minor))
@@ -298,7 +297,7 @@ class TrainingDiagnosis {
     }
 
     void considerBubble(double seconds) {
-        longest_.consider(
+        consider(
             {BottleneckKind::Bubble, std::nullopt, seconds, "The pipeline bubble is the largest overhead"});
     }
 
@@ -344,8 +343,8 @@ class TrainingDiagnosis {
             return othersWait(std::ssize(computing_) - 1) + " for " + percentOfTime(*waiting) +
                    ", and computation and transfers take the other " + formatPercent(1 - *waiting);
         // The gain from bandwidth is less than the time in transfers, which includes their latency.
-        const bool bandwidth = delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
-                               prediction_.delay->cause == delay.cause;
+        const bool bandwidth =
+            delay.kind == BottleneckKind::Link && !delay.rank && source_ == Source::Simulation;
         // Workers' waits for a core overlap in ways that only roughly add up.
         constexpr double kMostOfStep = 0.75;
         if (delay.kind == BottleneckKind::Cpu && fraction > kMostOfStep) return "This costs most of the time";
@@ -404,6 +403,13 @@ class TrainingDiagnosis {
                     : "The faults of " + namesOfStruck(faults) + " slow down the run together"};
     }
 
+    /// True if the measured speeds of a class show this fault, so that their dry run has found its cost.
+    bool isInSimulation(const FaultHappened& fault) const {
+        return simulatesClass() && fault.kind == FaultKind::Slow && measured_.faults.size() == 1 &&
+               costOf(fault) > 0 && prediction_.delay->kind == BottleneckKind::Worker &&
+               prediction_.delay->rank == fault.stamp.rank.value;
+    }
+
     /// An upper bound of the time that a fault costs, where no dry run can answer.
     double costOf(const FaultHappened& fault) const {
         const double began = secondsOf(fault.stamp.at), end = measured_.begin + measured_.seconds;
@@ -443,15 +449,15 @@ class TrainingDiagnosis {
         if (replayed_) {
             if (replayed_->named.empty()) return 0;
             const Delay delay = delayOf(replayed_->named, replayed_->ofNamed * step_);
-            longest_.consider(delay);
-            longestFault_.consider(delay);
+            consider(delay, Source::Fault);
             return replayed_->ofAll * step_;
         }
         std::map<std::pair<Rank, FaultKind>, Delay> delays;
         double all = 0;
         for (const FaultHappened& fault : measured_.faults) {
             Delay& delay = delays[{fault.stamp.rank, fault.kind}];
-            const double cost = costOf(fault);
+            const double cost =
+                isInSimulation(fault) ? limitedToIdleTime(*prediction_.delay).stepSeconds : costOf(fault);
             delay = delayOf({&fault, 1}, delay.stepSeconds + cost);
             all += cost;
         }
@@ -460,8 +466,7 @@ class TrainingDiagnosis {
             0.0, step_ - (simulatesClass() || !predictionHolds() ? 0 : prediction_.stepSeconds.value_or(0)));
         for (auto& [key, delay] : delays) {
             delay.stepSeconds = std::min(delay.stepSeconds, lost);
-            longest_.consider(delay);
-            longestFault_.consider(delay);
+            consider(delay, Source::Fault);
         }
         return std::min(all, lost);
     }
@@ -480,11 +485,11 @@ class TrainingDiagnosis {
         if (median <= 0 || slowest - coreWait < 1.3 * median) return;
         const std::int32_t rank = placeOf(std::ranges::find(computing_, slowest) - computing_.begin());
         const std::string factor = roundedNumber(slowest / median, 2);
-        longest_.consider({BottleneckKind::Worker, rank, slowest - median,
-                           startingSentence(nameOf(rank)) + " is a straggler that " +
-                               (spec_.batchSplit == BatchSplit::Speed
-                                    ? "needs " + factor + "× as long as the others for its part of the batch"
-                                    : "computes " + factor + "× slower than the others")});
+        consider({BottleneckKind::Worker, rank, slowest - median,
+                  startingSentence(nameOf(rank)) + " is a straggler that " +
+                      (spec_.batchSplit == BatchSplit::Speed
+                           ? "needs " + factor + "× as long as the others for its part of the batch"
+                           : "computes " + factor + "× slower than the others")});
     }
 
     /// `seconds`: in which even the busiest worker doesn't compute, for no reason found so far.
@@ -495,17 +500,16 @@ class TrainingDiagnosis {
         if (traits_.mesh.pipeline > 1 && shares_.bubble.value_or(1) * step_ >= seconds / 2)
             considerBubble(seconds);
         else if (servers > 0 && spec_.runOn == RunOn::Lab)
-            longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
-                               "Communication with the server is the largest overhead"});
+            consider({BottleneckKind::Link, std::nullopt, seconds,
+                      "Communication with the server is the largest overhead"});
         else if (servers > 0)
-            longest_.consider(
-                {BottleneckKind::Server, placeOf(workers), seconds, "The workers wait for the server"});
+            consider({BottleneckKind::Server, placeOf(workers), seconds, "The workers wait for the server"});
         else if (spec_.runOn == RunOn::Threads)
-            longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds,
-                               "The threads spend CPU time on synchronising and copying gradients"});
+            consider({BottleneckKind::Cpu, std::nullopt, seconds,
+                      "The threads spend CPU time on synchronising and copying gradients"});
         else
-            longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
-                               "Communication between the workers is the largest overhead"});
+            consider({BottleneckKind::Link, std::nullopt, seconds,
+                      "Communication between the workers is the largest overhead"});
     }
 
     const RunSpec& spec_;
@@ -517,182 +521,18 @@ class TrainingDiagnosis {
     const std::optional<FaultCosts> replayed_;
     const double steps_, step_;
     LongestDelay longest_;
-    LongestDelay longestFault_{step_};  ///< is named even if another cause costs more
-    std::vector<double> computing_;     ///< by worker
+    Source source_ = Source::Measurement;  ///< of the longest
+    LongestDelay longestFault_{step_};     ///< is named even if another cause costs more
+    std::vector<double> computing_;        ///< by worker
     double busiest_ = 0;
 };
 
-/// Serving has a bottleneck only if a resource is saturated. Otherwise the requests set the pace.
-class ServingDiagnosis {
-  public:
-    ServingDiagnosis(const RunSpec& spec, const MeasuredInterval& measured, const ServingFigures& figures)
-        : spec_(spec), figures_(figures), seconds_(measured.seconds), busy_(measured.computing) {
-        busy_.resize(static_cast<std::size_t>(spec.workers));
-        for (double& fraction : busy_) {
-            fraction = std::min(1.0, fraction / seconds_);
-            busyWorkers_ += fraction;
-        }
-        busiest_ = std::ranges::max(busy_);
-    }
-
-    Bottleneck result(const Prediction& prediction, std::span<const LinkReport> traffic) const {
-        if (const auto cores = prediction.cores;
-            cores && spec_.workers > *cores &&
-            isSaturated(spec_, busyWorkers_ / static_cast<double>(*cores), figures_.meanBatch))
-            return {BottleneckKind::Cpu, std::nullopt,
-                    1 - static_cast<double>(*cores) / static_cast<double>(spec_.workers),
-                    counted(spec_.workers, noun()) + " share " + counted(*cores, "core") +
-                        ", and the CPU is saturated."};
-        if (isSaturated(spec_, busiest_, figures_.meanBatch)) return saturatedWorkers();
-        if (const auto link = saturatedLink(traffic)) return *link;
-        return queuesInBursts() ? describeBursts() : describeHeadroom();
-    }
-
-  private:
-    static std::string busyText(double fraction) {
-        return "busy " + formatPercent(fraction) + " of the time";
-    }
-    std::string noun() const {
-        const ServingShape shape = servingShape(spec_);
-        return shape.stages > 1 ? "stage" : shape.tensor > 1 ? "rank" : "replica";
-    }
-    std::string workerName(std::int32_t rank) const {
-        std::string name = noun() + " " + std::to_string(rank);
-        name.front() = static_cast<char>(std::toupper(name.front()));
-        return name;
-    }
-
-    Bottleneck saturatedWorkers() const {
-        const auto isAsBusy = [this](double other) { return other > kSaturatedUtilisation * busiest_; };
-        if (std::ranges::count_if(busy_, isAsBusy) > 1)
-            return {BottleneckKind::Worker, std::nullopt, busiest_, "The " + noun() + "s are saturated.",
-                    "They are " + busyText(busiest_) + "."};
-        const auto rank = static_cast<std::int32_t>(std::ranges::max_element(busy_) - busy_.begin());
-        return {BottleneckKind::Worker, rank, busiest_, workerName(rank) + " is saturated.",
-                "It is " + busyText(busiest_) + "."};
-    }
-
-    std::optional<Bottleneck> saturatedLink(std::span<const LinkReport> traffic) const {
-        if (spec_.runOn != RunOn::Virtual) return std::nullopt;
-        const ClusterLinks links = ClusterLinks::of(spec_);
-        // A slow NIC also occupies its peer, so each transfer is charged to its slower end.
-        std::map<Rank, double> sending;
-        for (const LinkReport& link : traffic) {
-            const bool toSlower =
-                links.nic(link.to.value).bytesPerSecond < links.nic(link.from.value).bytesPerSecond;
-            sending[toSlower ? link.to : link.from] +=
-                static_cast<double>(link.traffic.payloadBytes) /
-                links.between(link.from.value, link.to.value).bytesPerSecond / seconds_;
-        }
-        const auto most = std::ranges::max_element(sending, {}, [](const auto& nic) { return nic.second; });
-        if (most == sending.end() || most->second < kSaturatedUtilisation) return std::nullopt;
-        const std::int32_t rank = most->first.value;
-        const bool server = rank >= spec_.workers;
-        const double fraction = std::min(1.0, most->second);
-        return Bottleneck{server ? BottleneckKind::Server : BottleneckKind::Link, rank, fraction,
-                          (server ? "The dispatcher" : workerName(rank)) + "'s link is saturated.",
-                          "It is " + busyText(fraction) + "."};
-    }
-
-    /// True if the slowest requests of a run with bursts wait far longer than it takes to serve them.
-    bool queuesInBursts() const {
-        constexpr double kLongWait = 10;
-        const RequestTimes &latency = figures_.latencyMs, &wait = figures_.waitMs;
-        return spec_.requests.arrivals == Arrivals::Burst && latency.p95 && latency.mean && wait.mean &&
-               *latency.p95 > kLongWait * (*latency.mean - *wait.mean) + spec_.batching.maxWaitMs;
-    }
-
-    Bottleneck describeBursts() const {
-        const auto* replicas = std::get_if<ReplicaServing>(&spec_.serving);
-        const bool scales =
-            replicas && replicas->elastic.least > 0 && replicas->elastic.least < spec_.workers;
-        return {.cause = "Bursts overload the " + noun() + (spec_.workers > 1 ? "s" : "") +
-                         (scales ? " until the autoscaler catches up." : "."),
-                .remark = "Requests queue up, although the average load is below capacity."};
-    }
-
-    Bottleneck describeHeadroom() const {
-        const bool several = spec_.workers > 1;
-        const std::string busiest = (several ? "The busiest " : "The ") + noun();
-        if (busiest_ < kSaturatedUtilisation)
-            return {.cause = several ? "No " + noun() + " is saturated." : busiest + " is not saturated.",
-                    .cost = (several ? "The busiest one is " : "It is ") + busyText(busiest_) + "."};
-        if (!figures_.meanBatch) return {.cause = busiest + " is " + busyText(busiest_) + "."};
-        return {.cause = "Batching keeps up with the load.",
-                .cost = busiest + " is " + busyText(busiest_) + ", but its batches are only " +
-                        formatPercent(*figures_.meanBatch / static_cast<double>(spec_.batching.maxBatch)) +
-                        " full."};
-    }
-
-    const RunSpec& spec_;
-    const ServingFigures figures_;
-    const double seconds_;
-    std::vector<double> busy_;  ///< the fraction of the time, by worker
-    double busyWorkers_ = 0, busiest_ = 0;
-};
-
-Bottleneck diagnoseInterval(const RunSpec& spec, const Prediction& prediction,
-                            const MeasuredInterval& measured, std::span<const TimeSplit> split,
-                            const TimeShares& shares, std::optional<FaultCosts> replayed = {}) {
-    if (serves(spec) && measured.seconds > 0)
-        return ServingDiagnosis(spec, measured, {}).result(prediction, {});
-    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.cause = "No steps have been timed."};
-    return TrainingDiagnosis(spec, prediction, measured, split, shares, std::move(replayed)).result();
-}
-
-Bottleneck diagnoseReport(const Report& report, const Prediction& prediction, const ResolvedRun* run) {
-    const MeasuredInterval measured = intervalOf(report);
-    if (serves(report.spec) && report.seconds > 0)
-        return ServingDiagnosis(report.spec, measured, report.serving.value_or(ServingFigures{}))
-            .result(prediction, report.links);
-    // Measured totals would make a straggler of each worker that outlived another.
-    const bool losesWorker = std::ranges::count(report.faults, FaultKind::Kill, &FaultHappened::kind) > 0;
-    if (losesWorker && report.spec.runOn != RunOn::Virtual && !traitsOf(report.spec).hasClients())
-        return {.cause =
-                    "A worker was killed, so the workers' times cover different steps and do not show a "
-                    "bottleneck."};
-    return diagnoseInterval(report.spec, prediction, measured, report.timeSplit, timeSharesOf(report),
-                            run ? replayFaults(*run, measured, endedAsPlanned(report)) : std::nullopt);
-}
-
 }  // namespace
 
-bool computesIn(Phase phase) {
-    return phase != Phase::Wait && phase != Phase::Synchronise && phase != Phase::Evaluate &&
-           phase != Phase::Preprocess;
-}
-
-Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured) {
-    return diagnose(spec, prediction, measured, {}, timeSharesOf(spec, measured, {}));
-}
-
-Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares) {
-    return diagnoseInterval(spec, prediction, measured, split, shares);
-}
-
-Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares, bool endsAsPlanned) {
-    return diagnoseInterval(run.spec(), prediction, measured, split, shares,
-                            replayFaults(run, measured, endsAsPlanned));
-}
-
-Bottleneck diagnose(const Report& report, const Prediction& prediction) {
-    return diagnoseReport(report, prediction, nullptr);
-}
-
-Bottleneck diagnose(const ResolvedRun& run, const Prediction& prediction, const Report& report) {
-    return diagnoseReport(report, prediction, &run);
-}
-
-std::optional<std::int64_t> sharedCores(const RunSpec& spec) {
-    if (spec.runOn == RunOn::Virtual || spec.runOn == RunOn::Lab) return std::nullopt;
-    if (spec.runOn == RunOn::Gloo) {
-        // A launcher such as torchrun may have spread the ranks over several machines.
-        const char *world = std::getenv("WORLD_SIZE"), *local = std::getenv("LOCAL_WORLD_SIZE");
-        if (world && (!local || std::string_view(local) != world)) return std::nullopt;
-    }
-    return platform::usableCores();
+Bottleneck diagnoseTraining(const RunSpec& spec, const Prediction& prediction,
+                            const MeasuredInterval& measured, std::span<const TimeSplit> split,
+                            const TimeShares& shares, std::optional<FaultCosts> replayed) {
+    return TrainingDiagnosis(spec, prediction, measured, split, shares, std::move(replayed)).result();
 }
 
 }  // namespace rondo
