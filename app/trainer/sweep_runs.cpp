@@ -71,11 +71,12 @@ Report runOne(const RunSpec& spec, SweepStop& stop, DataCache& data) {
     return report;
 }
 
-/// "finished, 91.20% test accuracy, 1.23 s"
+/// "finished, 91.20% test accuracy, test loss 0.3120, 1.23 s"
 std::string outcomeOf(const Report& report) {
     std::string text(nameOf(report.status));
     if (!report.error.empty()) return text + ": " + report.error;
     if (report.testAccuracy) text += formatText(", %.2f%% test accuracy", 100 * *report.testAccuracy);
+    if (report.testLoss) text += formatText(", test loss %.4f", *report.testLoss);
     return text + ", " + roundedNumber(report.seconds, 6) + " s";
 }
 

@@ -689,6 +689,22 @@ struct CoreWaited {
     bool isPossible() const { return fraction >= 0 && fraction <= 1; }
     bool operator==(const CoreWaited&) const = default;
 };
+/// What a classifier predicted on the test set at an evaluation. With many classes or clients, only some
+/// evaluations have this event, and the last one always does.
+struct PredictionsCounted {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::int32_t classes = 0;
+    /// The confusion matrix, with a row for each label. `counts` has its nonzero cells in order, and `gaps`
+    /// the number of zero cells before each of them.
+    std::vector<std::int32_t> gaps, counts;
+    std::vector<float> clientAccuracies;  ///< by client; NaN where no test sample stands for a client
+    static void fields(auto& io, auto& e) {
+        io(e.stamp, e.step, e.classes, e.gaps, e.counts, e.clientAccuracies);
+    }
+    bool operator==(const PredictionsCounted&) const = default;
+};
 
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
@@ -698,7 +714,7 @@ using AnyEvent =
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
                  ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured, WorkersPlaced,
-                 CoreWaited>;
+                 CoreWaited, PredictionsCounted>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

@@ -8,6 +8,7 @@
 #include "engine/base/quantity.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/estimate/predict.h"
+#include "engine/results/class_scores.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/time_shares.h"
 #include "engine/spec/origin_traits.h"
@@ -83,6 +84,17 @@ Value clientsThatGain(const Report& report) {
         report, [](const ClientScore& score) { return score.testAccuracy > score.aloneAccuracy ? 1 : 0; });
 }
 
+template <auto Member>
+Value macro(const Report& report) {
+    const auto scores = macroAverage(report.classes);
+    return scores ? Value(*scores.*Member) : Value();
+}
+
+Value lowestF1(const Report& report) {
+    const auto weakest = weakestClass(report.classes);
+    return weakest ? Value(scoresOf(report.classes[*weakest]).value_or(ClassScores()).f1) : Value();
+}
+
 Value perStep(const Report& report, Value total) {
     return total && report.steps > 0 && !report.serving ? *total / static_cast<double>(report.steps)
                                                         : Value();
@@ -137,6 +149,18 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
          return r.data.majority && r.testAccuracy ? Value(r.data.majority->accuracy) : Value();
      },
      nullptr, kInResults, "The test accuracy of always predicting the most frequent class."},
+    {Metric::MacroPrecision, "macro_precision", "Macro precision", Unit::Fraction, Better::Higher,
+     macro<&ClassScores::precision>, nullptr, kInResults | kInCompare,
+     "The fraction of a class's predictions that are correct, averaged over the classes."},
+    {Metric::MacroRecall, "macro_recall", "Macro recall", Unit::Fraction, Better::Higher,
+     macro<&ClassScores::recall>, nullptr, kInResults | kInCompare,
+     "The fraction of a class's test samples that the model finds, averaged over the classes."},
+    {Metric::MacroF1, "macro_f1", "Macro F1", Unit::Fraction, Better::Higher, macro<&ClassScores::f1>,
+     nullptr, kEverywhere,
+     "The harmonic mean of precision and recall, averaged over the classes. A rare class counts as much as a "
+     "frequent one."},
+    {Metric::LowestF1, "lowest_f1", "Lowest class F1", Unit::Fraction, Better::Higher, lowestF1, nullptr,
+     kInResults, "The F1 score of the class that the model handles worst."},
     {Metric::WorstClientAccuracy, "worst_client_accuracy", "Worst client accuracy", Unit::Fraction,
      Better::Higher, field<&Report::worstClientAccuracy>, nullptr, kInResults | kInCompare | kInTerminal,
      "The final model's lowest test accuracy on any client's data."},
@@ -168,7 +192,7 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      nullptr, kInResults,
      "The privacy loss for all private data of one machine, which is split among several clients."},
     {Metric::TestLoss, "test_loss", "Test loss", Unit::Loss, Better::Lower, field<&Report::testLoss>, nullptr,
-     kInResults | kInCompare | kInSweepCharts},
+     kInResults | kInKeptRuns | kInCompare | kInSweepCharts | kInSweepTable},
     {Metric::TrainLoss, "train_loss", "Training loss", Unit::Loss, Better::Lower, field<&Report::trainLoss>,
      nullptr, kInResults | kInKeptRuns | kInCompare},
     {Metric::ConsensusDistance, "history.last.consensus_distance", "Consensus distance", Unit::Number,

@@ -15,6 +15,10 @@ namespace rondo {
 enum class Metric {
     TestAccuracy,
     MajorityAccuracy,
+    MacroPrecision,
+    MacroRecall,
+    MacroF1,
+    LowestF1,
     WorstClientAccuracy,
     AloneAccuracy,
     FederatedAccuracy,

@@ -7,6 +7,7 @@
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/predict.h"
+#include "engine/results/class_scores.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
@@ -110,6 +111,23 @@ struct ReportFields {
         io.optional("pooled_accuracy", scores[index].pooledAccuracy);
     }
 
+    static void classScores(Io& io, auto& r) {
+        const auto scores = [](Io& item, const std::string& prefix, const std::optional<ClassScores>& known) {
+            const ClassScores all = known.value_or(ClassScores{NAN, NAN, NAN});
+            derived(item, prefix + "precision", all.precision);
+            derived(item, prefix + "recall", all.recall);
+            derived(item, prefix + "f1", all.f1);
+        };
+        scores(io, "macro_", macroAverage(r.classes));
+        io.objects("class_scores", r.classes, [&](Io& item, auto& one) {
+            derived(item, "name", r.data.className(&one - r.classes.data()));
+            item("test_samples", one.testSamples);
+            item("predicted", one.predicted);
+            item("correct", one.correct);
+            scores(item, "", scoresOf(one));
+        });
+    }
+
     static void fault(Io& io, auto& fault) {
         io("kind", fault.kind);
         io("worker", fault.stamp.rank.value);
@@ -132,6 +150,7 @@ struct ReportFields {
         io("test_accuracy", r.testAccuracy);
         io("test_loss", r.testLoss);
         io("train_loss", r.trainLoss);
+        if (io.has("class_scores", !r.classes.empty())) classScores(io, r);
         io("seconds", r.seconds);
         io("wall_seconds", r.wallSeconds);
         io("samples_per_second", r.samplesPerSecond);

@@ -91,6 +91,12 @@ struct ClientScore {
                           pooledAccuracy = {};  ///< of the baselines, if they were trained
 };
 
+/// How many test samples have a class, how many are predicted as it, and how many are both.
+struct ClassCounts {
+    std::int64_t testSamples = 0, predicted = 0, correct = 0;
+    bool operator==(const ClassCounts&) const = default;
+};
+
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.
 /// resources/manual/reference-report.md describes each of them. Its `verdict` is derived from them
 /// (verdict.h).
@@ -101,6 +107,7 @@ struct Report {
     DataSchema data;
     std::int64_t steps = 0, rounds = 0, parameters = 0;
     std::optional<double> testAccuracy, testLoss, trainLoss;
+    std::vector<ClassCounts> classes;  ///< at the last evaluation; see class_scores.h
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;
     std::optional<double> slowestStepSeconds;  ///< only in simulated time
     std::optional<double> coreWait;            ///< for diagnose(), as in MeasuredInterval; not stored in JSON

@@ -21,7 +21,7 @@ using Line = std::vector<std::string>;
 /// The first columns, which every sweep has.
 constexpr std::size_t kCommonColumns = 5;
 constexpr std::array kSummarised{std::pair(Metric::Seconds, "%.6g"), std::pair(Metric::TestAccuracy, "%.4f"),
-                                 std::pair(Metric::TrainLoss, "%.4f")};
+                                 std::pair(Metric::TrainLoss, "%.4f"), std::pair(Metric::TestLoss, "%.4f")};
 
 std::string shortest(double value) {
     char text[32];

@@ -55,6 +55,19 @@ class ClientData(CommandLineTest):
         self.assertEqual(report["worst_client_accuracy"], report["clients"][2]["test_accuracy"])
         self.assertLess(report["worst_client_accuracy"], 0.3)
 
+    def test_class_scores_equal_pytorchs(self):
+        report = self.train("data.test_path=held")
+        bias, weight = sorted(tensors_in(self.folder / "model.safetensors"), key=torch.Tensor.dim)
+        rows = [row for client in SIZES for row in visits(client, "held")]
+        outputs = torch.nn.functional.linear(torch.tensor([row[:2] for row in rows]), weight, bias)
+        predicted = [report["data"]["classes"][label] for label in outputs.argmax(1)]
+        labels = [row[2] for row in rows]
+        for scores in report["class_scores"]:
+            correct = sum(a == b == scores["name"] for a, b in zip(predicted, labels, strict=True))
+            self.assertAlmostEqual(scores["precision"], correct / predicted.count(scores["name"]))
+            self.assertAlmostEqual(scores["recall"], correct / labels.count(scores["name"]))
+        self.assertAlmostEqual(report["macro_f1"], sum(scores["f1"] for scores in report["class_scores"]) / 2)
+
     def test_baselines_equal_separate_runs(self):
         """With full batches, the order of the samples does not matter."""
         common = "data.test_path=held", "batch=1000", "optimizer.learning_rate=0.3", "algorithm.local_epochs=2"

@@ -181,6 +181,8 @@ class RunPageWriter {
         if (const auto& report = store_.result(); report && report->testAccuracy)
             description +=
                 u' ' + tr("The final test accuracy is %1.").arg(percentText(*report->testAccuracy));
+        if (const auto& report = store_.result(); report && report->testLoss)
+            description += u' ' + tr("The final test loss is %1.").arg(significantText(*report->testLoss));
         still(ViewPair<CurvePlot>(store_, focus_, size, 380), description);
     }
 

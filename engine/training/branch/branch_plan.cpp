@@ -109,6 +109,7 @@ bool isOfPast(const Event& event, std::int64_t step) {
             [step](const Evaluated& e) { return e.step <= step; },
             [step](const ConsensusMeasured& e) { return e.step <= step; },
             [step](const TrustMeasured& e) { return e.step <= step; },
+            [step](const PredictionsCounted& e) { return e.step <= step; },
             [](const auto&) { return false; },
         },
         event);

@@ -58,7 +58,7 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
         for (std::int64_t round = 0; round < rounds && !stop.stop_requested(); ++round)
             lone.clients.train(round + 1 < rounds ? 0 : 1, round * report.steps / rounds);
         Report scored{.spec = report.spec};
-        scoreClients(scored, data, split, predictedClasses(lone.replica, data.test, data.test.size()));
+        scoreClients(scored, data, split, evaluate(lone.replica, data.test).predicted);
         return scored.clientScores;
     };
     std::vector<std::int64_t> all;

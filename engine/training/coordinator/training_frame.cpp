@@ -1,5 +1,7 @@
 #include "engine/training/coordinator/training_frame.h"
 
+#include <cmath>
+
 #include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/planned_steps.h"
@@ -36,6 +38,8 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     monitor_.emplace(spec_, *data_, clock, control_, sink_, sequence_, result_.model);
     showModel();
     monitor_->copyTo(options_.live);
+    // Whether other machines have private data is only known once they have trained.
+    if (spec_.runOn != RunOn::Lab) recordClientAccuracies();
     monitor_->voidEpsilon(epsilonVoidBecause());
     if (!resumed_) monitor_->projectEqualWeights();
     BubbleMeter::Sum before;
@@ -108,21 +112,48 @@ void TrainingFrame::withdrawVoidEpsilon() {
 }
 
 /// The host's data says nothing about clients that have their own.
-void TrainingFrame::evaluateClients() {
-    const auto* federated = std::get_if<FederatedAlgorithm>(&spec_.algorithm);
-    const bool wantsBaselines = federated && federated->baselines && !options_.checkpoints.take;
-    if (!traits_.hasClients() || result_.weights.empty() || data_->test.shape.isSequence() ||
-        usedPrivateData_ || options_.phones) {
-        if (wantsBaselines)
-            notice(Notice::Kind::Warning,
-                   "There are no baselines, because this run cannot score its clients.");
-        return;
+bool TrainingFrame::canScoreClients() const {
+    return traits_.hasClients() && !data_->test.shape.isSequence() && !usedPrivateData_ && !options_.phones;
+}
+
+void TrainingFrame::recordClientAccuracies() {
+    if (!canScoreClients()) return;
+    monitor_->predictions().scoreClientsWith([this](std::span<const std::uint8_t> predicted) {
+        Report scored{.spec = spec_};
+        scoreClients(scored, *data_, split_, predicted);
+        std::vector<float> accuracies;
+        accuracies.reserve(scored.clientScores.size());
+        for (const ClientScore& score : scored.clientScores)
+            accuracies.push_back(static_cast<float>(score.testAccuracy.value_or(std::nan(""))));
+        return accuracies;
+    });
+}
+
+void TrainingFrame::scoreFinalModel() {
+    Report& report = result_.report;
+    if (result_.weights.empty()) return;
+    recordClientAccuracies();
+    PredictionLog& log = monitor_->predictions();
+    const std::int64_t step = report.history.empty() ? report.steps : report.history.back().step;
+    // A checkpoint has the history, but not the predictions.
+    if (!log.at(step)) {
+        useOneTorchThread();
+        monitor_->publish(log.add(
+            step, evaluate(Replica(result_.model, std::span<const float>(result_.weights)), data_->test)));
     }
+    monitor_->publish(log.flush());
+    const Scores& scores = *log.at(step);
+    if (!scores.predicted.empty()) report.classes = scores.confusion.byClass();
+    if (canScoreClients()) scoreClients(report, *data_, split_, scores.predicted);
+}
+
+void TrainingFrame::compareWithBaselines() {
+    const auto* federated = std::get_if<FederatedAlgorithm>(&spec_.algorithm);
+    if (!federated || !federated->baselines || options_.checkpoints.take) return;
+    if (!canScoreClients() || result_.weights.empty())
+        return notice(Notice::Kind::Warning,
+                      "There are no baselines, because this run cannot score its clients.");
     useOneTorchThread();
-    Replica model(result_.model, static_cast<std::uint64_t>(spec_.seed));
-    std::ranges::copy(result_.weights, model.weights().begin());
-    scoreClients(result_.report, *data_, split_, predictedClasses(model, data_->test, data_->test.size()));
-    if (!wantsBaselines) return;
     const std::string missing =
         addBaselines(result_.report, *data_, split_, result_.model, initialWeights_, control_.stopToken());
     if (!missing.empty()) notice(Notice::Kind::Information, missing);
@@ -142,7 +173,8 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
         report.trainLoss = report.history.back().trainLoss;
         report.backdoorAccuracy = report.history.back().backdoorAccuracy;
     }
-    evaluateClients();
+    scoreFinalModel();
+    compareWithBaselines();
     const bool reachedPlan = hasNothingToTrain() || control_.sharedStepsLeft() == 0 ||
                              (plannedSteps > 0 && report.steps >= plannedSteps);
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;

@@ -33,7 +33,10 @@ class TrainingFrame : public RunFrame {
 
   private:
     void withdrawVoidEpsilon();
-    void evaluateClients();
+    bool canScoreClients() const;
+    void recordClientAccuracies();
+    void scoreFinalModel();
+    void compareWithBaselines();
 
     bool usedPrivateData_ = false;  ///< some clients trained on their machine's own data
 };

@@ -325,6 +325,13 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         sink_.publish(*std::move(boundary));
     }
     if (spec_.stop.accuracy && scores.accuracy >= *spec_.stop.accuracy) end();
+    if (replica) publish(predictions_.add(stepsDone, std::move(scores)));
+}
+
+void TrainingMonitor::publish(std::optional<PredictionsCounted> counts) {
+    if (!counts) return;
+    counts->stamp = stamp();
+    sink_.publish(*std::move(counts));
 }
 
 std::optional<double> TrainingMonitor::tryBackdoor(const Replica& replica) {

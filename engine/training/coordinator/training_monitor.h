@@ -24,6 +24,7 @@
 #include "engine/results/weight_projector.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/coordinator/divergence.h"
+#include "engine/training/coordinator/prediction_log.h"
 #include "engine/training/live/live_model.h"
 #include "engine/training/ranks/step_reporter.h"
 
@@ -132,6 +133,10 @@ class TrainingMonitor {
         return (traits_.shardsModel() || traits_.sharding) && !spec_.weights.modelled;
     }
 
+    PredictionLog& predictions() { return predictions_; }
+    /// Does nothing without an event.
+    void publish(std::optional<PredictionsCounted> counts);
+
     std::vector<HistoryEntry> takeHistory();
     /// Reports of some ranks may be missing in the last entries. Thread: rank 0's.
     const std::vector<HistoryEntry>& history() const { return history_; }
@@ -175,6 +180,7 @@ class TrainingMonitor {
     std::int64_t plannedSteps_ = 0;
     std::optional<EvaluationSchedule> times_;
     std::vector<HistoryEntry> history_;
+    PredictionLog predictions_;
     const ModelPlan& model_;
     LiveModel* live_ = nullptr;
     // Where no worker has the weights of the run: the mean of all, or the parts put together.

@@ -39,7 +39,11 @@ float extentOf(const Samples& points) {
 Scores evaluate(const Replica& replica, const Samples& samples) {
     constexpr double kFlopsPerSecond = 2e10;
     const double n = static_cast<double>(samples.size());
-    std::vector<Scores> sums(static_cast<std::size_t>((samples.size() + kAtOnce - 1) / kAtOnce));
+    struct Part {
+        double right = 0, loss = 0;
+        torch::Tensor labels, predicted;
+    };
+    std::vector<Part> sums(static_cast<std::size_t>((samples.size() + kAtOnce - 1) / kAtOnce));
     inParallel(sums.size(), n * replica.plan().forwardFlops() / kFlopsPerSecond, [&](std::size_t part) {
         useOneTorchThread();
         const torch::NoGradGuard noGrad;
@@ -49,14 +53,27 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
         const Batch batch = batchOf(samples, chosen);
         const torch::Tensor logits = replica.forward(batch.inputs);
         sums[part] = {rightAnswers(logits, batch.targets),
-                      replica.lossSum(logits, batch.targets).item<double>()};
+                      replica.lossSum(logits, batch.targets).item<double>(), batch.targets.contiguous(),
+                      logits.argmax(-1).contiguous()};
     });
-    double right = 0, loss = 0;
-    for (const Scores& sum : sums) {
-        right += sum.accuracy;
-        loss += sum.loss;
+    Scores scores{.confusion = ConfusionMatrix(static_cast<int>(samples.shape.classes))};
+    const int classes = scores.confusion.classes();
+    for (const Part& sum : sums) {
+        scores.accuracy += sum.right;
+        scores.loss += sum.loss;
+        const auto* labels = sum.labels.data_ptr<std::int64_t>();
+        const auto* predicted = sum.predicted.data_ptr<std::int64_t>();
+        for (std::int64_t i = 0, count = sum.labels.numel(); i < count; ++i) {
+            if (!samples.shape.isSequence())
+                scores.predicted.push_back(static_cast<std::uint8_t>(predicted[i]));
+            const bool isCounted = !samples.shape.isSequence() || labels[i] != kNotCounted;
+            if (isCounted && labels[i] >= 0 && std::max(labels[i], predicted[i]) < classes)
+                scores.confusion.add(static_cast<int>(labels[i]), static_cast<int>(predicted[i]));
+        }
     }
-    return {right / n, loss / n};
+    scores.accuracy /= n;
+    scores.loss /= n;
+    return scores;
 }
 
 std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const Samples& samples) {
@@ -89,23 +106,15 @@ std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const S
     return boundary;
 }
 
-std::vector<std::uint8_t> predictedClasses(const Replica& replica, const Samples& samples,
-                                           std::int64_t count) {
-    const torch::NoGradGuard noGrad;
-    std::vector<std::uint8_t> all(static_cast<std::size_t>(count));
-    for (std::int64_t begin = 0; begin < count; begin += kAtOnce) {
-        std::vector<std::int64_t> chosen(static_cast<std::size_t>(std::min(kAtOnce, count - begin)));
-        std::iota(chosen.begin(), chosen.end(), begin);
-        const torch::Tensor classes =
-            replica.forward(batchOf(samples, chosen).inputs).argmax(1).to(torch::kUInt8);
-        std::copy_n(classes.data_ptr<std::uint8_t>(), chosen.size(), all.begin() + begin);
-    }
-    return all;
-}
-
 std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples) {
     if (samples.pixels.empty() || samples.shape.dims.size() != 3) return {};
-    return predictedClasses(replica, samples, static_cast<std::int64_t>(previewedImages(samples)));
+    const torch::NoGradGuard noGrad;
+    std::vector<std::int64_t> chosen(previewedImages(samples));
+    if (chosen.empty()) return {};
+    std::iota(chosen.begin(), chosen.end(), 0);
+    const torch::Tensor classes =
+        replica.forward(batchOf(samples, chosen).inputs).argmax(1).to(torch::kUInt8);
+    return {classes.data_ptr<std::uint8_t>(), classes.data_ptr<std::uint8_t>() + classes.numel()};
 }
 
 std::optional<DataPreview> previewOf(const Samples& samples) {

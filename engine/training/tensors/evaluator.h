@@ -4,15 +4,19 @@
 
 #include "engine/data/dataset.h"
 #include "engine/events/event.h"
+#include "engine/results/class_scores.h"
 #include "engine/training/tensors/replica.h"
 
 namespace rondo {
 
 struct Scores {
     double accuracy = 0, loss = 0;
+    ConfusionMatrix confusion = ConfusionMatrix();  ///< for sequences, it counts tokens
+    std::vector<std::uint8_t> predicted = {};       ///< by sample; empty for sequences
 };
 
-/// Accuracy and mean loss over all samples. Leaves gradients unchanged. Cost: one forward pass over the set.
+/// Accuracy, mean loss and predictions over all samples. Leaves gradients unchanged. Cost: one forward pass
+/// over the set.
 Scores evaluate(const Replica& replica, const Samples& samples);
 
 /// The model's predictions over the part of the plane where nearly all of `samples` are, for display; only
@@ -24,9 +28,6 @@ inline const Samples& previewedSamples(const Dataset& data, bool hasClients) {
     return hasClients ? data.test : data.train;
 }
 
-/// The predicted classes of the first `count` samples. Not for sequences.
-std::vector<std::uint8_t> predictedClasses(const Replica& replica, const Samples& samples,
-                                           std::int64_t count);
 /// The predicted classes of the first images; empty for other data.
 std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples);
 

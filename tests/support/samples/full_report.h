@@ -68,13 +68,13 @@ inline Report fullReport() {
     entryBackdoor = 0.3, entryEpsilon = 2.5, learningRate = 0.05;
 
     Report report;
-    auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
-           wallSeconds, samplesPerSecond, slowestStepSeconds, coreWait, weightsSha256, weightsL2, updateL2,
-           history, links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages,
-           batchSizes, branch, memory, largeModel, outside, clients, clientScores, worstClientAccuracy,
-           clientScoresAreEstimates, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
-           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs, measuredClass,
-           deadlocked, predicted, eventsDropped, notices] = report;
+    auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, classes,
+           seconds, wallSeconds, samplesPerSecond, slowestStepSeconds, coreWait, weightsSha256, weightsL2,
+           updateL2, history, links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax,
+           stages, batchSizes, branch, memory, largeModel, outside, clients, clientScores,
+           worstClientAccuracy, clientScoresAreEstimates, compression, serving, faults, secondEigenvalue,
+           backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs,
+           measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -108,6 +108,7 @@ inline Report fullReport() {
             .warnings = {"a warning"}};
     steps = 4, rounds = 8, parameters = 50;
     testAccuracy = 0.9, testLoss = 0.2, trainLoss = 0.1;
+    classes = {{20, 21, 19}, {10, 9, 8}};
     seconds = 0.5, wallSeconds = 0.7, samplesPerSecond = 256.5;
     weightsSha256 = "ab", weightsL2 = 3.5, updateL2 = 1.5;
     history = {entry};

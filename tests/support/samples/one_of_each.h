@@ -84,6 +84,7 @@ inline std::vector<Event> oneOfEach() {
         ClassMeasured{stamp(-1, 29, 0), R"({"machines": []})"},
         WorkersPlaced{stamp(-1, 30, 0), {0, 2}, {1, 7}, {4242, 0}},
         CoreWaited{stamp(-1, 31, 48), 0.25},
+        PredictionsCounted{stamp(-1, 32, 49), 2, 2, {0, 1, 0}, {5, 1, 4}, {0.5F, 1}},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

@@ -57,6 +57,7 @@ QString resultStatus(const Report& report) {
     if (report.testAccuracy) text += tr(" · %1 test accuracy").arg(percentText(*report.testAccuracy));
     if (report.testAccuracy && report.data.majority)
         text += tr(" (majority class: %1)").arg(percentText(report.data.majority->accuracy));
+    if (report.testLoss) text += tr(" · test loss %1").arg(significantText(*report.testLoss));
     if (report.serving && report.serving->latencyMs.p95)
         text += tr(" · p95 latency %1").arg(millisecondsText(*report.serving->latencyMs.p95));
     if (report.serving && report.serving->answersPerSecond)

@@ -180,6 +180,7 @@ void RunList::themeChanged() {
     table_->setColumnWidth(RunListModel::Date, 10 * em);
     table_->setColumnWidth(RunListModel::Place, 12 * em);
     table_->setColumnWidth(RunListModel::Accuracy, 6 * em);
+    table_->setColumnWidth(RunListModel::TestLoss, 6 * em);
     table_->setColumnWidth(RunListModel::End, 7 * em);
     table_->setColumnWidth(RunListModel::Size, 6 * em);
 }

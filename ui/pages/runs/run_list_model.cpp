@@ -15,7 +15,8 @@ namespace {
 const QString kNotInFile = QStringLiteral("–");
 
 int runAlignment(int column) {
-    const bool figure = column == RunListModel::Accuracy || column == RunListModel::Size;
+    const bool figure =
+        column == RunListModel::Accuracy || column == RunListModel::TestLoss || column == RunListModel::Size;
     return int((figure ? Qt::AlignRight : Qt::AlignLeft) | Qt::AlignVCenter);
 }
 }  // namespace
@@ -100,6 +101,9 @@ QString RunListModel::textOf(std::size_t row, int column) const {
         case Accuracy:
             if (run.latencyMs) return tr("p95 %1").arg(millisecondsText(*run.latencyMs));
             return run.accuracy ? percentText(*run.accuracy) : run.read ? kNotInFile : QString();
+        case TestLoss:
+            if (run.testLoss) return metricText(Metric::TestLoss, *run.testLoss);
+            return run.read ? kNotInFile : QString();
         case End:
             if (isLive(run)) return tr("running");
             if (!run.read) return {};
@@ -144,6 +148,7 @@ QVariant RunListModel::data(const QModelIndex& index, int role) const {
         case kSortRole:
             if (index.column() == Date) return run.when();
             if (index.column() == Accuracy) return run.accuracy.value_or(-1);
+            if (index.column() == TestLoss) return run.testLoss.value_or(-1);
             if (index.column() == Size) return run.bytes;
             return textOf(row, index.column());
         default:
@@ -170,8 +175,8 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
 
 QVariant RunListModel::headerData(int section, Qt::Orientation orientation, int role) const {
     if (orientation != Qt::Horizontal) return {};
-    const QString names[] = {tr("Name"),     tr("Started"), tr("Ran on"), tr("Changes"),
-                             tr("Accuracy"), tr("Status"),  tr("Size")};
+    const QString names[] = {tr("Name"),     tr("Started"),   tr("Ran on"), tr("Changes"),
+                             tr("Accuracy"), tr("Test loss"), tr("Status"), tr("Size")};
     if (role == Qt::DisplayRole) return names[section];
     if (role == Qt::ToolTipRole && section == Changed) return tr("What differs from the previous run");
     if (role == Qt::TextAlignmentRole) return runAlignment(section);

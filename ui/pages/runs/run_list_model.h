@@ -14,7 +14,7 @@ namespace rondo::ui {
 class RunListModel final : public QAbstractTableModel {
     Q_OBJECT
   public:
-    enum Column { Name, Date, Place, Changed, Accuracy, End, Size, kColumns };
+    enum Column { Name, Date, Place, Changed, Accuracy, TestLoss, End, Size, kColumns };
     static constexpr int kSortRole = Qt::UserRole, kFileRole = Qt::UserRole + 1,
                          kSearchRole = Qt::UserRole + 2;
 

@@ -38,7 +38,8 @@ NamedCells cellsOf(const QString& name, const KeptRun& run, double target) {
                                {"steps_to_target", reached ? cellOf(reached->step) : QString()},
                                {"payload_bytes_to_target", reached ? wholeCell(reached->bytes) : QString()}});
     add({ClientDownload, ClientUpload, ClientEnergy, RequestsPerSecond, LatencyP50, LatencyP95, LatencyP99,
-         MachineSeconds, BackdoorAccuracy, Epsilon, LongestStageIdle, Activations, StepSeconds, PeakMemory});
+         MachineSeconds, BackdoorAccuracy, Epsilon, LongestStageIdle, Activations, StepSeconds, PeakMemory,
+         Bubble});
     add(std::vector(remaining));
     return cells;
 }

@@ -117,8 +117,10 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
         run.loss = lossOf(logged, run.stepsAPoint);
         run.accuracy = accuracyOf(store);
         if (!logged.empty()) run.metrics[Metric::TrainLoss] = logged.back().loss;
-        if (!store.evaluations().empty())
+        if (!store.evaluations().empty()) {
             run.metrics[Metric::TestAccuracy] = store.evaluations().back().testAccuracy;
+            run.metrics[Metric::TestLoss] = store.evaluations().back().testLoss;
+        }
     }
     if (!steps.empty()) {
         run.metrics[Metric::Steps] = steps.back().step + 1;

@@ -6,11 +6,11 @@
 #include <QToolTip>
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
-#include "ui/views/inference/sample_list.h"
 
 namespace rondo::ui {
 
@@ -32,24 +32,19 @@ QRectF boxWithin(const QRectF& cells, int classes, Confusion::Cell cell) {
 
 }  // namespace
 
-CellCount countOf(const ModelExamined& look, Confusion::Cell cell) {
-    CellCount found;
-    const auto classes = static_cast<std::size_t>(look.classes);
-    const auto row = static_cast<std::size_t>(cell.label) * classes;
-    for (std::size_t answer = 0; answer < classes; ++answer) found.ofLabel += look.counts[row + answer];
-    found.count = look.counts[row + static_cast<std::size_t>(cell.answer)];
-    return found;
-}
-
-Confusion::Confusion(const RunStore& store, const ClassNames& names, QWidget* parent)
-    : Themed(parent), store_(store), names_(names) {
+Confusion::Confusion(const ClassNames& names, QWidget* parent) : Themed(parent), names_(names) {
     setFocusPolicy(Qt::StrongFocus);
     setAccessibleName(tr("Confusion matrix"));
 }
 
+void Confusion::present(ConfusionMatrix matrix) {
+    matrix_ = std::move(matrix);
+    classes_ = matrix_.byClass();
+    update();
+}
+
 std::optional<Confusion::Cell> Confusion::cell() const {
-    const ModelExamined* look = examined(store_);
-    const bool there = cell_ && look && std::max(cell_->label, cell_->answer) < look->classes;
+    const bool there = cell_ && std::max(cell_->label, cell_->answer) < matrix_.classes();
     return there ? cell_ : std::nullopt;
 }
 
@@ -62,25 +57,23 @@ void Confusion::choose(std::optional<Cell> cell) {
 
 QRectF Confusion::cells() const {
     const QFontMetricsF metrics(captionFont(theme()));
-    const ModelExamined* look = examined(store_);
     double names = metrics.horizontalAdvance(cornerWords());
-    for (int label = 0; look && label < look->classes; ++label)
+    for (int label = 0; label < matrix_.classes(); ++label)
         names = std::max(names, metrics.horizontalAdvance(names_.of(label)));
     names = std::min(names, width() / 4.0);
-    return QRectF(rect()).adjusted(names + 14, metrics.height() + 4, -4, -4);
+    const double scores = metrics.horizontalAdvance(QStringLiteral("100%"));
+    return QRectF(rect()).adjusted(names + 14, metrics.height() + 4, -scores - 12, -4);
 }
 
 QRectF Confusion::boxOf(Cell cell) const {
-    const ModelExamined* look = examined(store_);
-    return boxWithin(cells(), look ? std::max(1, look->classes) : 1, cell);
+    return boxWithin(cells(), std::max(1, matrix_.classes()), cell);
 }
 
 std::optional<Confusion::Cell> Confusion::at(QPointF place) const {
-    const ModelExamined* look = examined(store_);
     const QRectF all = cells();
-    if (!look || look->classes < 1 || !all.contains(place)) return {};
+    if (matrix_.classes() < 1 || !all.contains(place)) return {};
     const auto part = [&](double share) {
-        return std::clamp(static_cast<int>(share * look->classes), 0, look->classes - 1);
+        return std::clamp(static_cast<int>(share * matrix_.classes()), 0, matrix_.classes() - 1);
     };
     return Cell{part((place.y() - all.top()) / all.height()), part((place.x() - all.left()) / all.width())};
 }
@@ -92,12 +85,11 @@ void Confusion::mousePressEvent(QMouseEvent* event) {
 }
 
 void Confusion::keyPressEvent(QKeyEvent* event) {
-    const ModelExamined* look = examined(store_);
     const auto move = [&](int down, int right) {
-        if (!look || look->classes < 1) return;
+        if (matrix_.classes() < 1) return;
         const Cell from = cell().value_or(Cell{-down, -right});
-        choose(Cell{std::clamp(from.label + down, 0, look->classes - 1),
-                    std::clamp(from.answer + right, 0, look->classes - 1)});
+        choose(Cell{std::clamp(from.label + down, 0, matrix_.classes() - 1),
+                    std::clamp(from.answer + right, 0, matrix_.classes() - 1)});
     };
     switch (event->key()) {
         case Qt::Key_Left:
@@ -121,31 +113,35 @@ bool Confusion::event(QEvent* event) {
     if (event->type() != QEvent::ToolTip) return QWidget::event(event);
     const auto* help = static_cast<QHelpEvent*>(event);
     const auto hit = at(help->pos());
-    const ModelExamined* look = examined(store_);
-    if (!hit || !look) return QToolTip::hideText(), true;
-    const auto [count, ofLabel] = countOf(*look, *hit);
-    const QString words =
-        tr("Of %1 test samples of %2, %3 are predicted as %4")
-            .arg(countText(ofLabel), names_.of(hit->label), countText(count), names_.of(hit->answer));
+    if (!hit) return QToolTip::hideText(), true;
+    const ClassCounts& counts = classes_[static_cast<std::size_t>(hit->label)];
+    QString words = tr("Of %1 test samples of %2, %3 are predicted as %4.")
+                        .arg(countText(counts.testSamples), names_.of(hit->label),
+                             countText(matrix_.at(hit->label, hit->answer)), names_.of(hit->answer));
+    if (const auto scores = scoresOf(counts))
+        words += u'\n' + tr("%1: %2 precision, %3 recall, %4 F1")
+                             .arg(names_.of(hit->label), percentText(scores->precision),
+                                  percentText(scores->recall), percentText(scores->f1));
     QToolTip::showText(help->globalPos(), plainTip(words), this);
     return true;
 }
 
 void Confusion::paintEvent(QPaintEvent*) {
     QPainter painter(this);
-    const ModelExamined* look = examined(store_);
-    if (!look || look->classes < 1) return;
-    const int classes = look->classes;
+    if (matrix_.classes() < 1) return;
+    const int classes = matrix_.classes();
     painter.setFont(captionFont(theme()));
     const QRectF area = cells();  // measures all names, so only once
     paintHeads(painter, area, classes);
+    paintScores(painter, area);
     const QFontMetricsF metrics(painter.font());
     for (int label = 0; label < classes; ++label)
         for (int answer = 0; answer < classes; ++answer) {
             const Cell cell{label, answer};
             const QRectF all = boxWithin(area, classes, cell),
                          box = classes > 40 ? all : all.adjusted(0, 0, -1, -1);
-            const auto [count, ofLabel] = countOf(*look, cell);
+            const std::int64_t count = matrix_.at(label, answer);
+            const std::int64_t ofLabel = classes_[static_cast<std::size_t>(label)].testSamples;
             const double share = ofLabel > 0 ? static_cast<double>(count) / static_cast<double>(ofLabel) : 0;
             // Most mistakes are rare: their colour rises with the root.
             const QColor full = label == answer ? theme().accent : theme().fault;
@@ -165,6 +161,22 @@ void Confusion::paintEvent(QPaintEvent*) {
                          boxWithin(area, classes, *chosen).adjusted(inset - 1, inset - 1, -inset, -inset),
                          theme().text);
     if (hasFocus()) paintFocusFrame(painter, rect(), theme());
+}
+
+void Confusion::paintScores(QPainter& painter, const QRectF& area) const {
+    const double rowHeight = area.height() / matrix_.classes();
+    if (rowHeight < QFontMetricsF(painter.font()).ascent()) return;
+    const auto write = [&](double top, double height, const QString& text) {
+        painter.drawText(QRectF(area.right(), top, width() - area.right() - 4, height),
+                         Qt::AlignVCenter | Qt::AlignRight | Qt::TextDontClip, text);
+    };
+    painter.setPen(theme().mutedText);
+    write(0, area.top(), tr("F1"));
+    painter.setPen(theme().text);
+    for (std::size_t label = 0; label < classes_.size(); ++label)
+        if (const auto scores = scoresOf(classes_[label]))
+            write(area.top() + static_cast<double>(label) * rowHeight, rowHeight,
+                  wholeText(100 * scores->f1) + u'%');
 }
 
 void Confusion::paintHeads(QPainter& painter, const QRectF& area, int classes) const {

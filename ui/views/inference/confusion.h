@@ -3,15 +3,14 @@
 #include <QWidget>
 #include <optional>
 
+#include "engine/results/class_scores.h"
 #include "ui/kit/themed.h"
 #include "ui/run/settings/class_names.h"
-#include "ui/run/store/run_store.h"
 
 namespace rondo::ui {
 
-/// The confusion matrix of the latest look at the test set: how often the model takes which label for which.
-/// Rows are labels, columns answers; right answers lie on the diagonal. A click or the arrow keys choose a
-/// cell, Escape none. Thread: GUI only.
+/// Draws a confusion matrix, with a row for each label and that class's F1 score at its end. A click or the
+/// arrow keys choose a cell, Escape none. Thread: GUI only.
 class Confusion final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -19,8 +18,11 @@ class Confusion final : public Themed<QWidget> {
         int label = 0, answer = 0;
         bool operator==(const Cell&) const = default;
     };
-    Confusion(const RunStore& store, const ClassNames& names, QWidget* parent = nullptr);
-    /// The chosen one; none where the latest look has fewer classes.
+    explicit Confusion(const ClassNames& names, QWidget* parent = nullptr);
+    void present(ConfusionMatrix matrix);
+    const ConfusionMatrix& matrix() const { return matrix_; }
+    const std::vector<ClassCounts>& classes() const { return classes_; }
+    /// The chosen one; none if the matrix has fewer classes now.
     std::optional<Cell> cell() const;
     void choose(std::optional<Cell> cell);
     QRectF boxOf(Cell cell) const;
@@ -40,16 +42,12 @@ class Confusion final : public Themed<QWidget> {
     QRectF cells() const;
     std::optional<Cell> at(QPointF place) const;
     void paintHeads(QPainter& painter, const QRectF& area, int classes) const;
+    void paintScores(QPainter& painter, const QRectF& area) const;
 
-    const RunStore& store_;
+    ConfusionMatrix matrix_;
+    std::vector<ClassCounts> classes_;
     const ClassNames& names_;
     std::optional<Cell> cell_;
 };
-
-/// How many test samples have this label, and of those get this answer.
-struct CellCount {
-    std::int64_t count = 0, ofLabel = 0;
-};
-CellCount countOf(const ModelExamined& look, Confusion::Cell cell);
 
 }  // namespace rondo::ui

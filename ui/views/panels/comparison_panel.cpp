@@ -149,9 +149,10 @@ void ComparisonPanel::mirror(const ComparisonPanel& shown) {
     if (theme().name == Theme::projector().name) resize(width() * 3 / 4, height());
     layout()->activate();
     tableWidth_ = leaveOut(
-        *table_, {Algorithm, Status, StepsToTarget, columnFor(Metric::Steps), columnFor(Metric::ClientEnergy),
-                  columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload), BytesToTarget, Workers,
-                  columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory), columnFor(Metric::Traffic),
+        *table_, {Algorithm, Status, columnFor(Metric::MacroF1), StepsToTarget, columnFor(Metric::Steps),
+                  columnFor(Metric::ClientEnergy), columnFor(Metric::ClientUpload),
+                  columnFor(Metric::ClientDownload), BytesToTarget, Workers, columnFor(Metric::StepSeconds),
+                  columnFor(Metric::PeakMemory), columnFor(Metric::TrainLoss), columnFor(Metric::Traffic),
                   SecondsToTarget, columnFor(Metric::MachineSeconds)});
     // tableWidth_ includes this margin, without which a header can be clipped.
     for (int column = 0; column < model_->columnCount(); ++column)
@@ -242,10 +243,11 @@ void ComparisonPanel::chooseColumns() {
                                                                      model_->isSameInAll(column)));
     QStringList same;
     for (const int column : std::initializer_list<int>{
-             columnFor(Metric::TestAccuracy), columnFor(Metric::BackdoorAccuracy), columnFor(Metric::Epsilon),
-             columnFor(Metric::LatencyP95), columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory),
-             columnFor(Metric::Bubble), SecondsToTarget, StepsToTarget, columnFor(Metric::TrainLoss),
-             columnFor(Metric::Traffic), columnFor(Metric::Steps), Workers})
+             columnFor(Metric::TestAccuracy), columnFor(Metric::TestLoss),
+             columnFor(Metric::BackdoorAccuracy), columnFor(Metric::Epsilon), columnFor(Metric::LatencyP95),
+             columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory), columnFor(Metric::Bubble),
+             SecondsToTarget, StepsToTarget, columnFor(Metric::TrainLoss), columnFor(Metric::Traffic),
+             columnFor(Metric::Steps), Workers})
         if (model_->applies(column) && model_->isSameInAll(column))
             same << model_->titleOf(column).toLower() + u' ' +
                         model_->textOf(*kept_.listed().front().run, column);
@@ -270,13 +272,14 @@ void ComparisonPanel::fitColumns() {
     // The least important columns give way before the table has to scroll. Copy and Export have all of them.
     if (isVisible() && theme().sparse)
         leaveOut(*table_, {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
-                           columnFor(Metric::Traffic), columnFor(Metric::StepSeconds),
-                           columnFor(Metric::PeakMemory), StepsToTarget, columnFor(Metric::ClientEnergy),
-                           columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload)});
+                           columnFor(Metric::MacroF1), columnFor(Metric::Traffic),
+                           columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory), StepsToTarget,
+                           columnFor(Metric::ClientEnergy), columnFor(Metric::ClientUpload),
+                           columnFor(Metric::ClientDownload), columnFor(Metric::TestLoss)});
     else if (isVisible())
-        leaveOut(*table_,
-                 {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
-                  columnFor(Metric::Traffic), columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory)});
+        leaveOut(*table_, {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
+                           columnFor(Metric::MacroF1), columnFor(Metric::Traffic),
+                           columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory)});
     table_->resizeColumnsToContents();
     int last = kColumns - 1;
     while (last > 0 && table_->isColumnHidden(last)) --last;

@@ -242,6 +242,19 @@ class tst_ask_panel : public QObject {
         QCOMPARE(sheet.rows[9][10], QString("190"));
     }
 
+    void replay_showsTheRecordedMatrix_withoutSamples() {
+        begin();
+        mistakes_->setAbsence("This is a recording.");
+        // Of 90 zeros, 2 are predicted as 1. Of 10 ones, 7 are predicted as 0.
+        store_->apply(std::vector<Event>{PredictionsCounted{{}, 40, 2, {0, 0, 0, 0}, {88, 2, 7, 3}, {}}});
+        for (const char* words :
+             {"91.0% test accuracy", "after step 40", "class is 1, with 40.0%", "(7 of 10)"})
+            QVERIFY2(mistakes_->words().contains(words), qPrintable(mistakes_->words()));
+        QVERIFY(mistakes_->findChild<Confusion*>()->isVisible());
+        QVERIFY(!mistakes_->findChild<SampleList*>()->isVisible());
+        QCOMPARE(mistakes_->sheet().rows[1], QStringList({"1", "7", "3"}));
+    }
+
     void samplesWithoutPictures_wrapInANarrowList() {
         begin();
         ModelExamined look;
