@@ -94,9 +94,10 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
     const std::lock_guard lock(mutex_);
     constexpr std::chrono::milliseconds kMissedBeat{1500};
     MemberTraffic& traffic = traffic_[member];
+    // A worker may freeze before its first heartbeat.
     if (const auto last = std::exchange(traffic.lastBeat, now());
-        last && *traffic.lastBeat - *last >= kMissedBeat) {
-        traffic.silentFrom = *last;
+        !last || *traffic.lastBeat - *last >= kMissedBeat) {
+        traffic.silentFrom = last.value_or(Nanoseconds{0});
         traffic.silentUntil = *traffic.lastBeat;
     }
     if (!present_) return;

@@ -315,6 +315,9 @@ std::optional<Report> readReport(std::string_view text) {
     JsonFieldReader reader(*object, "report", ignored);
     ReportFields<JsonFieldReader>::all(reader, report);
     if (isOutside(report.spec)) readOutside(reader, report);
+    // The first versions said so only in the error.
+    if (!isOutside(report.spec) && report.error.find("deadlock: ") != std::string::npos)
+        report.deadlocked = true;
     if (const json::value* data = object->if_contains("data"))
         if (auto schema = schemaFrom(*data, "report")) report.data = *std::move(schema);
     if (const json::value* predicted = object->if_contains("predicted"); predicted && predicted->is_object())
