@@ -217,17 +217,31 @@ json::array SweepTable::groupsJson() const {
     return all;
 }
 
+namespace {
+
+/// Moves the columns of kInSweepTable behind the status and the error, which scripts may find by position.
+Line inCsvOrder(Line cells) {
+    const auto status = cells.end() - 2;
+    std::rotate(status - std::ssize(metricsIn(kInSweepTable)), status, cells.end());
+    return cells;
+}
+
+}  // namespace
+
 std::string SweepTable::csvHeader() const {
-    return csv(heading() + Line{"error"});
+    return csv(inCsvOrder(heading() + Line{"error"}));
 }
 
 std::string SweepTable::csvLine(const SweepRow& row) const {
     Line line = row.values;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         const auto value = columns_[i].valueIn(row);
-        line.push_back(value ? shortest(*value) : i < kCommonColumns ? "" : "-");
+        const bool isInEverySweep =
+            i < kCommonColumns || (infoOf(columns_[i].metric).lists & kInSweepTable) != 0;
+        const std::string missing = isInEverySweep ? "" : "-";
+        line.push_back(value ? shortest(*value) : missing);
     }
-    return csv(line + Line{std::string(nameOf(row.status)), row.error});
+    return csv(inCsvOrder(line + Line{std::string(nameOf(row.status)), row.error}));
 }
 
 }  // namespace rondo

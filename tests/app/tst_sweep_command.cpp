@@ -52,8 +52,8 @@ class TestSweepCommand : public QObject {
         const QList<QByteArray> lines = csv.readAll().split('\n');
         QCOMPARE(lines.size(), 6);
         QCOMPARE(lines[0], QByteArray("workers,seed,steps,seconds,payload_bytes,test_accuracy,train_loss,"
-                                      "status,error\r"));
-        QVERIFY(lines[4].startsWith("2,2,20,") && lines[4].endsWith(",finished,\r") && lines[5].isEmpty());
+                                      "status,error,macro_f1,test_loss\r"));
+        QVERIFY(lines[4].startsWith("2,2,20,") && lines[4].contains(",finished,,0.") && lines[5].isEmpty());
         QCOMPARE(QString::fromUtf8(report.readAll()), outcome.out);
     }
 
