@@ -65,7 +65,7 @@ void checkDemoKeys(const json::value& object, const std::string& where, const st
 
 void checkDemoShape(json::value demo, Problems& problems) {
     using enum DemoKey::Type;
-    constexpr std::size_t kMaxParagraph = 4000;
+    constexpr std::size_t kMaxParagraph = 4000, kMaxPlots = 4;
     checkDemoKeys(demo, "demo",
                   {{"question"},
                    {"controls", List, kMaxDemoControls},
@@ -74,6 +74,7 @@ void checkDemoShape(json::value demo, Problems& problems) {
                    {"why", Text, kMaxParagraph},
                    {"picture"},
                    {"show", Texts},
+                   {"plots", Texts, kMaxPlots},
                    {"lesson", Text, kMaxParagraph},
                    {"speed", Number},
                    {"samples", Boolean},

@@ -22,7 +22,6 @@
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
-#include "ui/views/panels/metrics_card.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
@@ -277,12 +276,12 @@ class TestExamplePage final : public QObject {
         keepPicture(*window_, "new-pipeline");
         const QString time =
             QString::fromStdString(picture.formula()->equation).section("= ", -1).simplified();
-        QVERIFY2(window_->findChild<MetricsCard*>()->words().simplified().contains(time), qPrintable(time));
+        QVERIFY2(window_->findChild<CurveCanvas*>()->summary().simplified().contains(time), qPrintable(time));
         QVERIFY(std::ranges::any_of(
             TextRecorder::record(window_->panels().get<TimelineView>()),
             [&](const PaintedText& painted) { return painted.text.simplified() == "One step: " + time; }));
         QVERIFY(run());
-        QVERIFY2(window_->findChild<MetricsCard*>()->words().simplified().contains(time), qPrintable(time));
+        QVERIFY2(window_->findChild<CurveCanvas*>()->summary().simplified().contains(time), qPrintable(time));
     }
 
     void allSettings_leadsToTheFormAndBack_andTheLessonOpens() {

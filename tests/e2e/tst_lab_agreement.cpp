@@ -71,8 +71,9 @@ class TestLabAgreement final : public QObject {
         if (!controller().busy()) return {};
         if (!window_->panels().get<TimelineView>().isVisible()) return "a live run has no timeline";
         const auto& charts = curves.canvas().scene().charts;
-        return std::ranges::count(charts, CurveQuantity::Loss, &CurveChart::quantity) == 1 ? ""
-                                                                                           : "no loss plot";
+        return std::ranges::count(charts, CurveQuantity::TestLoss, &CurveChart::quantity) == 1
+                   ? ""
+                   : "no loss plot";
     }
 
     /// Returns what it did.

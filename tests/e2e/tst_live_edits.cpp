@@ -5,8 +5,8 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/inspected_window.h"
 #include "ui/run/store/step_history.h"
+#include "ui/views/curves/curve_canvas.h"
 #include "ui/views/panels/message_bar.h"
-#include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_live_edits {
@@ -67,7 +67,8 @@ class TestLiveEdits final : public QObject {
 
     void bannerAndMetrics_followAFaultWithinTwoSteps() {
         const auto shownStepTime = [&] {
-            return lab_->window->findChild<MetricsCard*>()->metrics()[0].value;
+            const CurveCanvas& plots = *lab_->window->findChild<CurveCanvas*>();
+            return plots.headerOf({CurveQuantity::StepTime}).value;
         };
         stepSeconds(16);
         lab_->click(1);

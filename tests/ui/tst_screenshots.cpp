@@ -245,10 +245,10 @@ void tst_screenshots::timelines() {
     shoot<TimelineView>(store, "timeline_cursor", size);
     shoot<TopologyView>(store, "topology_cursor", {560, 430});
     shoot<CurvePlot>(store, "curve_cursor", {380, 190});
-    shoot<ResultsView>(store, "step_time_cursor", {700, 200},
-                       [](ResultsView& view) { view.showSection("stepTime"); });
-    shoot<ResultsView>(store, "bandwidth_cursor", {700, 200},
-                       [](ResultsView& view) { view.showSection("bandwidth"); });
+    shoot<CurvePlot>(store, "step_time_cursor", {700, 200},
+                     [](CurvePlot& plot) { plot.setPlots({"stepTime"}); });
+    shoot<CurvePlot>(store, "bandwidth_cursor", {700, 200},
+                     [](CurvePlot& plot) { plot.setPlots({"bandwidth"}); });
     focus_.clear();
     focus_.setCursor({});
 }
@@ -397,16 +397,14 @@ void tst_screenshots::charts() {
     eight.apply(RingRun{.workers = 8, .steps = 400, .virtualTime = false}.all());
     eight.apply(planeEvents());
     many.apply(RingRun{.workers = 64, .steps = 20}.all());
-    shoot<ResultsView>(store, "bandwidth", {700, 200},
-                       [](ResultsView& view) { view.showSection("bandwidth"); });
-    shoot<ResultsView>(live, "bandwidth_wide", {700, 200},
-                       [](ResultsView& view) { view.showSection("bandwidth"); });
-    shoot<ResultsView>(many, "bandwidth_many", {700, 200},
-                       [](ResultsView& view) { view.showSection("bandwidth"); });
-    shoot<ResultsView>(store, "step_time", {700, 200},
-                       [](ResultsView& view) { view.showSection("stepTime"); });
-    shoot<ResultsView>(eight, "step_time_many", {700, 200},
-                       [](ResultsView& view) { view.showSection("stepTime"); });
+    shoot<CurvePlot>(store, "bandwidth", {700, 200}, [](CurvePlot& plot) { plot.setPlots({"bandwidth"}); });
+    shoot<CurvePlot>(live, "bandwidth_wide", {700, 200},
+                     [](CurvePlot& plot) { plot.setPlots({"bandwidth"}); });
+    shoot<CurvePlot>(many, "bandwidth_many", {700, 200},
+                     [](CurvePlot& plot) { plot.setPlots({"bandwidth"}); });
+    shoot<CurvePlot>(store, "step_time", {700, 200}, [](CurvePlot& plot) { plot.setPlots({"stepTime"}); });
+    shoot<CurvePlot>(eight, "step_time_many", {700, 200},
+                     [](CurvePlot& plot) { plot.setPlots({"stepTime"}); });
     shoot<BoundaryView>(store, "images", {380, 260});
     shoot<BoundaryView>(eight, "plane", {300, 320});
 }

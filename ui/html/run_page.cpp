@@ -18,7 +18,7 @@
 #include "ui/tr.h"
 #include "ui/views/charts/load_view.h"
 #include "ui/views/curves/curve_plot.h"
-#include "ui/views/panels/metrics_values.h"
+#include "ui/views/curves/metrics_values.h"
 #include "ui/views/timeline/latest_steps.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
@@ -208,7 +208,8 @@ class RunPageWriter {
                 all.append(
                     QJsonArray{QString::fromStdString(label), QString::fromStdString(value), QString()});
         } else if (!isOutside(store_.spec())) {
-            for (const HeadlineMetric& metric : measuredMetrics(store_, verdictAt(store_, {})))
+            const RunFigures figures = measuredMetrics(store_, verdictAt(store_, {}));
+            for (const HeadlineMetric& metric : figures.headline)
                 all.append(QJsonArray{metric.names.value(0), metric.value, metric.notes.value(0)});
         }
         return all;

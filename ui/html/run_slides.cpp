@@ -184,11 +184,12 @@ class SlideDeck {
 /// One of the Lab's panels, for a recording that is not in a window.
 class DetachedPanel {
   public:
-    DetachedPanel(const QString& name, const RunStore& store) {
+    DetachedPanel(const QString& name, const QStringList& plots, const RunStore& store) {
         if (name.isEmpty()) return;
         panel_ = panelNamed(name.toStdString(), store, focus_, kept_, names_, room_, {none_, none_, none_});
         if (!panel_) return;
         widget_.reset(panel_->widget);
+        if (panel_->setPlots && !plots.isEmpty()) panel_->setPlots(plots);
         if (panel_->setPreview) panel_->setPreview(store.resolved());
     }
     const Panel* get() const { return panel_ ? &*panel_ : nullptr; }
@@ -220,7 +221,7 @@ RunSlides runSlides(const QString& recording, const RunPageOptions& options, boo
                                                             " are missing; choose another with --step"});
     SlideDemo demo;
     if (!asGif) demo = lab ? lab->demo : recordedDemo(store, missing);
-    const DetachedPanel detached(lab ? QString() : demo.preset.picture, store);
+    const DetachedPanel detached(lab ? QString() : demo.preset.picture, demo.preset.plots, store);
     SlideDeck deck(store, *step, std::move(stops), options.hideAttackers, demo,
                    lab ? lab->picture : detached.get());
     return {asGif ? deck.gif() : deck.pdf(QString::fromStdString(store.spec().name)), missing};

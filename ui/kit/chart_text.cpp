@@ -39,7 +39,21 @@ void ChartHeader::paint(QPainter& painter, const QRectF& row, const Theme& theme
         atLeft ? left += width + gap : right -= width + gap;
     };
     write({value}, TextStyle::Heading, warning ? theme.faultText : theme.text, false);
+    const double arrow = hasMenu ? theme.space(2) : 0;
+    right -= arrow;
     write(titles, TextStyle::Title, theme.text, true);
+    right += arrow;
+    if (hasMenu) {
+        const QPointF corner(left - gap / 2, baseline - 0.8 * arrow);
+        painter.save();
+        painter.setRenderHint(QPainter::Antialiasing);
+        painter.setPen(Qt::NoPen);
+        painter.setBrush(theme.mutedText);
+        painter.drawPolygon(
+            QPolygonF({corner, corner + QPointF(arrow, 0), corner + QPointF(arrow / 2, 0.6 * arrow)}));
+        painter.restore();
+        left += arrow;
+    }
     write(details, TextStyle::Caption, theme.mutedText, false);
 }
 

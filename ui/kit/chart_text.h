@@ -21,6 +21,7 @@ struct ChartHeader {
     QString value = {};
     QStringList details = {};  ///< small text before the value, such as the step that it belongs to
     bool warning = false;      ///< the value is bad news
+    bool hasMenu = false;      ///< an arrow follows the title
 
     static double heightIn(const Theme& theme);
     void paint(QPainter& painter, const QRectF& row, const Theme& theme) const;

@@ -215,7 +215,7 @@ void LabModes::describeForm(LabLook& look) const {
                                                   (demo.picture.isEmpty() || demo.picture == u"topology"));
     look.tabs.feature = demo.picture;
     look.tabs.subject = demo.show;
-    look.cards.favoursCurves = traitsOf(parts_.document.validSpec()).hasClients() || !hasTabs;
+    look.tabs.plots = demo.plots;
     look.cards.showsSamples = demo.samples;
     look.cards.foldsTabs = !hasTabs;
     look.cards.hasCurves = !demo.question.measures(Metric::ReconstructionError) || parts_.store.hasRun();

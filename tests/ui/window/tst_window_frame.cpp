@@ -99,7 +99,7 @@ class TestWindowFrame final : public QObject {
     }
     QList<QRect> cards() const {
         QList<QRect> all;
-        for (const char* name : {"formCard", "centreCard", "sideCard", "metricsCard", "bottomCard"}) {
+        for (const char* name : {"formCard", "centreCard", "sideCard", "bottomCard"}) {
             const QWidget* card = window_->findChild<QWidget*>(name);
             all << QRect(card->mapTo(window_.get(), QPoint()), card->size());
         }
@@ -226,7 +226,7 @@ class TestWindowFrame final : public QObject {
                 continue;
             window_->panels().feature(panel.name);
             QTRY_VERIFY2(
-                panel.widget->isVisible() && panel.widget->width() > 650 && panel.widget->height() > 380,
+                panel.widget->isVisible() && panel.widget->width() > 560 && panel.widget->height() > 380,
                 panel.name);
         }
         window_->panels().reset();
@@ -312,14 +312,14 @@ class TestWindowFrame final : public QObject {
     void featuredCurves_swapCardsWithTheTopology() {
         const QList<QRect> usual = cards();
         window_->panels().feature("curves");
-        QTRY_VERIFY(child<CurvePlot>()->width() > 3 * child<TopologyView>()->width() / 2);
-        QVERIFY(child<TopologyView>()->isVisible() && child<MetricsCard>()->isVisible());
+        QTRY_VERIFY(child<CurvePlot>()->width() > child<TopologyView>()->width());
+        QVERIFY(child<TopologyView>()->isVisible() && !child<MetricsCard>()->isVisible());
         QTRY_COMPARE(cards(), usual);
         child<LabPage>()->enlarge(PanelPlace::Picture);
         QVERIFY(child<TopologyView>()->isVisible() && !child<CurvePlot>()->isVisible());
         window_->panels().feature({});
         QTRY_VERIFY(child<CurvePlot>()->isVisible() &&
-                    child<TopologyView>()->width() > 3 * child<CurvePlot>()->width() / 2);
+                    child<TopologyView>()->width() > child<CurvePlot>()->width());
     }
 
     void featuredPanel_keepsTheDarkTheme() {
@@ -349,7 +349,7 @@ class TestWindowFrame final : public QObject {
         const QList<QRect> usual = cards();
         const int topologyWidth = child<TopologyView>()->width();
         window_->setTheme(Theme::projector());
-        QTRY_VERIFY(child<TopologyView>()->width() > topologyWidth * 5 / 4);
+        QTRY_VERIFY(child<TopologyView>()->width() > topologyWidth * 6 / 5);
         QVERIFY(!window_->setup().isVisible() && !child<MetricsCard>()->isVisible());
         QVERIFY(child<CurvePlot>()->isVisible() && child<TimelineView>()->isVisible());
         window_->setup().goTo("batch");  // a setting that is asked for brings the form back

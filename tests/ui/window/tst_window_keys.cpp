@@ -187,7 +187,7 @@ class TestWindowKeys final : public QObject {
                          : where == "topology" ? static_cast<QWidget*>(child<TopologyView>())
                          : where == "timeline" ? static_cast<QWidget*>(child<TimelineView>())
                          : where == "bandwidth"
-                             ? static_cast<QWidget*>(child<ResultsView>())
+                             ? static_cast<QWidget*>(child<CurvePlot>())
                              : &window_->findChild<ViewSwitch*>()->findChild<SegmentedControl*>()->option(1);
         if (where.startsWith("button"))
             QTest::mouseClick(focus, Qt::LeftButton);

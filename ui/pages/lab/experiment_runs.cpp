@@ -2,6 +2,7 @@
 
 #include <QCryptographicHash>
 #include <QFileInfo>
+#include <utility>
 
 #include "engine/base/version.h"
 #include "engine/events/recording_ends.h"
@@ -28,13 +29,23 @@ qint64 startOfMark(const QString& mark) {
     return mark.section(u' ', 0, 0).toLongLong();
 }
 
-/// Spans and messages are nearly all of a recording, and curves need neither.
+/// Spans and messages are nearly all of a recording, and only the curves of efficiency and bandwidth need
+/// them. A long run does without its spans, and a very long one without its messages too.
 std::vector<Event> eventsOfCurves(const QString& file, const std::stop_token& stop) {
+    constexpr std::size_t kMaxDetailedEvents = 150'000;
+    bool keepsSpans = true, keepsMessages = true;
+    const auto isLeftOut = [&](const Event& event) {
+        return (!keepsSpans && std::holds_alternative<Span>(event)) ||
+               (!keepsMessages && std::holds_alternative<Message>(event));
+    };
     std::vector<Event> events;
     const auto end = readEvents(file.toStdString(), [&](std::vector<Event>& batch) {
         for (Event& event : batch)
-            if (!std::holds_alternative<Span>(event) && !std::holds_alternative<Message>(event))
-                events.push_back(std::move(event));
+            if (!isLeftOut(event)) events.push_back(std::move(event));
+        while (keepsMessages && events.size() > kMaxDetailedEvents) {
+            keepsMessages = std::exchange(keepsSpans, false);
+            std::erase_if(events, isLeftOut);
+        }
         return !stop.stop_requested() && events.size() < kMostEventsInMemory;
     });
     if (end) sortByTime(events);

@@ -56,6 +56,7 @@ LabPage::LabPage(const Parts& parts, Session& session)
     connect(parts_.panels, &PanelTabs::curvesWanted, this, [this] {
         if (isVisible() && !hasRoomForRightColumn()) parts_.panels->feature(QStringLiteral("curves"));
     });
+    connect(parts_.panels->curves(), &QStackedWidget::currentChanged, this, &LabPage::showCards);
     connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
     connect(parts_.form, &SetupForm::pageChanged, this, &LabPage::onFormPage);
     connect(unfold_, &QToolButton::toggled, this, &LabPage::showCards);
@@ -191,6 +192,11 @@ void LabPage::restore() {
     sizeCards();
 }
 
+LabPage::Proportions& LabPage::proportions() {
+    if (theme().sparse) return showsForm() ? projectedQuestion_ : projected_;
+    return compact_ ? question_ : usual_;
+}
+
 void LabPage::onDragged() {
     tallBottom_ = false;
     Proportions& now = proportions();
@@ -307,7 +313,7 @@ void LabPage::showCards() {
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
     metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !arranged_.substitute &&
-                             !(compact_ && (arranged_.favoursCurves || arranged_.showsSamples)));
+                             !parts_.panels->showsTrainingCurves());
     samplesCard_->setVisible(!enlarged_ && compact_ && arranged_.showsSamples);
     columns_->setVisible(alone != PanelPlace::Lower);
     const bool folds = compact_ && arranged_.foldsTabs && !alone;

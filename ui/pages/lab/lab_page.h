@@ -23,11 +23,11 @@ class Scrubber;
 class SetupForm;
 class ViewSwitch;
 
-/// The Lab's cards: the form on the left; the main view, the curves and the metrics beside it; the tabs below
-/// them. Featured curves swap cards with the topology. Sizes depend only on the window, the theme and the
-/// user's dragging, never on a card's contents. The projector theme leaves out the metrics, and the form
-/// unless it has a question. A narrow Lab leaves out the right column. While the form shows an example's
-/// question, the other cards are compact. Thread: GUI only.
+/// The Lab's cards: the form on the left; the main view and the curves beside it, with metrics if the run has
+/// no training curves; the tabs below them. Featured curves swap cards with the topology. Sizes depend only
+/// on the window, the theme and the user's dragging, never on a card's contents. The projector theme leaves
+/// out the metrics, and the form unless it has a question. A narrow Lab leaves out the right column. While
+/// the form shows an example's question, the other cards are compact. Thread: GUI only.
 class LabPage final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -76,10 +76,9 @@ class LabPage final : public Themed<QWidget> {
         bool isSource = false;  ///< source code needs more room, and stays on a projector
         bool staysBesideCover = false;  ///< the substitute does
         bool hasCurves = true;
-        bool favoursCurves = false;  ///< the metrics give way to the curves while the Lab is compact
-        bool foldsTabs = false;      ///< and the bottom card gives way to the picture
-        bool showsSamples = false;   ///< the samples replace the metrics while the Lab is compact
-        bool fillsStage = false;     ///< the main view leaves room only for the form
+        bool foldsTabs = false;     ///< the bottom card gives way to the picture while the Lab is compact
+        bool showsSamples = false;  ///< below the curves, while the Lab is compact
+        bool fillsStage = false;    ///< the main view leaves room only for the form
         bool operator==(const Arrangement&) const = default;
     };
     void arrange(const Arrangement& next);
@@ -127,7 +126,7 @@ class LabPage final : public Themed<QWidget> {
     int leftCardWidth() const;
     bool hasRoomForRightColumn() const;
     void onDragged();
-    Proportions& proportions() { return theme().sparse ? projected_ : compact_ ? question_ : usual_; }
+    Proportions& proportions();
 
     const Parts parts_;
     Session& session_;
@@ -140,7 +139,8 @@ class LabPage final : public Themed<QWidget> {
     QuestionSlide* questionSlide_ = nullptr;
     std::optional<NarratedStop::Shows> slide_;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
-    Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
+    Proportions usual_{0.45, 0.31}, question_{0.44, 0.31}, projected_{0.46, 0.27},
+        projectedQuestion_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
     bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false, hadQuestion_ = false,

@@ -71,6 +71,11 @@ auto pictureOf(const RunStore& store, const KeptRuns& kept, const QString& title
         [&store, &kept, title](Focus& focus) { return new RunPicture(new View, title, store, kept, focus); };
 }
 
+/// Two plots can be named like panels.
+bool namesPlot(const QString& name) {
+    return name == u"stepTime" || name == u"bandwidth";
+}
+
 /// Makes the panel called `only`, or all of them if that is empty.
 std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focus& focus, KeptRuns& kept,
                               ClassNames& names, RoomKeeper& room, const PanelActions& actions) {
@@ -154,7 +159,12 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
 }  // namespace
 
 QString panelNameFor(const QString& name) {
+    if (namesPlot(name)) return QStringLiteral("curves");
     return ResultsView::sectionTitle(name).isEmpty() ? name : QStringLiteral("results");
+}
+
+QString panelSectionTitle(const QString& name) {
+    return namesPlot(name) ? infoOf(*quantityNamed(name)).titles.first() : ResultsView::sectionTitle(name);
 }
 
 std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kept, ClassNames& names,
@@ -168,7 +178,10 @@ std::optional<Panel> panelNamed(std::string_view name, const RunStore& store, Fo
     std::vector<Panel> panels =
         makePanels(panelNameFor(wanted).toStdString(), store, focus, kept, names, room, actions);
     if (panels.empty()) return std::nullopt;
-    if (panels.front().showSection) panels.front().showSection(wanted);
+    if (namesPlot(wanted))
+        panels.front().setPlots({wanted});
+    else if (panels.front().showSection)
+        panels.front().showSection(wanted);
     return std::move(panels.front());
 }
 

@@ -54,6 +54,8 @@ struct Panel {
     std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< the copy's minimum size
     std::function<Sheet()> sheet;                               ///< its data, for a spreadsheet
     std::function<void(const QString& name)> showSection = {};
+    std::function<void(const QStringList& names)> setPlots = {};
+    std::function<void()> reset = {};  ///< undoes what the user has chosen in it, for new settings
     std::function<void(bool on)> setCompact = {};    ///< leaves out what an example's question does not need
     std::function<void(bool on)> setPreparing = {};  ///< a run is about to begin
     bool needsRun = false;                           ///< it is empty without one
@@ -63,6 +65,8 @@ struct Panel {
 
 /// The name of the panel that has this name, or a section of this name.
 QString panelNameFor(const QString& name);
+/// The title of a section; empty for any other name.
+QString panelSectionTitle(const QString& name);
 
 /// The entry for the widget that `make` creates. The widget connects to RunStore::changed itself.
 template <class Make>
@@ -94,6 +98,10 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
     if constexpr (requires { widget->sheet(); }) made.sheet = [widget] { return widget->sheet(); };
     if constexpr (requires { widget->showSection(QString()); })
         made.showSection = [widget](const QString& section) { widget->showSection(section); };
+    if constexpr (requires { widget->setPlots(QStringList()); }) {
+        made.setPlots = [widget](const QStringList& names) { widget->setPlots(names); };
+        made.reset = [widget] { widget->reset(); };
+    }
     made.mirror = [widget, make](QWidget& stage, Focus& focus, const Theme& theme) -> QWidget* {
         Widget* other = make(focus);
         setTheme(*other, theme);

@@ -8,7 +8,6 @@
 #include "ui/kit/cards.h"
 #include "ui/kit/themed.h"
 #include "ui/tr.h"
-#include "ui/views/panels/results_view.h"
 
 namespace rondo::ui {
 
@@ -83,6 +82,8 @@ void PanelTabs::choose(const Choice& next) {
     const Choice before = std::exchange(choice_, next);
     if (next.feature != before.feature && featured_ == find(before.feature)) reset();
     if (next.feature != before.feature && !next.feature.isEmpty()) feature(next.feature);
+    for (const Panel& panel : table_)
+        if (panel.setPlots && next.plots != before.plots) panel.setPlots(next.plots);
     if (before.offersAnswer && !next.offersAnswer) leaveAnswer();
     chooseTabs();
     if (next.alternative != before.alternative || next.offersAnswer != before.offersAnswer)
@@ -261,6 +262,8 @@ void PanelTabs::feature(const QString& name) {
 void PanelTabs::reset() {
     alternative_ = nullptr;
     wanted_.clear();
+    for (const Panel& panel : table_)
+        if (panel.reset) panel.reset();
     feature({});
     lower_->bringToFront(lower_->widget(0));
     attended_ = nullptr;
@@ -299,7 +302,7 @@ void PanelTabs::fillMenu(QMenu& menu) {
         if (!panel) continue;
         const QString title = std::string_view(name) == panel->name
                                   ? panel->tab
-                                  : tr("%1: %2").arg(panel->tab, ResultsView::sectionTitle(name));
+                                  : tr("%1: %2").arg(panelTitle(*panel), panelSectionTitle(name));
         QAction* entry = menu.addAction(title, this, [this, panel, name] {
             toFront(name);
             panel->widget->setFocus(Qt::ShortcutFocusReason);

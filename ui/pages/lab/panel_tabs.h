@@ -33,6 +33,7 @@ class PanelTabs final : public QObject {
     QWidget* inFront(const Panel& panel) const;
     /// Switches the curves between those of a training run and those of a serving run.
     void showServing(bool on);
+    bool showsTrainingCurves() const { return curves_->currentIndex() == 0; }
     /// Whether panels show what is predicted for a run that has not started.
     void setShowsPredictions(bool on);
     /// Fades the panels that cannot preview the settings, while their run has other ones.
@@ -46,6 +47,7 @@ class PanelTabs final : public QObject {
         QStringList subject;              ///< when compact, the first of them gets the third tab
         std::optional<QStringList> only;  ///< the panels on offer, instead of those that concern the settings
         bool offersAnswer = false;
+        QStringList plots = {};  ///< instead of the usual ones
         bool operator==(const Choice&) const = default;
     };
     void choose(const Choice& next);

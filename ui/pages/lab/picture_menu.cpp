@@ -107,8 +107,8 @@ void PictureMenu::fillMenu(QMenu& menu) {
         table->setText(hasTable ? tr("Save &table of %1…").arg(title) : tr("Save &table…"));
         table->setEnabled(hasTable);
         table->setToolTip(hasTable ? QString()
-                                   : tr("%1 has no table. Click a panel with numbers first, such as Loss and "
-                                        "accuracy, Results or Compare")
+                                   : tr("%1 has no table. Click a panel with numbers first, such as Curves, "
+                                        "Results or Compare")
                                          .arg(title));
     });
 }

@@ -3,7 +3,7 @@
 #include <QString>
 
 #include "ui/pages/shared_cluster/cluster_document.h"
-#include "ui/views/panels/metrics_values.h"
+#include "ui/views/curves/metrics_values.h"
 
 // What the Cluster page says about settings and results.
 

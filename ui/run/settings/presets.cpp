@@ -13,6 +13,7 @@
 #include "engine/lessons/lesson.h"
 #include "engine/results/demo_file.h"
 #include "engine/shared_cluster/jobs_examples.h"
+#include "ui/kit/curve_quantity.h"
 
 namespace rondo::ui {
 
@@ -39,7 +40,8 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .lesson = text("lesson"),
             .next = text("next"),
             .partOf = text("part_of"),
-            .formula = entry[QLatin1String("formula")].toBool(true)};
+            .formula = entry[QLatin1String("formula")].toBool(true),
+            .plots = list("plots")};
 }
 
 }  // namespace
@@ -53,6 +55,11 @@ Preset presetOfDemo(const boost::json::value& demo, const RunSpec& settings) {
         if (!name.isEmpty() && std::ranges::count(kPanelNames, name.toStdString()) == 0)
             preset.problems.push_back({name == preset.picture ? "demo.picture" : "demo.show",
                                        "there is no panel \"" + name.toStdString() + '"'});
+    for (const QString& name : preset.plots)
+        if (!quantityNamed(name))
+            preset.problems.push_back(
+                {"demo.plots", "there is no plot \"" + name.toStdString() + "\"; use one of " +
+                                   plotNames().join(QStringLiteral(", ")).toStdString()});
     return preset;
 }
 

@@ -28,7 +28,8 @@ struct Preset {
     QString next = {};    ///< the name of the built-in example to try next; may be empty
     QString partOf =
         {};  ///< the name of the example that covers it and that Home lists instead; may be empty
-    bool formula = true;  ///< shows the formula of a step below the network
+    bool formula = true;     ///< shows the formula of a step below the network
+    QStringList plots = {};  ///< the names of the plots that replace the usual four
     Problems problems = {};
 
     bool isDemo() const { return !question.text.empty() || !problems.empty(); }

@@ -8,6 +8,10 @@
 
 namespace rondo::ui {
 
+namespace {
+constexpr double kBusierMargin = 1.05, kUnknownCapacity = 1e18;
+}
+
 void ByteCurve::add(double begin, double end, double bytes, std::size_t maxPoints) {
     constexpr double kShortestTransfer = 1e-9;
     constexpr std::size_t kMaxPending = 4096;
@@ -109,17 +113,31 @@ void LinkHistory::add(const Message& message, const LinkCapacities& capacities, 
 std::optional<NetworkLink> LinkHistory::busiest(const LinkCapacities& capacities,
                                                 std::optional<NetworkLink> current,
                                                 const std::function<bool(NetworkLink)>& hasLeft) const {
-    constexpr double kMargin = 1.05, kUnknownCapacity = 1e18;
     std::optional<NetworkLink> found;
     double highest = 0;
     for (const auto& [direction, curve] : curves_) {
         double seconds = curve.total() / capacities.of(direction).value_or(kUnknownCapacity);
-        if (direction.link == current) seconds *= kMargin * kMargin * kMargin;
-        if (seconds <= kMargin * highest || (hasLeft && hasLeft(direction.link))) continue;
+        if (direction.link == current) seconds *= kBusierMargin * kBusierMargin * kBusierMargin;
+        if (seconds <= kBusierMargin * highest || (hasLeft && hasLeft(direction.link))) continue;
         highest = seconds;
         found = direction.link;
     }
     return found || !hasLeft ? found : busiest(capacities, current);
+}
+
+std::optional<LinkHistory::Load> LinkHistory::busiestIn(double begin, double end,
+                                                        const LinkCapacities& capacities) const {
+    std::optional<Load> found;
+    double highest = 0;
+    for (const auto& [direction, curve] : curves_) {
+        const std::optional<double> capacity = capacities.of(direction);
+        const double rate = rates(direction, begin, end, 1, capacity).front();
+        const double utilisation = rate / capacity.value_or(kUnknownCapacity);
+        if (found && utilisation <= kBusierMargin * highest) continue;
+        highest = utilisation;
+        found = Load{direction, rate};
+    }
+    return found;
 }
 
 std::vector<double> LinkHistory::rates(LinkDirection direction, double begin, double end, int count,

@@ -49,6 +49,12 @@ class LinkHistory {
     std::optional<NetworkLink> busiest(const LinkCapacities& capacities,
                                        std::optional<NetworkLink> current = {},
                                        const std::function<bool(NetworkLink)>& hasLeft = {}) const;
+    struct Load {
+        LinkDirection direction;
+        double bytesPerSecond = 0;
+    };
+    /// The direction of a link that uses most of its capacity in an interval; empty before the first message.
+    std::optional<Load> busiestIn(double begin, double end, const LinkCapacities& capacities) const;
     /// The mean bytes per second in each of `count` equal parts of an interval. Only each message's mean rate
     /// is known, so what would exceed the capacity moves on to the next part.
     std::vector<double> rates(LinkDirection direction, double begin, double end, int count,

@@ -116,8 +116,13 @@ class RunStore final : public QObject {
     const std::vector<Kind>& all() const {
         return std::get<std::vector<Kind>>(run_.events);
     }
+    /// Their number, with the forgotten ones.
+    template <class Kind>
+    quint64 ever() const {
+        return run_.told[kKindIndex<Kind>];
+    }
     const std::vector<Evaluated>& evaluations() const { return all<Evaluated>(); }
-    quint64 evaluationsEver() const { return run_.told[kKindIndex<Evaluated>]; }  ///< with forgotten ones
+    quint64 evaluationsEver() const { return ever<Evaluated>(); }
     const std::vector<FaultHappened>& faults() const { return all<FaultHappened>(); }
     const std::vector<Notice>& notices() const { return all<Notice>(); }
     /// The ranks that trained together, from the first world on.

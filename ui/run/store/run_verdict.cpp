@@ -40,16 +40,22 @@ const Kind* latestEventUpTo(const RunStore& store, double seconds) {
     }));
 }
 
-void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
+/// What the diagnosis needs of an interval.
+struct SpanMeasurements {
+    MeasuredInterval interval;
+    std::vector<TimeSplit> present;  ///< empty if spans are missing, because those would count as waiting
+};
+
+std::optional<SpanMeasurements> measureFromSpans(RunVerdict& verdict, const RunStore& store) {
     const auto [begin, end, steps] = verdict.interval;
     verdict.timeSplit = timeSplitIn(store, verdict.interval);
-    if (steps == 0) return;
+    if (steps == 0) return std::nullopt;
     MeasuredInterval measured{begin, end - begin, steps, {}, store.faults()};
     // A split leaves out its rank's evaluations, during which the others wait.
     for (const auto& [compute, transfer, waiting, idle] : verdict.timeSplit)
         if (compute > 0) measured.seconds = std::min(measured.seconds, compute + transfer + waiting);
     verdict.stepSeconds = measured.seconds / static_cast<double>(steps);
-    if (verdict.timeSplit.empty()) return;
+    if (verdict.timeSplit.empty()) return std::nullopt;
     // The diagnosis gets the ranks that were present, in their order.
     const RankPlaces& places = store.places();
     const double moment = std::nextafter(end, begin);
@@ -62,13 +68,19 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
         if (places.isRegroupedAt(moment)) measured.places.push_back(place.value);
     }
     if (const auto* waited = latestEventUpTo<CoreWaited>(store, end)) measured.coreWait = waited->fraction;
-    const bool complete = store.eventsDropped() == 0;  // missing spans would count as waiting
-    if (complete) verdict.shares = timeSharesOf(store.spec(), measured, present);
-    const Prediction* renewed = store.renewedPredictionAt(moment);
-    measured.isPredictedAgain = renewed || store.spec().runOn == RunOn::Lab;
-    verdict.bottleneck =
-        diagnose(store.resolved(), renewed ? *renewed : store.prediction(), measured,
-                 complete ? std::span(present) : std::span<const TimeSplit>(), verdict.shares);
+    if (store.eventsDropped() > 0) return SpanMeasurements{std::move(measured), {}};
+    verdict.shares = timeSharesOf(store.spec(), measured, present);
+    return SpanMeasurements{std::move(measured), std::move(present)};
+}
+
+void diagnoseFromSpans(RunVerdict& verdict, const RunStore& store) {
+    auto measured = measureFromSpans(verdict, store);
+    if (!measured) return;
+    const Prediction* renewed =
+        store.renewedPredictionAt(std::nextafter(verdict.interval.end, verdict.interval.begin));
+    measured->interval.isPredictedAgain = renewed || store.spec().runOn == RunOn::Lab;
+    verdict.bottleneck = diagnose(store.resolved(), renewed ? *renewed : store.prediction(),
+                                  measured->interval, measured->present, verdict.shares);
 }
 
 void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& report) {
@@ -148,6 +160,13 @@ std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& int
     return splits;
 }
 
+TimeShares sharesIn(const RunStore& store, const RunInterval& interval) {
+    RunVerdict verdict;
+    verdict.interval = interval;
+    measureFromSpans(verdict, store);
+    return verdict.shares;
+}
+
 const Report* reportOfOwnSteps(const RunStore& store) {
     return store.result() && !isBranch(store) && store.state() != RunState::Failed ? &*store.result()
                                                                                    : nullptr;
@@ -181,7 +200,7 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
         verdict.interval = *period;
         verdict.period = {*report->bottleneck.firstStep, *report->bottleneck.lastStep};
     }
-    measureFromSpans(verdict, store);
+    diagnoseFromSpans(verdict, store);
     if (reported && !verdict.period) takeFromReport(verdict, store, *report);
     if (reported && report->compression && report->steps > 0)
         verdict.compressionRatio = report->compression->ratio();

@@ -23,6 +23,9 @@ RunInterval intervalToMeasure(const RunStore& store, std::optional<double> curso
 /// By rank. A transfer that overlaps with computation counts as compute, as in the report.
 std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& interval);
 
+/// The efficiency and the bubble of these steps, as their verdict would give them.
+TimeShares sharesIn(const RunStore& store, const RunInterval& interval);
+
 /// The run's report, or null if its totals include other work: a branch's parent, or a failed run's
 /// unfinished step.
 const Report* reportOfOwnSteps(const RunStore& store);

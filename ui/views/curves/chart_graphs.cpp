@@ -33,10 +33,18 @@ class ChartTicker final : public QCPAxisTicker {
     double step_ = 1;
 };
 
+QPen thinPenOf(const RunStyle& style, int alpha) {
+    return {faded(style.colour, alpha), 1};
+}
+
 }  // namespace
 
 ChartGraphs::ChartGraphs(QCustomPlot& plot, const CurveChart& chart, Along along, const Theme& theme)
-    : plot_(plot), quantity_(chart.quantity), showsRaw_(!theme.sparse), rect_(new QCPAxisRect(&plot, false)) {
+    : plot_(plot),
+      quantity_(chart.quantity),
+      showsRaw_(!theme.sparse),
+      rect_(new QCPAxisRect(&plot, false)),
+      referenceColour_(theme.text) {
     const PlotFrame& frame = chart.frame;
     rect_->setLayer(QStringLiteral("background"));
     rect_->setAutoMargins(QCP::msNone);
@@ -47,25 +55,22 @@ ChartGraphs::ChartGraphs(QCustomPlot& plot, const CurveChart& chart, Along along
     QCPAxis &x = *rect_->addAxis(QCPAxis::atBottom), &y = *rect_->addAxis(QCPAxis::atLeft);
     styleAxis(x, theme);
     styleAxis(y, theme);
-    x.setRange(0, frame.xHigh);
+    x.setRange(frame.xLow, frame.xHigh);
     x.setBasePen(QPen(theme.border, 1));
     x.setTickPen(QPen(theme.border, 1));
     x.setTickLabels(chart.labelsX);
     const int across = static_cast<int>(frame.area.width() / theme.space(along == Along::Steps ? 11 : 14));
     x.setTicker(QSharedPointer<ChartTicker>::create(
-        std::min(across, 10), false,
+        std::clamp(across, 3, 10), false,
         [along](double value, double step) { return CurveChart::xTickText(value, step, along); }));
     y.grid()->setVisible(true);
     y.setScaleType(frame.yIsPower ? QCPAxis::stLogarithmic : QCPAxis::stLinear);
     y.setRange(frame.yIsPower ? QCPRange(std::pow(10, frame.yLow), std::pow(10, frame.yHigh))
                               : QCPRange(0, frame.yHigh));
-    const int down = std::clamp(static_cast<int>(frame.area.height() / theme.space(5)),
-                                quantity_ == CurveQuantity::Rate ? 2 : 1, 6);
+    const int down = std::clamp(static_cast<int>(frame.area.height() / theme.space(6)), 1, 6);
     y.setTicker(QSharedPointer<ChartTicker>::create(
         down, frame.yIsPower, [chart](double value, double step) { return chart.yTickText(value, step); }));
     rect_->update(QCPLayoutElement::upPreparation);  // CurveCanvas places it, so no layout computes its ticks
-    raw_ = addGraph(kCurrentLayer);
-    line_ = addGraph(kCurrentLayer);
 }
 
 ChartGraphs::~ChartGraphs() {
@@ -109,7 +114,7 @@ void ChartGraphs::fill(QCPGraph& graph, const std::vector<CurveXY>& line, const 
                                            : QCPScatterStyle());
 }
 
-void ChartGraphs::addCompared(const PlottedRun& run) {
+void ChartGraphs::addCompared(const PlottedRun& run, bool isDetailed) {
     const PlottedRun::Series& series = run[quantity_];
     if (!series.low.empty()) {
         QCPGraph *low = addGraph(kComparedLayer), *high = addGraph(kComparedLayer);
@@ -118,11 +123,27 @@ void ChartGraphs::addCompared(const PlottedRun& run) {
         high->setBrush(faded(run.style.colour, 50));
         high->setChannelFillGraph(low);
     }
+    if (quantity_ == CurveQuantity::TestLoss && (isDetailed || series.line.empty()))
+        fill(*addGraph(kComparedLayer), run[CurveQuantity::Loss].line, thinPenOf(run.style, 120));
     if (!series.line.empty()) fill(*addGraph(kComparedLayer), series.line, run.style.pen());
 }
 
 void ChartGraphs::setCurrent(const PlottedRun& run) {
-    if (showsRaw_) fill(*raw_, run[quantity_].raw, QPen(faded(run.style.colour, 70), 1));
+    std::size_t used = 0;
+    const auto fillThin = [&](const std::vector<CurveXY>& line, const QPen& pen) {
+        if (used == thin_.size()) thin_.push_back(addGraph(kCurrentLayer));
+        fill(*thin_[used++], line, pen);
+    };
+    const auto companion = infoOf(quantity_).companion;
+    if (quantity_ == CurveQuantity::Loss && showsRaw_) fillThin(run[quantity_].raw, thinPenOf(run.style, 70));
+    if (quantity_ == CurveQuantity::TestLoss) {
+        fillThin(run[CurveQuantity::Loss].line, thinPenOf(run.style, 170));
+    } else if (companion) {
+        fillThin(run[*companion].line, QPen(referenceColour_, 1, Qt::DotLine));
+    } else if (quantity_ == CurveQuantity::ClientAccuracy) {
+        for (const std::vector<CurveXY>& client : run.clients) fillThin(client, thinPenOf(run.style, 110));
+    }
+    if (!line_) line_ = addGraph(kCurrentLayer);
     fill(*line_, run[quantity_].line, run.style.pen());
 }
 

@@ -17,7 +17,8 @@ class ChartGraphs final {
     ChartGraphs(const ChartGraphs&) = delete;
     ChartGraphs& operator=(const ChartGraphs&) = delete;
 
-    void addCompared(const PlottedRun& run);
+    /// With `isDetailed`, the plot of the test loss also has the run's training loss.
+    void addCompared(const PlottedRun& run, bool isDetailed);
     void setCurrent(const PlottedRun& run);
 
   private:
@@ -30,7 +31,9 @@ class ChartGraphs final {
     bool showsRaw_;
     QCPAxisRect* rect_;
     std::vector<QCPGraph*> graphs_;  ///< owned by the plot
-    QCPGraph *raw_, *line_;
+    QColor referenceColour_;
+    std::vector<QCPGraph*> thin_;  ///< of the current run, behind its line
+    QCPGraph* line_ = nullptr;
 };
 
 }  // namespace rondo::ui

@@ -95,6 +95,7 @@ struct RunFields {
         numbers(io, {Metric::StepSeconds, Metric::PeakMemory});
         optional(io, run.memoryCapacity, [&](double& v) { io.value(v); });
         if (!hasEnded(io)) namedMetrics(io);
+        if (!hasEnded(io)) namedCurves(io);
     }
 
   private:
@@ -126,6 +127,21 @@ struct RunFields {
             for (const Metric metric : metricsIn(kEverywhere))
                 if (key == infoOf(metric).key) run.metrics[metric] = value;
         }
+    }
+    template <class Io>
+    void namedCurves(Io& io) {
+        constexpr std::size_t kMinBytes = 2;
+        std::vector<std::pair<QString, std::vector<CurvePoint>>> named(run.otherCurves.begin(),
+                                                                       run.otherCurves.end());
+        if constexpr (Io::reads)
+            named.resize(io.length(kMinBytes));
+        else
+            io.varint(named.size());
+        for (auto& [name, curve] : named) {
+            text(io, name);
+            points(io, curve);
+        }
+        run.otherCurves = {named.begin(), named.end()};
     }
     template <class Io>
     static void text(Io& io, QString& text) {
@@ -200,7 +216,10 @@ const char* whyImpossible(const KeptRuns::Entry& entry, const KeptRun& run) {
     if (entry.slot < 0 || entry.slot > kMostSlot) return "its style has an impossible number";
     if (!(run.stepsPerEpoch >= 1) || !std::isfinite(run.stepsPerEpoch) || run.stepsAPoint < 1)
         return "its steps are impossible";
-    for (const auto* points : {&run.loss, &run.accuracy, &run.backdoor, &run.privacy, &run.progress})
+    std::vector curves{&run.loss, &run.accuracy, &run.backdoor, &run.privacy, &run.progress};
+    curves.reserve(curves.size() + run.otherCurves.size());
+    for (const auto& [name, points] : run.otherCurves) curves.push_back(&points);
+    for (const auto* points : curves)
         for (const CurvePoint& point : *points)
             if (!std::isfinite(point.seconds) || !std::isfinite(point.bytes))
                 return "its curves are impossible";

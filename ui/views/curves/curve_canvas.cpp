@@ -1,27 +1,20 @@
 #include "ui/views/curves/curve_canvas.h"
 
+#include <QAbstractButton>
 #include <QHelpEvent>
 #include <QMouseEvent>
 #include <QToolTip>
+#include <QWheelEvent>
 #include <algorithm>
 #include <cmath>
 #include <functional>
-#include <iterator>
 #include <utility>
 
 #include "ui/kit/controls.h"
-#include "ui/kit/faults.h"
-#include "ui/kit/number_text.h"
 
 namespace rondo::ui {
 
 namespace {
-
-/// The latest point of a line at or before x.
-const CurveXY* pointUpTo(const std::vector<CurveXY>& line, double x) {
-    const auto after = std::ranges::upper_bound(line, x, {}, &CurveXY::x);
-    return after == line.begin() ? nullptr : &*std::prev(after);
-}
 
 /// Paints the titles, the legend and the marks over the curves. The plot owns it.
 class CurveOverlay final : public QCPLayerable {
@@ -40,8 +33,14 @@ class CurveOverlay final : public QCPLayerable {
 }  // namespace
 
 CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
-    : Themed(parent), store_(store), focus_(focus), curves_(std::make_unique<RunCurves>()) {
-    setAccessibleName(tr("Plots of loss and accuracy"));
+    : Themed(parent),
+      store_(store),
+      focus_(focus),
+      metrics_(store, focus, *this),
+      curves_(std::make_unique<RunCurves>()) {
+    setAccessibleName(tr("Plots of the run"));
+    setAttribute(Qt::WA_NoMousePropagation, false);  // so that a right click reaches the panel's menu
+    makeTitleButtons();
     setFocusPolicy(Qt::NoFocus);
     setAutoAddPlottableToLegend(false);
     setPlottingHint(QCP::phFastPolylines);
@@ -55,6 +54,10 @@ CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
     setMouseTracking(true);
     curves_->follow(store_);
     connect(&store_, &RunStore::changed, this, &CurveCanvas::onChanged);
+    connect(&metrics_, &MetricsFeed::changed, this, [this] {
+        pixelsAreStale_ = true;
+        redraw_.start();
+    });
     connect(&focus_, &Focus::cursorChanged, this, &CurveCanvas::redrawOverlay);
     connect(&focus_, &Focus::instantChanged, this, [this, shown = std::optional<std::size_t>()]() mutable {
         const auto step = focus_.instant() ? stepIndexAt(store_.steps(), *focus_.instant()) : std::nullopt;
@@ -71,8 +74,50 @@ void CurveCanvas::themeChanged() {
 }
 
 void CurveCanvas::setSettings(const Settings& settings) {
+    if (settings.options.along != settings_.options.along) zoom_.reset();
     settings_ = settings;
     invalidate(true);
+}
+
+void CurveCanvas::setPreview(const ResolvedRun& next) {
+    metrics_.setPreview(next);
+    if (!store_.hasRun()) invalidate(true);
+}
+
+void CurveCanvas::setPlots(std::vector<CurveQuantity> plots) {
+    choice_.setPlots(std::move(plots));
+    invalidate(false);
+}
+
+void CurveCanvas::reveal(CurveQuantity quantity) {
+    scene();
+    choice_.reveal(quantity, plottedRuns());
+    invalidate(false);
+}
+
+void CurveCanvas::reset() {
+    choice_.forgetReplacements();
+    zoom_.reset();
+    invalidate(false);
+}
+
+void CurveCanvas::mirror(const CurveCanvas& shown) {
+    for (QAbstractButton* button : titleButtons_) button->hide();
+    metrics_.mirror(shown.metrics_);
+    choice_ = shown.choice_;
+    zoom_ = shown.zoom_;
+    keepsAllPlots_ = shown.isVisible();
+    if (keepsAllPlots_) {
+        std::vector<CurveQuantity> plots(shown.scene().charts.size());
+        std::ranges::transform(shown.scene().charts, plots.begin(), &CurveChart::quantity);
+        choice_.forgetReplacements();
+        choice_.setPlots(std::move(plots));
+    }
+    invalidate(true);
+}
+
+const RunSpec& CurveCanvas::shownSpec() const {
+    return store_.hasRun() || !metrics_.preview() ? store_.spec() : metrics_.preview()->spec();
 }
 
 void CurveCanvas::setKept(const KeptRuns& kept) {
@@ -83,9 +128,12 @@ void CurveCanvas::setKept(const KeptRuns& kept) {
 }
 
 void CurveCanvas::onChanged(const RunStore::Changes& changes) {
-    if (changes.reset) curves_ = std::make_unique<RunCurves>();
+    // The steps before a fork arrive before it is known that they are not the run's own.
+    if (changes.reset || changes.has<RunBranched>()) curves_ = std::make_unique<RunCurves>();
+    if (changes.reset) zoom_.reset();
     if (!changes.reset && !changes.state &&
-        !changes.has<StepCompleted, Evaluated, TrustMeasured, FaultHappened, Notice, RunBranched>())
+        !changes.has<StepCompleted, Evaluated, TrustMeasured, ConsensusMeasured, PredictionsCounted,
+                     FaultHappened, Notice, RunBranched>())
         return;
     curves_->follow(store_);
     invalidate(changes.reset || changes.has<RunBranched>());
@@ -124,53 +172,10 @@ double CurveCanvas::momentAt(double x) const {
     return (step->begin + step->seconds) / 2;
 }
 
-ChartHeader CurveCanvas::headerOf(const CurveChart& chart) const {
-    ChartHeader header{chart.titles()};
-    // Each client measures it on its own data after its own steps, so it is lower with non-IID data.
-    if (chart.quantity == CurveQuantity::Loss && store_.hasRun() && traitsOf(store_.spec()).trainsLocally())
-        header = {{tr("Clients' local training loss"), tr("Clients' local loss"), tr("Local loss")}};
-    const ThinnedCurve& curve = (*curves_)[chart.quantity];
-    if (curve.empty()) return header;
-    double value = curve.last().value;
-    if (const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt) {
-        const StepPoint& step = store_.steps()[*index];
-        const CurveXY* point = pointUpTo(scene().current[chart.quantity].line, xOfStep(*index) * (1 + 1e-9));
-        if (!point) return header;
-        value = chart.quantity == CurveQuantity::Loss ? step.loss : point->y;
-        const QString when =
-            (curves_->countsRounds() ? tr("round %1") : tr("step %1")).arg(countText(stepNumber(step.step)));
-        if (&chart == &scene_.charts.front())
-            header.details = {tr("%1 · %2").arg(when, durationText(step.seconds)), when};
-    }
-    header.value = chart.valueText(value);
-    header.warning = chart.quantity == CurveQuantity::Backdoor ||
-                     (chart.quantity == CurveQuantity::Loss && !(value <= curves_->ceiling()));
-    return header;
-}
-
-QString CurveCanvas::summary() const {
-    QStringList lines;
-    for (const CurveChart& chart : scene_.charts)
-        if (const ChartHeader header = headerOf(chart); !header.value.isEmpty())
-            lines << tr("%1: %2").arg(header.titles.first(), header.value);
-    if (scene_.current.flag) lines << scene_.current.flag->words.first();
-    for (const PlottedRun::Flag& pause : pauseFlags()) lines << pause.words.first();
-    if (settings_.shapeOnly) lines << shapeOnlyNote();
-    return (lines << scene_.legend.texts()).join(u'\n');
-}
-
-QString CurveCanvas::tipAt(QPointF point) const {
+const CurveChart* CurveCanvas::chartAt(QPointF point) const {
     for (const CurveChart& chart : scene().charts)
-        for (const PlottedRun::Flag& pause : pauseFlags())
-            if (chart.quantity == CurveQuantity::StepTime &&
-                chart.frame.area.united(chart.header).contains(point) &&
-                std::abs(chart.frame.xOf(pause.x) - point.x()) < theme().space(2))
-                return pause.words.first();
-    const PlotFrame& frame = scene().charts.front().frame;
-    if (store_.steps().empty() || !frame.area.contains(point)) return {};
-    const auto pixelOf = [&](double seconds) { return frame.xOf(xOfMoment(seconds)); };
-    const auto which = faultsAt(timesOf(store_.faults()), pixelOf, store_.steps().back().seconds, point.x());
-    return faultTips(store_.faults(), which, store_.spec(), RankNames::of(store_));
+        if (chart.frame.area.contains(point)) return &chart;
+    return nullptr;
 }
 
 bool CurveCanvas::event(QEvent* event) {
@@ -181,11 +186,29 @@ bool CurveCanvas::event(QEvent* event) {
 }
 
 void CurveCanvas::mouseMoveEvent(QMouseEvent* event) {
-    std::optional<double> moment;
-    for (const CurveChart& chart : scene().charts)
-        if (chart.frame.area.contains(event->position()) && !store_.steps().empty())
-            moment = momentAt(chart.frame.xAt(event->position().x()));
-    focus_.setCursor(moment);
+    const CurveChart* chart = chartAt(event->position());
+    if (chart && QToolTip::isVisible())
+        QToolTip::showText(event->globalPosition().toPoint(), plainTip(tipAt(event->position())), this);
+    if (!chart || store_.steps().empty()) return focus_.setCursor({});
+    focus_.setCursor(momentAt(chart->frame.xAt(event->position().x())));
+}
+
+void CurveCanvas::wheelEvent(QWheelEvent* event) {
+    constexpr double kZoomPerNotch = 1.25, kNotch = 120, kMaxZoom = 50, kPanPerNotch = 0.1;
+    const CurveChart* chart = chartAt(event->position());
+    if (!chart || (scene_.current.empty() && scene_.compared.empty())) return event->ignore();
+    const PlotFrame& frame = chart->frame;
+    const double whole = rightEnd(), before = frame.xHigh - frame.xLow, x = frame.xAt(event->position().x());
+    const double width =
+        std::max(whole / kMaxZoom, before * std::pow(kZoomPerNotch, -event->angleDelta().y() / kNotch));
+    zoom_.reset();
+    if (width < whole) {
+        const double pan = kPanPerNotch * width * event->angleDelta().x() / kNotch;
+        const double low = std::clamp(x - (x - frame.xLow) * width / before - pan, 0.0, whole - width);
+        zoom_ = {low, low + width};
+    }
+    invalidate(false);
+    event->accept();
 }
 
 void CurveCanvas::leaveEvent(QEvent*) {

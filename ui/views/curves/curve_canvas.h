@@ -1,8 +1,10 @@
 #pragma once
 
 #include <QTimer>
+#include <array>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "ui/kit/chart_text.h"
@@ -12,7 +14,10 @@
 #include "ui/views/curves/chart_graphs.h"
 #include "ui/views/curves/curve_chart.h"
 #include "ui/views/curves/custom_plot.h"
+#include "ui/views/curves/metrics_feed.h"
+#include "ui/views/curves/plot_choice.h"
 
+class QAbstractButton;
 class QAction;
 class QPushButton;
 
@@ -26,9 +31,7 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     struct Settings {
         PlotOptions options;
         bool logarithmic = false;
-        bool shapeOnly = false;    ///< the model does not learn, so progress is plotted instead
         QString axisTitle;         ///< written below the plots, if no control names the axis
-        bool fewPlots = false;     ///< at most two
         bool isPreparing = false;  ///< a run is about to begin
     };
     /// Everything that is drawn, laid out for the present size.
@@ -49,10 +52,25 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     /// Offers the action at the time cursor, and lets a click select a step. It must outlive the canvas.
     void setBranchAction(QAction& branch);
 
+    void setPreview(const ResolvedRun& next);
+    void setShowsPredictions(bool on) { metrics_.setShowsPredictions(on); }
+    /// Replaces the usual plots, unless the list is empty.
+    void setPlots(std::vector<CurveQuantity> plots);
+    void reveal(CurveQuantity quantity);
+    /// Undoes the user's choice of plots and the zoom.
+    void reset();
+    /// Shows the plots that `shown` shows, however little room they get.
+    void mirror(const CurveCanvas& shown);
+
+    /// The settings of the current run, or else of the next one.
+    const RunSpec& shownSpec() const;
+    const RunCurves& curves() const { return *curves_; }
     const Scene& scene() const;
-    /// The title and the current run's value, at the time cursor if there is one.
+    /// The title, the current run's value and a note on it, at the time cursor if there is one.
     ChartHeader headerOf(const CurveChart& chart) const;
-    /// The tooltip of the faults at a point.
+    /// "Step time: 12 ms (theory 11.5 ms)" for each plot, and then the flags and the legend.
+    QString summary() const;
+    /// Every run's value at a point, and the faults there.
     QString tipAt(QPointF point) const;
 
   protected:
@@ -61,6 +79,7 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     void paintEvent(QPaintEvent* event) override;
     void mousePressEvent(QMouseEvent* event) override;
     void mouseMoveEvent(QMouseEvent* event) override;
+    void wheelEvent(QWheelEvent* event) override;
     void leaveEvent(QEvent* event) override;
     bool event(QEvent* event) override;
 
@@ -69,11 +88,21 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     void invalidate(bool compared);
     /// The current run first.
     std::vector<const PlottedRun*> allRuns() const;
-    std::vector<CurveQuantity> wantedQuantities() const;
+    PlotChoice::Runs plottedRuns() const;
     double rightEnd() const;
-    void layOut() const;
-    QRectF layOutFooter(QRectF space) const;
-    void layOutCharts(const QRectF& space) const;
+    /// Places the legend and the notes at the bottom of `space`, and returns what is left.
+    QRectF layOutFooter(QRectF space, std::size_t plots) const;
+    void layOutCharts(const QRectF& space, const std::vector<CurveQuantity>& quantities, int columns) const;
+
+    const CurveChart* chartAt(QPointF point) const;
+    /// Null if the plot's value comes from its curve, and not from the verdict.
+    const HeadlineMetric* figureOf(CurveQuantity quantity) const;
+    std::optional<double> currentValue(CurveQuantity quantity) const;
+    QStringList notesOf(const CurveChart& chart) const;
+    QStringList valuesAt(const CurveChart& chart, double x) const;
+    void makeTitleButtons();
+    void placeTitleButtons();
+    void openPlotMenu(std::size_t index);
 
     std::vector<double> geometryOfCharts() const;
     bool updateGraphs();  ///< true if more than the current run has changed
@@ -86,9 +115,11 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     void paintPauses(QPainter& painter, const CurveChart& chart) const;
     void paintFooter(QPainter& painter) const;
     QStringList shapeOnlyNote() const;
-    QString summary() const;
+    QString whyEmpty(const CurveChart& chart) const;
 
     std::optional<std::size_t> selectedIndex() const;
+    /// The plot with the branch button and the label of the common steps.
+    const CurveChart& chartOfForks() const;
     void placeBranchButton();
     void paintForks(QPainter& painter, const CurveChart& chart) const;
     void paintPastLabel(QPainter& painter, const QRectF& past, int steps) const;
@@ -101,7 +132,12 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     Focus& focus_;
     const KeptRuns* kept_ = nullptr;
     QPushButton* branchButton_ = nullptr;
+    std::array<QAbstractButton*, PlotChoice::kMaxPlots> titleButtons_ = {};
     Settings settings_;
+    PlotChoice choice_;
+    bool keepsAllPlots_ = false;
+    std::optional<std::pair<double, double>> zoom_;  ///< the range of the x axis
+    MetricsFeed metrics_;
     std::unique_ptr<RunCurves> curves_;
     mutable Scene scene_;
     mutable bool currentIsStale_ = true, comparedAreStale_ = true;

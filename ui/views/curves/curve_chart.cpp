@@ -7,7 +7,6 @@
 
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
-#include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -16,8 +15,27 @@ namespace {
 
 constexpr double kAxisHeadroom = 1.03;  ///< so that a line at the top is not cut in half
 
-bool isFraction(CurveQuantity quantity) {
-    return quantity == CurveQuantity::Accuracy || quantity == CurveQuantity::Backdoor;
+/// The smallest positive and the largest finite value within a chart's x axis.
+struct VisibleRange {
+    double low = HUGE_VAL, high = 0;
+
+    void cover(const CurveChart& chart, const std::vector<CurveXY>& line) {
+        for (std::size_t i = 0; i < line.size(); ++i) {
+            // A segment may cross the chart although both of its ends lie outside.
+            const bool isVisible = line[std::min(i + 1, line.size() - 1)].x >= chart.frame.xLow &&
+                                   line[i > 0 ? i - 1 : 0].x <= chart.frame.xHigh;
+            if (!isVisible || !std::isfinite(line[i].y)) continue;
+            high = std::max(high, line[i].y);
+            if (line[i].y > 0) low = std::min(low, line[i].y);
+        }
+    }
+};
+
+/// "250 M", for an axis whose unit is in the header.
+QString prefixedTickText(double value, double step) {
+    for (const auto& [factor, prefix] : {std::pair(1e12, u'T'), {1e9, u'G'}, {1e6, u'M'}, {1e3, u'k'}})
+        if (value >= factor) return numberText(value / factor, step / factor) + u' ' + prefix;
+    return numberText(value, step);
 }
 
 /// The smallest and largest loss that the axis covers; 0 if there is none.
@@ -45,21 +63,26 @@ double roundedUp(double value) {
 
 void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yHigh = kAxisHeadroom;
-    if (isFraction(quantity)) return;
-    if (quantity != CurveQuantity::Loss) {
-        double low = HUGE_VAL, high = 0;
-        for (const PlottedRun* run : runs)
-            for (const CurveXY& point : (*run)[quantity].line) {
-                if (std::isfinite(point.y)) high = std::max(high, point.y);
-                if (point.y > 0) low = std::min(low, point.y);
-            }
-        // A pause would flatten all other steps.
-        frame.yIsPower = quantity == CurveQuantity::StepTime && high > 20 * low;
+    if (infoOf(quantity).unit == CurveUnit::Fraction) return;
+    VisibleRange own, beside;
+    for (const PlottedRun* run : runs) {
+        own.cover(*this, (*run)[quantity].line);
+        own.cover(*this, (*run)[quantity].high);
+        if (const auto companion = infoOf(quantity).companion) beside.cover(*this, (*run)[*companion].line);
+    }
+    if (!showsLoss()) {
+        // A capacity far above the traffic would flatten it, and so would a pause all other steps.
+        constexpr double kMaxCompanionRatio = 3, kMaxLinearRatio = 20;
+        const double high =
+            beside.high <= kMaxCompanionRatio * own.high ? std::max(own.high, beside.high) : own.high;
+        frame.yIsPower = quantity == CurveQuantity::StepTime && high > kMaxLinearRatio * own.low;
         frame.yHigh = frame.yIsPower ? std::log10(high) + 0.1 : roundedUp(high);
-        if (frame.yIsPower) frame.yLow = std::floor(std::log10(low));
+        if (frame.yIsPower) frame.yLow = std::floor(std::log10(own.low));
         return;
     }
-    const auto [low, high] = lossRange(runs);
+    auto [low, high] = lossRange(runs);
+    if (const double visible = std::max(own.high, beside.high); frame.xLow > 0 && visible > 0)
+        high = std::min(high, visible);
     frame.yHigh = roundedUp(high);
     if (!logarithmic) return;
     frame.yIsPower = true;
@@ -68,54 +91,27 @@ void CurveChart::fitY(Runs runs, bool logarithmic) {
 }
 
 QString CurveChart::yTickText(double value, double step) const {
-    if (quantity == CurveQuantity::StepTime && value > 0)
-        return timeText(value, frame.yIsPower ? value : step);
-    if (frame.yIsPower) return significantText(value);
-    if (isFraction(quantity)) return wholeText(value * 100) + u'%';
+    const CurveUnit unit = infoOf(quantity).unit;
+    if (unit == CurveUnit::Fraction) return wholeText(value * 100) + u'%';
     if (value == 0) return QStringLiteral("0");
-    return quantity == CurveQuantity::Progress && value != std::floor(value) ? QString()
-                                                                             : numberText(value, step);
+    if (unit == CurveUnit::Seconds) return timeText(value, frame.yIsPower ? value : step);
+    if (unit == CurveUnit::Bytes) return bytesText(value);
+    if (unit == CurveUnit::BitsPerSecond) return prefixedTickText(value, step);
+    if (frame.yIsPower) return significantText(value);
+    return unit == CurveUnit::Count && value != std::floor(value) ? QString() : numberText(value, step);
 }
 
 double CurveChart::gutter(const Theme& theme) const {
     const QFontMetricsF metrics(captionFont(theme));
-    const QString longest = quantity == CurveQuantity::StepTime ? QStringLiteral("100 ms")
-                            : frame.yIsPower                    ? QStringLiteral("0.0005")
-                                             : yTickText(frame.yHigh, tickStep(frame.yHigh, 6));
-    return std::ceil(std::max(metrics.horizontalAdvance(longest),
-                              metrics.horizontalAdvance(QStringLiteral("100%")))) +
-           7;
-}
-
-QStringList CurveChart::titles() const {
-    switch (quantity) {
-        case CurveQuantity::Loss:
-            return {tr("Training loss"), tr("Loss")};
-        case CurveQuantity::Accuracy:
-            return {tr("Test accuracy"), tr("Accuracy")};
-        case CurveQuantity::Backdoor:
-            return {tr("Backdoor success rate (lower is safer)"), tr("Backdoor success rate"),
-                    tr("Backdoor")};
-        case CurveQuantity::Epsilon:
-            return {tr("Privacy loss ε"), tr("ε")};
-        case CurveQuantity::Progress:
-            return {tr("Steps completed"), tr("Steps")};
-        case CurveQuantity::Rate:
-            return {tr("Learning rate")};
-        case CurveQuantity::StepTime:
-            return {tr("Step time")};
+    double widest = metrics.horizontalAdvance(QStringLiteral("100%"));
+    if (frame.yIsPower) {
+        widest = metrics.horizontalAdvance(showsLoss() ? QStringLiteral("0.0005") : QStringLiteral("500 ms"));
+    } else {
+        const double step = tickStep(frame.yHigh, 6);
+        for (const double tick : ticksBetween(0, frame.yHigh, step))
+            widest = std::max(widest, metrics.horizontalAdvance(yTickText(tick, step)));
     }
-    return {};
-}
-
-QString CurveChart::valueText(double value) const {
-    if (isFraction(quantity)) return percentText(value);
-    if (quantity == CurveQuantity::Epsilon) return epsilonText(value);
-    if (quantity == CurveQuantity::Progress) return wholeText(value);
-    if (quantity == CurveQuantity::Rate) return significantText(value);
-    if (quantity == CurveQuantity::StepTime) return durationText(value);
-    if (!std::isfinite(value)) return std::isnan(value) ? tr("NaN") : QStringLiteral("∞");
-    return value >= 1000 || value < 1e-3 ? significantText(value) : lossText(value);
+    return std::ceil(widest) + 7;
 }
 
 QString CurveChart::xTickText(double value, double step, Along along) {
@@ -141,7 +137,8 @@ void CurveChart::paintEnd(QPainter& painter, const PlottedRun& run) const {
 void CurveChart::paintFlags(QPainter& painter, Runs runs, const Theme& theme) const {
     std::vector<std::pair<double, const PlottedRun*>> marks;
     for (const PlottedRun* run : runs)
-        if (run->flag) marks.emplace_back(std::min(frame.xOf(run->flag->x), frame.area.right()), run);
+        if (run->flag && run->flag->x >= frame.xLow)
+            marks.emplace_back(std::min(frame.xOf(run->flag->x), frame.area.right()), run);
     std::ranges::stable_sort(marks, {}, [](const auto& mark) { return mark.first; });
     painter.save();
     painter.setRenderHint(QPainter::Antialiasing);

@@ -18,13 +18,16 @@ struct CurveChart {
     PlotFrame frame = {};
     bool labelsX = true;
 
-    /// Chooses the y axis. The loss axis follows the runs that stay within bounds, and clips the others.
+    bool showsLoss() const { return infoOf(quantity).unit == CurveUnit::Loss; }
+    bool covers(double x) const { return x >= frame.xLow && x <= frame.xHigh; }
+    /// The row between the header and the plot, for a note or for flags.
+    QRectF noteRow() const { return {header.bottomLeft(), QPointF(header.right(), frame.area.top() - 1)}; }
+
+    /// Chooses the y axis for the points within the x axis. The loss axis follows the runs that stay within
+    /// bounds, and clips the others.
     void fitY(Runs runs, bool logarithmic);
     /// The width that its y labels need.
     double gutter(const Theme& theme) const;
-
-    QStringList titles() const;
-    QString valueText(double value) const;
 
     static QString xTickText(double value, double step, Along along);
     QString yTickText(double value, double step) const;

@@ -4,10 +4,53 @@
 #include <cmath>
 #include <utility>
 
-#include "ui/run/store/outside_facts.h"
 #include "ui/views/curves/curve_canvas.h"
 
 namespace rondo::ui {
+
+namespace {
+
+/// The distances around the plots of a grid, in pixels.
+struct PlotSpacing {
+    static constexpr double kFullHeight = 120;  ///< of each of more than two plots
+    double line, header, note, labels, down, across, minWidth;
+
+    explicit PlotSpacing(const Theme& theme)
+        : line(std::ceil(QFontMetricsF(captionFont(theme)).height())),
+          header(ChartHeader::heightIn(theme)),
+          note(line + 1),
+          labels(line + 6),
+          down(theme.space(2)),
+          across(theme.space(4)),
+          minWidth(theme.space(46)) {}
+
+    double heightAroundPlots(int rows) const { return rows * (header + note + down) - down + labels; }
+    /// The width of a plot with its labels, and the height of its data area.
+    QSizeF cell(QSizeF space, std::size_t plots, int columns) const {
+        const int rows = (static_cast<int>(plots) + columns - 1) / columns;
+        return {(space.width() + across) / columns - across,
+                std::floor((space.height() - heightAroundPlots(rows)) / rows)};
+    }
+    /// The number of columns that gives these plots the best shape; empty if they would be too small.
+    std::optional<int> columnsFor(QSizeF space, std::size_t plots, bool mustFit) const {
+        constexpr double kAspect = 1.7;
+        std::optional<int> best;
+        double largest = -HUGE_VAL;
+        for (int columns = 1; std::cmp_less_equal(columns, plots); ++columns) {
+            const QSizeF size = cell(space, plots, columns);
+            const bool fillsRows = static_cast<int>(plots) % columns == 0;
+            const bool fits = fillsRows && size.width() >= minWidth &&
+                              size.height() >= (plots > 2 ? kFullHeight : 2 * line);
+            const double extent = std::min(size.width() / kAspect, size.height());
+            if ((!fits && !mustFit) || extent <= largest) continue;
+            largest = extent;
+            best = columns;
+        }
+        return best;
+    }
+};
+
+}  // namespace
 
 const CurveCanvas::Scene& CurveCanvas::scene() const {
     if (!currentIsStale_ && laidOutFor_ == size()) return scene_;
@@ -18,13 +61,28 @@ const CurveCanvas::Scene& CurveCanvas::scene() const {
             scene_.compared = comparedRuns(*kept_, store_, settings_.options, theme(), focus_.liarsHidden(),
                                            scene_.current);
         std::erase_if(scene_.compared, [this](const PlottedRun& run) {
-            return run[CurveQuantity::Progress].line.empty() == settings_.shapeOnly;
+            return run[CurveQuantity::Progress].line.empty() == shownSpec().weights.modelled;
         });
     }
-    scene_.current = PlottedRun::of(*curves_, settings_.options, scene_.current.names, scene_.current.style);
     currentIsStale_ = false;
     laidOutFor_ = size();
-    layOut();
+    const PlotChoice::Runs runs = plottedRuns();
+    std::vector<CurveQuantity> quantities = choice_.plots(runs);
+    PlotOptions options = settings_.options;
+    options.quantities.reset();
+    for (const CurveQuantity quantity : quantities)
+        options.quantities.set(indexOf(quantity)).set(indexOf(infoOf(quantity).companion.value_or(quantity)));
+    scene_.current = PlottedRun::of(*curves_, options, scene_.current.names, scene_.current.style);
+
+    const int margin = theme().space(3);
+    const QRectF space = layOutFooter(
+        QRectF(rect()).adjusted(margin, theme().space(2), -margin, -theme().space(1)), quantities.size());
+    const PlotSpacing spacing(theme());
+    std::optional<int> columns;
+    while (!(columns = spacing.columnsFor(space.size(), quantities.size(),
+                                          keepsAllPlots_ || quantities.size() == 1)))
+        quantities = choice_.plots(runs, quantities.size() - 1);
+    layOutCharts(space, quantities, *columns);
     return scene_;
 }
 
@@ -34,23 +92,18 @@ std::vector<const PlottedRun*> CurveCanvas::allRuns() const {
     return runs;
 }
 
-/// The most important first.
-std::vector<CurveQuantity> CurveCanvas::wantedQuantities() const {
-    using enum CurveQuantity;
-    if (settings_.shapeOnly) return {Progress};
-    if (hasStepTimeCurve(store_))
-        return (*curves_)[Loss].empty() ? std::vector{StepTime} : std::vector{StepTime, Loss};
-    if (isOutside(store_.spec())) return {Loss};
-    const auto runs = allRuns();
-    const auto occurs = [&](CurveQuantity quantity) {
-        return std::ranges::any_of(
-            runs, [&](const PlottedRun* run) { return !run->isPrevious && !(*run)[quantity].line.empty(); });
-    };
-    std::vector wanted =
-        occurs(Backdoor) ? std::vector{Backdoor, Accuracy, Loss} : std::vector{Accuracy, Loss};
-    if (occurs(Epsilon)) wanted.insert(settings_.fewPlots ? wanted.end() - 1 : wanted.end(), Epsilon);
-    if (std::ranges::any_of(runs, &PlottedRun::hasRateSchedule)) wanted.push_back(Rate);
-    return wanted;
+PlotChoice::Runs CurveCanvas::plottedRuns() const {
+    PlotChoice::Runs runs{shownSpec(), {}, curves_->hasRateSchedule()};
+    for (std::size_t index = 0; index < kQuantities; ++index) {
+        const auto quantity = static_cast<CurveQuantity>(index);
+        runs.occurring[index] =
+            !(*curves_)[quantity].empty() || std::ranges::any_of(scene_.compared, [&](const PlottedRun& run) {
+                return !run.isPrevious && !run[quantity].line.empty();
+            });
+    }
+    runs.hasRateSchedule |= std::ranges::any_of(scene_.compared, &PlottedRun::hasRateSchedule);
+    runs.isAboutSpeed = kept_ && !kept_->question().measure.empty() && kept_->question().isAboutSpeed();
+    return runs;
 }
 
 double CurveCanvas::rightEnd() const {
@@ -73,24 +126,17 @@ double CurveCanvas::rightEnd() const {
     const double limit = right > 0 ? kMaxStretch * right : HUGE_VAL;
     for (const PlottedRun& run : scene_.compared)
         right = std::max(right, run.isPrevious ? std::min(run.right, limit) : run.right);
-    return right > 0 && std::isfinite(right) ? right : 1;
+    return right > 0 && std::isfinite(right) ? 1.01 * right : 1;
 }
 
-void CurveCanvas::layOut() const {
-    const int margin = theme().space(3);
-    layOutCharts(layOutFooter(QRectF(rect()).adjusted(margin, theme().space(2), -margin, -theme().space(1))));
-}
-
-/// Places the legend and the notes at the bottom of `space`, and returns what is left.
-QRectF CurveCanvas::layOutFooter(QRectF space) const {
+QRectF CurveCanvas::layOutFooter(QRectF space, std::size_t plots) const {
     const auto take = [&space](double height) {
         space.setBottom(space.bottom() - height);
         return QRectF(space.left(), space.bottom(), space.width(), height);
     };
     const QFont font = captionFont(theme());
     const double line = QFontMetricsF(font).height();
-    scene_.note =
-        take(settings_.shapeOnly ? wrappedHeight(shapeOnlyNote().first(), font, space.width()) + line : 0);
+    scene_.note = take(shownSpec().weights.modelled ? line + 2 : 0);
     std::vector<RunLegend::Entry> entries;
     for (const PlottedRun* run : allRuns()) {
         if (run == &scene_.current && (!store_.hasRun() || scene_.compared.empty())) continue;
@@ -99,65 +145,51 @@ QRectF CurveCanvas::layOutFooter(QRectF space) const {
             if (run->flag && run->flag->diverged) names << tr("%1, diverged").arg(name);
         entries.push_back({names << run->names, run->style, run->isGroup});
     }
-    const int rows = std::max(2, static_cast<int>(space.height() / 5 / line));
-    scene_.legend = RunLegend(entries, space.width(), rows, theme());
+    const double axisTitle = settings_.axisTitle.isEmpty() ? 0 : line + 2;
+    // Many runs get a shorter legend before the plots lose their full height.
+    const auto leavesRoom = [&](double legend) {
+        return PlotSpacing(theme())
+            .columnsFor(space.size() - QSizeF(0, legend + axisTitle), plots, false)
+            .has_value();
+    };
+    int rows = std::max(2, static_cast<int>(space.height() / 5 / line));
+    const int fewestRows = leavesRoom(RunLegend(entries, space.width(), 1, theme()).height()) ? 1 : rows;
+    do scene_.legend = RunLegend(entries, space.width(), rows, theme());
+    while (rows-- > fewestRows && !leavesRoom(scene_.legend.height()));
     scene_.legendAt = take(scene_.legend.height()).topLeft();
-    scene_.axisTitle = take(settings_.axisTitle.isEmpty() ? 0 : line + 2);
+    scene_.axisTitle = take(axisTitle);
     return space;
 }
 
-void CurveCanvas::layOutCharts(const QRectF& space) const {
+void CurveCanvas::layOutCharts(const QRectF& space, const std::vector<CurveQuantity>& quantities,
+                               int columns) const {
     const auto runs = allRuns();
-    const double line = std::ceil(QFontMetricsF(captionFont(theme())).height());
-    const double header = ChartHeader::heightIn(theme()), labels = line + 6, gap = theme().space(2);
-    const bool flags = std::ranges::any_of(runs, [](const PlottedRun* run) { return run->flag.has_value(); });
-
-    std::vector<CurveQuantity> quantities = wantedQuantities();
-    const bool sideBySide = space.width() >= theme().space(120) && space.width() > 1.7 * space.height();
-    // Beside the other plots the learning rate would take too much room, so it is a strip below the loss.
-    const double stripHeight = std::max(header + labels + 3 * line, space.height() / 3);
-    const bool rateStrip =
-        sideBySide && space.height() >= 2 * stripHeight && std::erase(quantities, CurveQuantity::Rate) > 0;
-    const double fit = sideBySide ? space.width() / theme().space(58)
-                                  : (space.height() - labels) / (header + 2 * line + gap);
-    quantities.resize(std::clamp<std::size_t>(static_cast<std::size_t>(std::max(0.0, fit)), 1,
-                                              theme().sparse || settings_.fewPlots
-                                                  ? std::min<std::size_t>(2, quantities.size())
-                                                  : quantities.size()));
-    std::ranges::sort(quantities);
-
-    const auto count = static_cast<double>(quantities.size());
-    if (rateStrip) quantities.push_back(CurveQuantity::Rate);
-
+    const PlotSpacing spacing(theme());
+    const QSizeF cell = spacing.cell(space.size(), quantities.size(), columns);
+    const auto [low, high] = zoom_.value_or(std::pair(0.0, rightEnd()));
+    const auto stride = static_cast<std::size_t>(columns);
+    std::vector<double> gutters(stride);
     scene_.charts.clear();
-    double gutter = 0;
-    for (const CurveQuantity quantity : quantities) {
-        CurveChart& chart = scene_.charts.emplace_back(CurveChart{quantity});
+    for (std::size_t i = 0; i < quantities.size(); ++i) {
+        CurveChart& chart = scene_.charts.emplace_back(CurveChart{quantities[i]});
+        chart.frame.xLow = low;
+        chart.frame.xHigh = high;
         chart.fitY(runs, settings_.logarithmic);
-        chart.frame.xHigh = 1.01 * rightEnd();
-        gutter = std::max(gutter, chart.gutter(theme()));
+        gutters[i % stride] = std::max(gutters[i % stride], chart.gutter(theme()));
     }
-    const bool labelEach = sideBySide || space.height() / count >= (settings_.fewPlots ? 16 : 8) * line;
-    const double across = sideBySide ? (space.width() + 3 * gap) / count : 0;
-    const double down = sideBySide ? 0 : (space.height() + gap - (labelEach ? 0 : labels - gap)) / count;
-    QRectF box(space.topLeft(),
-               sideBySide ? QSizeF(across - 3 * gap, space.height()) : QSizeF(space.width(), down - gap));
-    for (CurveChart& chart : scene_.charts) {
-        const bool isStrip = rateStrip && chart.quantity == CurveQuantity::Rate;
-        if (isStrip) box = QRectF(space.left(), space.bottom() - stripHeight, box.width(), stripHeight);
-        chart.header = QRectF(box.topLeft(), QSizeF(box.width(), header));
-        chart.labelsX = labelEach || &chart == &scene_.charts.back();
-        const bool hasMarks =
-            chart.quantity == CurveQuantity::StepTime || (flags && chart.quantity == CurveQuantity::Loss);
-        const double above = header + (hasMarks ? line + 1 : line / 2 + 1);
-        chart.frame.area =
-            box.adjusted(gutter, above, -theme().space(2), labelEach ? -labels : -gap).toRect();
-        box.translate(across, down);
+    for (std::size_t i = 0; i < quantities.size(); ++i) {
+        CurveChart& chart = scene_.charts[i];
+        const std::size_t row = i / stride, column = i % stride;
+        const QPointF corner =
+            space.topLeft() + QPointF(static_cast<double>(column) * (cell.width() + spacing.across),
+                                      static_cast<double>(row) *
+                                          (spacing.header + spacing.note + cell.height() + spacing.down));
+        chart.header = QRectF(corner, QSizeF(cell.width(), spacing.header));
+        chart.labelsX = i + stride >= quantities.size();
+        chart.frame.area = QRectF(corner + QPointF(gutters[column], spacing.header + spacing.note),
+                                  QSizeF(cell.width() - gutters[column] - theme().space(1), cell.height()))
+                               .toRect();
     }
-    if (!rateStrip) return;
-    CurveChart& aboveStrip = scene_.charts.front();
-    aboveStrip.labelsX = false;
-    aboveStrip.frame.area.setBottom(std::floor(space.bottom() - stripHeight - gap));
 }
 
 }  // namespace rondo::ui

@@ -6,16 +6,27 @@
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
+#include "ui/kit/text_size.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/curves/curve_canvas.h"
 
 namespace rondo::ui {
 
 QStringList CurveCanvas::shapeOnlyNote() const {
-    if (theme().sparse) return {tr("A shape-only model has no loss or accuracy.")};
-    return {tr(
-        "This model is shape-only: its time and traffic are simulated, but it does not learn, so it has no "
-        "loss or accuracy.")};
+    return {tr("This model is shape-only: it does not learn, so it has no loss or accuracy."),
+            tr("A shape-only model has no loss or accuracy."), tr("A shape-only model has no loss.")};
+}
+
+/// Empty if the chart has a curve.
+QString CurveCanvas::whyEmpty(const CurveChart& chart) const {
+    const auto companion = chart.showsLoss() ? CurveQuantity::Loss : chart.quantity;
+    for (const PlottedRun* run : allRuns())
+        if (!(*run)[chart.quantity].line.empty() || !(*run)[companion].line.empty()) return {};
+    if (!store_.hasRun() && !settings_.isPreparing) return tr("Press Run to see this curve.");
+    if (store_.steps().empty())
+        return store_.over() ? tr("The run ended before its first step.") : tr("Waiting for the first step");
+    if (store_.eventsDropped() > 0) return tr("The run was too fast to record this.");
+    return store_.over() ? tr("This run has no such curve.") : tr("Waiting for the first value");
 }
 
 std::vector<double> CurveCanvas::geometryOfCharts() const {
@@ -23,8 +34,9 @@ std::vector<double> CurveCanvas::geometryOfCharts() const {
     for (const CurveChart& chart : scene_.charts) {
         const PlotFrame& frame = chart.frame;
         numbers.insert(numbers.end(),
-                       {frame.xHigh, frame.yLow, frame.yHigh, frame.area.left(), frame.area.top(),
-                        frame.area.right(), frame.area.bottom(), static_cast<double>(chart.quantity)});
+                       {whyEmpty(chart).isEmpty() ? 1.0 : 0.0, frame.xLow, frame.xHigh, frame.yLow,
+                        frame.yHigh, frame.area.left(), frame.area.top(), frame.area.right(),
+                        frame.area.bottom(), static_cast<double>(chart.quantity)});
     }
     return numbers;
 }
@@ -36,9 +48,10 @@ bool CurveCanvas::updateGraphs() {
         graphsGeometry_ = std::move(geometry);
         graphs_.clear();
         for (const CurveChart& chart : scene_.charts) {
-            if (scene_.current.empty() && scene_.compared.empty()) break;
+            if (!whyEmpty(chart).isEmpty()) continue;
             graphs_.push_back(std::make_unique<ChartGraphs>(*this, chart, settings_.options.along, theme()));
-            for (const PlottedRun& run : scene_.compared) graphs_.back()->addCompared(run);
+            for (const PlottedRun& run : scene_.compared)
+                graphs_.back()->addCompared(run, scene_.compared.size() <= 2);
         }
     }
     for (const auto& graphs : graphs_) graphs->setCurrent(scene_.current);
@@ -48,6 +61,7 @@ bool CurveCanvas::updateGraphs() {
 void CurveCanvas::updateLayout() {
     layersAreStale_ |= updateGraphs();
     placeBranchButton();
+    placeTitleButtons();
     QCustomPlot::updateLayout();
 }
 
@@ -60,7 +74,9 @@ void CurveCanvas::redraw() {
         layer(QStringLiteral("main"))->replot();
         layer(QStringLiteral("overlay"))->replot();
     }
-    if (store_.over() || !store_.hasRun()) setAccessibleDescription(summary());
+    if (!store_.over() && store_.hasRun()) return;
+    placeTitleButtons();
+    setAccessibleDescription(summary());
 }
 
 void CurveCanvas::redrawOverlay() {
@@ -87,32 +103,44 @@ void CurveCanvas::paintOverlay(QPainter& painter) const {
 void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) const {
     const auto runs = allRuns();
     const QRectF& area = chart.frame.area;
-    headerOf(chart).paint(painter, chart.header, theme());
-    if (scene_.current.empty() && scene_.compared.empty()) {
+    ChartHeader header = headerOf(chart);
+    const QStringList notes = std::exchange(header.details, {});
+    header.paint(painter, chart.header, theme());
+    const bool hasFlags =
+        chart.showsLoss()
+            ? std::ranges::any_of(runs, [](const PlottedRun* run) { return run->flag.has_value(); })
+            : chart.quantity == CurveQuantity::StepTime && !pauseFlags().empty();
+    painter.setFont(captionFont(theme()));
+    painter.setPen(theme().mutedText);
+    // The left of that row is taken by the highest tick label.
+    const QRectF row = chart.noteRow().adjusted(area.left() - chart.header.left(), 0, 0, 0);
+    if (const QString note = firstFitting(notes, painter.font(), row.width()); !hasFlags && !note.isEmpty())
+        drawCachedText(painter, row, Qt::AlignRight | Qt::AlignTop, note);
+    if (const QString reason = whyEmpty(chart); !reason.isEmpty()) {
         const QRectF well(QPointF(chart.header.left(), area.top()),
                           QPointF(chart.header.right(), area.bottom()));
-        QString reason = tr("Press Run to see this curve.");
-        if (store_.hasRun() || settings_.isPreparing) reason = tr("Waiting for the first step");
-        if (store_.over()) reason = tr("The run ended before its first step.");
-        paintEmptyPlot(painter, well, reason, theme());
+        return paintEmptyPlot(painter, well, reason, theme());
     }
-    if (!store_.steps().empty() && &chart == &scene_.charts.front()) {
+    if (!store_.steps().empty() && !store_.faults().empty()) {
         const auto pixelOf = [&](double seconds) { return chart.frame.xOf(xOfMoment(seconds)); };
         const auto faults = FaultLayout::of(timesOf(store_.faults()), pixelOf, store_.steps().back().seconds,
                                             area.left(), area.right());
-        paintFaults(painter, faults, store_.faults(), RankNames::of(store_), area, theme());
+        const double aboveNames =
+            &chart == &scene_.charts.front() ? 0 : area.height();  // one plot names them
+        paintFaults(painter, faults, store_.faults(), RankNames::of(store_), area, theme(), aboveNames);
     }
     paintForks(painter, chart);
     painter.save();
     painter.setRenderHint(QPainter::Antialiasing);
     chart.paintEnd(painter, scene_.current);
     painter.restore();
-    if (chart.quantity == CurveQuantity::Loss) chart.paintFlags(painter, runs, theme());
+    if (chart.showsLoss()) chart.paintFlags(painter, runs, theme());
     if (chart.quantity == CurveQuantity::StepTime) paintPauses(painter, chart);
     if (const auto index = focus_.instant() ? stepIndexAt(store_.steps(), *focus_.instant()) : std::nullopt) {
         const double x = settings_.options.along == Along::Seconds ? *focus_.instant() : xOfStep(*index);
         const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());
-        painter.fillRect(QRectF(pixel, area.top(), 1, area.height()), theme().accent);
+        if (!zoom_ || chart.covers(x))
+            painter.fillRect(QRectF(pixel, area.top(), 1, area.height()), theme().accent);
     }
 }
 
@@ -148,7 +176,7 @@ void CurveCanvas::paintPauses(QPainter& painter, const CurveChart& chart) const 
 void CurveCanvas::paintFooter(QPainter& painter) const {
     painter.setRenderHint(QPainter::Antialiasing);
     scene_.legend.paint(painter, scene_.legendAt, theme());
-    if (settings_.shapeOnly) paintPlaceholder(painter, scene_.note, shapeOnlyNote(), theme());
+    if (shownSpec().weights.modelled) paintPlaceholder(painter, scene_.note, shapeOnlyNote(), theme());
     if (!settings_.axisTitle.isEmpty())
         paintPlaceholder(painter, scene_.axisTitle, {settings_.axisTitle}, theme());
 }

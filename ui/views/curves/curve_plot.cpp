@@ -24,7 +24,7 @@ CurvePlot::CurvePlot(const RunStore& store, Focus& focus, QWidget* parent)
       smooth_(textButton(controls_, tr("Smooth"),
                          tr("Averages the loss over a centred window of at most 5% of the run. The first and "
                             "last values stay exact."))) {
-    setAccessibleName(tr("Loss and accuracy"));
+    setAccessibleName(tr("Curves"));
     setAutoFillBackground(true);
     makeControls();
     auto* column = new QVBoxLayout(this);
@@ -124,8 +124,33 @@ void CurvePlot::resizeEvent(QResizeEvent*) {
     fitBranchLink();
 }
 
-void CurvePlot::setPreview(const RunSpec& next) {
-    if (std::exchange(nextIsShapeOnly_, next.weights.modelled) != next.weights.modelled) apply();
+void CurvePlot::setPreview(const ResolvedRun& next) {
+    const bool wasShapeOnly = isShapeOnly();
+    canvas_->setPreview(next);
+    if (isShapeOnly() != wasShapeOnly) apply();
+}
+
+void CurvePlot::setShowsPredictions(bool on) {
+    canvas_->setShowsPredictions(on);
+}
+
+void CurvePlot::setPlots(const QStringList& names) {
+    std::vector<CurveQuantity> plots;
+    for (const QString& name : names)
+        if (const auto quantity = quantityNamed(name)) plots.push_back(*quantity);
+    canvas_->setPlots(std::move(plots));
+}
+
+void CurvePlot::showSection(const QString& name) {
+    if (const auto quantity = quantityNamed(name)) canvas_->reveal(*quantity);
+}
+
+void CurvePlot::reset() {
+    canvas_->reset();
+}
+
+QSize CurvePlot::pictureSize() const {
+    return QSize(canvas_->scene().charts.size() > 2 ? 44 : 30, 30) * theme().fontPixels;
 }
 
 void CurvePlot::setPreparing(bool on) {
@@ -153,16 +178,17 @@ void CurvePlot::setSmooth(bool on) {
 
 void CurvePlot::mirror(const CurvePlot& shown) {
     exported_ = true;
-    nextIsShapeOnly_ = shown.nextIsShapeOnly_;
     controls_->hide();
     setLogarithmic(shown.log_->isChecked());
     setSmooth(shown.smooth_->isChecked());
     setAlong(static_cast<Along>(shown.axis_->currentData().toInt()));
+    canvas_->mirror(*shown.canvas_);
+    apply();
     layout()->activate();
 }
 
 bool CurvePlot::isShapeOnly() const {
-    return store_.hasRun() ? store_.spec().weights.modelled : nextIsShapeOnly_;
+    return canvas_->shownSpec().weights.modelled;
 }
 
 std::vector<const RunSpec*> CurvePlot::drawnRuns() const {
@@ -230,9 +256,7 @@ void CurvePlot::apply() {
                                                   : tr("Time");
     canvas_->setSettings({{along, smooth_->isChecked()},
                           log_->isChecked(),
-                          shapeOnly,
                           exported_ || shapeOnly || compact_ ? title : QString(),
-                          compact_,
                           isPreparing_});
 }
 

@@ -18,9 +18,9 @@ namespace rondo::ui {
 
 class CurveCanvas;
 
-/// Training loss and test accuracy as separate plots with one legend of runs, and the backdoor's success rate
-/// and ε where a run has them. The previous run stays as a grey dashed line, beside the kept runs. A loss
-/// that diverges is clipped and flagged. Thread: GUI only.
+/// Up to four plots with one x axis and one legend of runs: usually loss, accuracy, the busiest link and step
+/// time. The previous run stays as a grey dashed line, beside the kept runs. A loss that diverges is clipped
+/// and flagged. Thread: GUI only.
 class CurvePlot final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -33,10 +33,17 @@ class CurvePlot final : public Themed<QWidget> {
     void setKeepAction(QAction& keep);
     /// The same, and also at the time cursor.
     void setBranchAction(QAction& branch);
-    void setPreview(const RunSpec& next);
+    void setPreview(const ResolvedRun& next);
+    void setShowsPredictions(bool on);
     void setPreparing(bool on);
-    /// Leaves out the controls, and shows fewer and larger plots.
+    /// Leaves out the controls.
     void setCompact(bool on);
+    /// Shows only the plots with these names, or the usual ones if there are none.
+    void setPlots(const QStringList& names);
+    /// Makes sure that the plot with this name is shown. Presets and shortcuts name two of them like panels.
+    void showSection(const QString& name);
+    /// Undoes the user's choice of plots, for another experiment.
+    void reset();
 
     /// Until this is called or the user chooses, the axis shows steps, or time if the previous run took its
     /// steps at another speed.
@@ -52,7 +59,7 @@ class CurvePlot final : public Themed<QWidget> {
     QSize sizeHint() const override { return {theme().space(85), theme().space(85)}; }
     QSize minimumSizeHint() const override { return {theme().space(62), theme().space(40)}; }
     /// Less than a slide has, so that its type is larger there.
-    QSize pictureSize() const { return {30 * theme().fontPixels, 30 * theme().fontPixels}; }
+    QSize pictureSize() const;
 
   protected:
     void themeChanged() override;
@@ -72,7 +79,7 @@ class CurvePlot final : public Themed<QWidget> {
     const RunStore& store_;
     const KeptRuns* kept_ = nullptr;
     std::optional<Along> chosenAxis_;
-    bool nextIsShapeOnly_ = false, exported_ = false, compact_ = false, isPreparing_ = false;
+    bool exported_ = false, compact_ = false, isPreparing_ = false;
     CurveCanvas* canvas_;
     QWidget* controls_;
     QComboBox* axis_;

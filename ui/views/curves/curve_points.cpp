@@ -58,6 +58,7 @@ std::vector<CurvePoint> ThinnedCurve::points() const {
         std::sort(all.begin() + from, all.end(),
                   [](const CurvePoint& a, const CurvePoint& b) { return a.step < b.step; });
     }
+    if (!all.empty() && all.back().step != last().step) all.push_back(last());
     return all;
 }
 

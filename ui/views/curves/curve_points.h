@@ -28,7 +28,7 @@ class ThinnedCurve {
     explicit ThinnedCurve(std::size_t buckets = kMost) : most_(buckets) {}
     void add(const CurvePoint& point);
     void clear();
-    /// In order of steps; at most three for each bucket.
+    /// In order of steps; at most three for each bucket, and the last one.
     std::vector<CurvePoint> points() const;
     /// The mean of each bucket, between the exact first and last points. NaN where a value is not finite.
     std::vector<CurveXY> means(const std::function<double(const CurvePoint&)>& xOf) const;

@@ -1,79 +1,81 @@
 // CurvePlot: its curves as a table.
-#include <cmath>
-#include <limits>
-#include <span>
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
 
-#include "ui/run/store/step_history.h"
+#include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
 
 namespace rondo::ui {
 
 namespace {
 
-constexpr qsizetype kBackdoor = 7;  ///< the column of the backdoor; ε follows it
+/// Spreadsheets rely on the order of the columns, so new ones come last.
+constexpr auto kSheetQuantities = [] {
+    using enum CurveQuantity;
+    return std::array{Loss,           Accuracy,   Backdoor, Epsilon,           TestLoss, F1,
+                      ClientAccuracy, Drift,      StepTime, PredictedStepTime, Link,     Capacity,
+                      Traffic,        Efficiency, Bubble,   Staleness};
+}();
 
-struct Curves {
-    QString run;
-    double stepsPerEpoch = 1;
-    std::vector<CurvePoint> loss, accuracy;  ///< accuracy 0–1
-    std::span<const TrustMeasured> trust = {};
-};
+using ExactCurves = std::map<CurveQuantity, std::vector<CurvePoint>>;
 
-void addRows(Sheet& sheet, const Curves& curves) {
-    const auto add = [&](const CurvePoint& point, const QString& loss, const QString& accuracy) {
-        sheet.rows.push_back({curves.run, cellOf(point.done), cellOf(point.done / curves.stepsPerEpoch),
-                              cellOf(point.seconds), cellOf(static_cast<qint64>(point.bytes)), loss, accuracy,
-                              QString(), QString()});
-    };
-    auto trust = curves.trust.begin();
-    const auto addTrust = [&](int step) {
-        while (trust != curves.trust.end() && trust->step < step) ++trust;
-        if (trust == curves.trust.end() || trust->step != step) return;
-        const auto cell = [](double value) { return std::isnan(value) ? QString() : cellOf(value); };
-        sheet.rows.back()[kBackdoor] = cell(trust->backdoorAccuracy);
-        sheet.rows.back()[kBackdoor + 1] = cell(trust->epsilon);
-    };
-    auto test = curves.accuracy.begin();
-    const auto testsUntil = [&](int step) {
-        for (; test != curves.accuracy.end() && test->step <= step; ++test) {
-            add(*test, {}, cellOf(test->value));
-            addTrust(test->step);
+/// A step and the evaluation after it get a row each. `exact` takes precedence over the thinned curves.
+void addCurveRows(Sheet& sheet, const QString& run, const RunCurves& curves, const ExactCurves& exact) {
+    const qsizetype firstColumn = sheet.header.size() - std::ssize(kSheetQuantities);
+    std::map<std::pair<int, int>, QStringList> rows;
+    for (qsizetype i = 0; i < std::ssize(kSheetQuantities); ++i) {
+        const CurveQuantity quantity = kSheetQuantities[static_cast<std::size_t>(i)];
+        const auto found = exact.find(quantity);
+        for (const CurvePoint& point : found == exact.end() ? curves[quantity].points() : found->second) {
+            QStringList& row = rows[{point.done, point.step}];
+            if (row.isEmpty())
+                row = {run, cellOf(point.done), cellOf(point.done / curves.stepsPerEpoch()),
+                       cellOf(point.seconds), cellOf(static_cast<qint64>(point.bytes))};
+            row.resize(sheet.header.size());
+            row[firstColumn + i] = cellOf(point.value);
         }
-    };
-    for (const CurvePoint& point : curves.loss) {
-        testsUntil(point.step);
-        add(point, cellOf(point.value), {});
     }
-    testsUntil(std::numeric_limits<int>::max());
+    for (auto& [place, row] : rows) sheet.rows.push_back(std::move(row));
+}
+
+ExactCurves exactCurvesOf(const RunStore& store) {
+    ExactCurves exact;
+    for (const StepPoint& one : store.steps()) {
+        CurvePoint point{one.step, one.seconds, one.loss, static_cast<double>(one.payloadBytes),
+                         one.step + 1};
+        if (!store.spec().weights.modelled) exact[CurveQuantity::Loss].push_back(point);
+        point.value = one.seconds - one.begin;
+        exact[CurveQuantity::StepTime].push_back(point);
+    }
+    for (const Evaluated& one : store.evaluations()) {
+        CurvePoint point{one.step, secondsOf(one.stamp.at), one.testAccuracy,
+                         static_cast<double>(one.payloadBytes), one.step};
+        exact[CurveQuantity::Accuracy].push_back(point);
+        point.value = one.testLoss;
+        exact[CurveQuantity::TestLoss].push_back(point);
+    }
+    return exact;
 }
 
 }  // namespace
 
 Sheet CurvePlot::sheet() const {
-    Sheet sheet{
-        {QStringLiteral("run"), QStringLiteral("step"), QStringLiteral("epoch"), QStringLiteral("seconds"),
-         QStringLiteral("payload_bytes"), QStringLiteral("train_loss"), QStringLiteral("test_accuracy"),
-         QStringLiteral("backdoor_accuracy"), QStringLiteral("epsilon")},
-        {}};
-    if (store_.hasRun()) {
-        Curves curves{QString::fromStdString(store_.spec().name),
-                      stepsPerEpoch(store_),
-                      {},
-                      {},
-                      store_.all<TrustMeasured>()};
-        if (!store_.spec().weights.modelled)
-            for (const StepPoint& one : store_.steps())
-                curves.loss.push_back(
-                    {one.step, one.seconds, one.loss, static_cast<double>(one.payloadBytes), one.step + 1});
-        for (const Evaluated& one : store_.evaluations())
-            curves.accuracy.push_back({one.step, secondsOf(one.stamp.at), one.testAccuracy,
-                                       static_cast<double>(one.payloadBytes), one.step});
-        addRows(sheet, curves);
-    }
+    Sheet sheet{{QStringLiteral("run"), QStringLiteral("step"), QStringLiteral("epoch"),
+                 QStringLiteral("seconds"), QStringLiteral("payload_bytes")},
+                {}};
+    for (const CurveQuantity quantity : kSheetQuantities)
+        sheet.header << QLatin1String(infoOf(quantity).column);
+    if (store_.hasRun())
+        addCurveRows(sheet, QString::fromStdString(store_.spec().name), canvas_->curves(),
+                     exactCurvesOf(store_));
     if (!kept_) return sheet;
     for (const KeptRuns::Entry& entry : kept_->entries())
         if (entry.shown)
-            addRows(sheet, {entry.name, entry.run->stepsPerEpoch, entry.run->loss, entry.run->accuracy});
+            addCurveRows(
+                sheet, entry.name, RunCurves(*entry.run),
+                {{CurveQuantity::Loss, entry.run->loss}, {CurveQuantity::Accuracy, entry.run->accuracy}});
     return sheet;
 }
 

@@ -87,14 +87,19 @@ std::vector<CurvePoint> accuracyOf(const RunStore& store) {
     return points;
 }
 
-/// The backdoor and privacy curves, and the progress of a shape-only run.
+/// All curves but the training loss and the accuracy, which are kept in more detail.
 void takeOtherCurves(KeptRun& run, const RunStore& store) {
-    if (store.all<TrustMeasured>().empty() && !run.spec.weights.modelled) return;
+    using enum CurveQuantity;
     RunCurves curves;
     curves.follow(store);
-    run.backdoor = curves[CurveQuantity::Backdoor].points();
-    run.privacy = curves[CurveQuantity::Epsilon].points();
-    run.progress = curves[CurveQuantity::Progress].points();
+    run.backdoor = curves[Backdoor].points();
+    run.privacy = curves[Epsilon].points();
+    run.progress = curves[Progress].points();
+    for (const CurveQuantity quantity :
+         {TestLoss, F1, ClientAccuracy, Staleness, Drift, Link, Traffic, StepTime, Efficiency, Bubble})
+        if (!curves[quantity].empty())
+            run.otherCurves[QLatin1String(infoOf(quantity).name)] = curves[quantity].points();
+    if (!curves[F1].empty()) run.metrics[Metric::MacroF1] = curves[F1].last().value;
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <QObject>
 #include <QString>
 #include <QStringList>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -34,6 +35,7 @@ struct KeptRun {
     std::vector<CurvePoint> loss, accuracy;     ///< accuracy 0–1, at the steps and seconds of the report
     std::vector<CurvePoint> backdoor, privacy;  ///< the backdoor's success rate and ε, at each evaluation
     std::vector<CurvePoint> progress;           ///< completed steps, of a shape-only run
+    std::map<QString, std::vector<CurvePoint>> otherCurves;  ///< by the names of their plots
     MetricValues metrics;
     std::optional<ServingFigures> serving, predictedServing;  ///< of a run that answers requests
     std::optional<double> memoryCapacity;                     ///< bytes of the fullest rank

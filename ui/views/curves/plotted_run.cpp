@@ -15,10 +15,8 @@ namespace rondo::ui {
 
 namespace {
 
-std::vector<CurveXY> extremesOf(const RunCurves& curves, CurveQuantity quantity, Along along) {
-    const ThinnedCurve& curve = curves[quantity];
-    std::vector<CurvePoint> points = curve.points();
-    if (!points.empty() && points.back().step != curve.last().step) points.push_back(curve.last());
+std::vector<CurveXY> extremesOf(const RunCurves& curves, const ThinnedCurve& curve, Along along) {
+    const std::vector<CurvePoint> points = curve.points();
     std::vector<CurveXY> line;
     line.reserve(points.size());
     for (const CurvePoint& point : points) line.push_back({curves.xOf(point, along), point.value});
@@ -50,7 +48,8 @@ void measureLoss(PlottedRun& run, const RunCurves& curves) {
         run.maxLoss = std::max(run.maxLoss, loss);
         run.minLoss = run.minLoss > 0 ? std::min(run.minLoss, loss) : loss;
     };
-    for (const CurveXY& point : run[CurveQuantity::Loss].line) cover(point.y);
+    for (const CurveQuantity quantity : {CurveQuantity::Loss, CurveQuantity::TestLoss})
+        for (const CurveXY& point : run[quantity].line) cover(point.y);
     cover(curves[CurveQuantity::Loss].last().value);
 }
 
@@ -178,19 +177,20 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
     if (from) forks.push_back(xOf(*from));
     for (const CurvePoint& fork : curves.forks())
         run.forks.push_back({forks.emplace_back(xOf(fork)), fork.done});
-    for (std::size_t quantity = 0; quantity < kQuantities; ++quantity) {
-        auto& line = run.series[quantity].line =
-            extremesOf(curves, static_cast<CurveQuantity>(quantity), options.along);
-        if (!line.empty()) run.right = std::max(run.right, line.back().x);
+    for (std::size_t index = 0; index < kQuantities; ++index) {
+        const ThinnedCurve& curve = curves[static_cast<CurveQuantity>(index)];
+        if (curve.empty()) continue;
+        run.right = std::max(run.right, xOf(curve.last()));
+        if (options.quantities[index]) run.series[index].line = extremesOf(curves, curve, options.along);
     }
-    if (auto& progress = run.series[static_cast<std::size_t>(CurveQuantity::Progress)].line;
-        !progress.empty())
+    if (auto& progress = run.series[indexOf(CurveQuantity::Progress)].line; !progress.empty())
         progress.insert(progress.begin(), CurveXY{});
-    if (options.smooth) {
-        Series& loss = run.series[static_cast<std::size_t>(CurveQuantity::Loss)];
+    if (Series& loss = run.series[indexOf(CurveQuantity::Loss)]; options.smooth && !loss.line.empty())
         loss.raw = std::exchange(
             loss.line, smoothedBetween(curves[CurveQuantity::Loss].means(xOf), forks, curves.ceiling()));
-    }
+    if (options.quantities[indexOf(CurveQuantity::ClientAccuracy)])
+        for (const RunCurves::ClientCurve& client : curves.clients())
+            run.clients.push_back(extremesOf(curves, client.accuracy, options.along));
     run.hasRateSchedule = curves.hasRateSchedule();
     run.flag = flagOf(curves, options.along);
     measureLoss(run, curves);

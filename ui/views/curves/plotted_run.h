@@ -14,6 +14,7 @@ namespace rondo::ui {
 struct PlotOptions {
     Along along = Along::Steps;
     bool smooth = true;
+    QuantitySet quantities = ~QuantitySet();  ///< the lines of the others stay empty
 };
 
 /// One entry of the legend with its curves, ready to be drawn: a run, or the mean of several seeds.
@@ -38,6 +39,7 @@ struct PlottedRun {
     QStringList names;  ///< longest first
     RunStyle style;
     std::array<Series, kQuantities> series = {};
+    std::vector<std::vector<CurveXY>> clients = {};  ///< as in RunCurves::clients()
     std::optional<Flag> flag = {};
     std::vector<Fork> forks = {};
     double right = 0;                 ///< the largest x
@@ -45,9 +47,7 @@ struct PlottedRun {
     double minLoss = 0, maxLoss = 0;  ///< of the positive values that the axis should cover
     bool isGroup = false, isPrevious = false, hasRateSchedule = false;
 
-    const Series& operator[](CurveQuantity quantity) const {
-        return series[static_cast<std::size_t>(quantity)];
-    }
+    const Series& operator[](CurveQuantity quantity) const { return series[indexOf(quantity)]; }
     bool empty() const { return !(right > 0); }
 
     /// `from`: the curves begin there, because a relative has drawn the steps before.

@@ -5,9 +5,13 @@
 #include <span>
 #include <utility>
 
+#include "engine/results/class_scores.h"
 #include "ui/run/store/outside_facts.h"
+#include "ui/run/store/run_forks.h"
 #include "ui/run/store/run_store.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/views/curves/kept_runs.h"
+#include "ui/views/curves/metrics_values.h"
 
 namespace rondo::ui {
 
@@ -24,6 +28,36 @@ CurvePoint curvePointAt(const StepPoint& step, double value) {
     return {step.step, step.seconds, value, static_cast<double>(step.payloadBytes), step.step + 1};
 }
 
+/// For an event that follows an evaluation, because only the evaluation has the bytes.
+CurvePoint evaluationPoint(const RunStore& store, const auto& event, double value) {
+    const auto& tests = store.evaluations();
+    const auto test = std::ranges::lower_bound(tests, event.step, {}, &Evaluated::step);
+    if (test == tests.end()) return {event.step, secondsOf(event.stamp.at), value, 0, event.step};
+    return {event.step, secondsOf(test->stamp.at), value, static_cast<double>(test->payloadBytes),
+            event.step};
+}
+
+/// The events after `step`, which then becomes that of the last one.
+template <class Kind>
+std::span<const Kind> eventsAfterStep(const RunStore& store, int& step) {
+    const std::vector<Kind>& all = store.all<Kind>();
+    const std::span<const Kind> later(std::ranges::upper_bound(all, step, {}, &Kind::step), all.end());
+    if (!later.empty()) step = later.back().step;
+    return later;
+}
+
+std::optional<double> meanStalenessIn(const RunStore& store, const RunInterval& interval) {
+    const auto& all = store.all<GradientApplied>();
+    const auto secondsAt = [](const GradientApplied& one) { return secondsOf(one.stamp.at); };
+    double sum = 0, count = 0;
+    for (auto one = std::ranges::upper_bound(all, interval.begin, {}, secondsAt);
+         one != all.end() && secondsAt(*one) <= interval.end; ++one) {
+        sum += static_cast<double>(one->staleness);
+        ++count;
+    }
+    return count > 0 ? std::optional(sum / count) : std::nullopt;
+}
+
 }  // namespace
 
 CurvePoint pointAfter(const KeptRun& run, std::int64_t steps) {
@@ -32,7 +66,14 @@ CurvePoint pointAfter(const KeptRun& run, std::int64_t steps) {
     return next != points.end() ? *next : points.empty() ? CurvePoint{} : points.back();
 }
 
-RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
+RunCurves::RunCurves() {
+    constexpr std::size_t kLearningBuckets = 512, kSpeedBuckets = 160;
+    curves_.assign(indexOf(CurveQuantity::Link), ThinnedCurve(kLearningBuckets));
+    curves_.resize(kQuantities, ThinnedCurve(kSpeedBuckets));
+}
+
+RunCurves::RunCurves(const KeptRun& run) : RunCurves() {
+    stepsPerEpoch_ = run.stepsPerEpoch;
     start(run.spec);
     rates_ = RunRates::of(run);
     for (const CurvePoint& point : run.loss) addLoss(point);
@@ -40,6 +81,9 @@ RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
     for (const CurvePoint& point : run.backdoor) curve(CurveQuantity::Backdoor).add(point);
     for (const CurvePoint& point : run.privacy) curve(CurveQuantity::Epsilon).add(point);
     for (const CurvePoint& point : run.progress) curve(CurveQuantity::Progress).add(point);
+    for (const auto& [name, points] : run.otherCurves)
+        if (const auto quantity = quantityNamed(name); quantity && curve(*quantity).empty())
+            for (const CurvePoint& point : points) curve(*quantity).add(point);
     forks_.reserve(run.forks.size());
     for (const Fork& fork : run.forks) forks_.push_back(pointAfter(run, fork.step));
 }
@@ -56,8 +100,7 @@ void RunCurves::follow(const RunStore& store) {
     const bool learns = !store.spec().weights.modelled;
     if (learns && !isOutside(store.spec())) followRates(store);
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
-        if (hasStepTimeCurve(store))
-            curve(CurveQuantity::StepTime).add(curvePointAt(step, step.seconds - step.begin));
+        curve(CurveQuantity::StepTime).add(curvePointAt(step, step.seconds - step.begin));
         if (lacksLoss(store, step)) continue;
         const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
         learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
@@ -69,13 +112,62 @@ void RunCurves::follow(const RunStore& store) {
         forks_.push_back(index ? curvePointAt(store.steps()[*index], 0)
                                : CurvePoint{fork.step - 1, secondsOf(fork.stamp.at), 0, 0, fork.step});
     }
+    if (!isOutside(store.spec())) followIntervals(store);
     if (!learns) return;
-    for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_))
-        curve(CurveQuantity::Accuracy)
-            .add({one.step, secondsOf(one.stamp.at), one.testAccuracy, static_cast<double>(one.payloadBytes),
-                  one.step});
+    followEvaluations(store);
     takeDivergenceWarning(store);
-    followTrust(store);
+}
+
+void RunCurves::followIntervals(const RunStore& store) {
+    constexpr quint64 kIntervalsBeforeGrowth = 48;
+    const RunSpec& spec = store.spec();
+    const AlgorithmTraits traits = traitsOf(spec);
+    // An asynchronous step is a single worker's update, so it takes one for each worker to see them all.
+    const auto period = static_cast<quint64>(
+        std::max<std::int64_t>({1, traits.stepsPerRound, traits.lockStep() ? 1 : store.workers()}));
+    const quint64 ever = store.stepHistory().ever(), forgotten = ever - store.steps().size();
+    // The latest step of a pipeline or of real workers may still lack spans and messages.
+    const bool trails = !store.over() && (meshOf(spec).pipeline > 1 || !store.virtualTime());
+    const quint64 settled = trails && ever > 0 ? ever - 1 : ever;
+    stepsInIntervals_ = std::max(stepsInIntervals_, forgotten);
+    while (stepsInIntervals_ < settled) {
+        const quint64 wanted =
+            std::max<quint64>(1, stepsInIntervals_ / kIntervalsBeforeGrowth / period) * period;
+        const quint64 left = settled - stepsInIntervals_;
+        if (left < wanted && !store.over()) break;
+        const quint64 length = left < 2 * wanted && store.over() ? left : wanted;
+        addInterval(store, stepsInIntervals_ - forgotten, stepsInIntervals_ + length - 1 - forgotten);
+        stepsInIntervals_ += length;
+        if (stepsInIntervals_ + wanted > settled) eventsDropped_ = store.eventsDropped();
+    }
+}
+
+void RunCurves::addInterval(const RunStore& store, std::size_t first, std::size_t last) {
+    using enum CurveQuantity;
+    const std::vector<StepPoint>& steps = store.steps();
+    const RunInterval interval{steps[first].begin, steps[last].seconds,
+                               static_cast<std::int64_t>(last - first + 1)};
+    const auto add = [&](CurveQuantity quantity, std::optional<double> value) {
+        if (value) curve(quantity).add(curvePointAt(steps[last], *value));
+    };
+    // A rollback lowers the total, and a resumed run starts with the total of its checkpoint.
+    const qint64 sent = steps[last].payloadBytes - (first > 0 ? steps[first - 1].payloadBytes : 0);
+    if (sent >= 0 && (first > 0 || steps[first].step == 0))
+        add(Traffic, static_cast<double>(sent) / static_cast<double>(interval.steps));
+    if (interval.begin < forkSeconds(store)) return;
+    if (!hasUnequalAsynchronousWorkers(store.spec()))
+        add(PredictedStepTime, predictedStepSeconds(store, interval.end));
+    const TimeShares shares = sharesIn(store, interval);
+    add(Efficiency, shares.compute);
+    if (meshOf(store.spec()).pipeline > 1) add(Bubble, shares.bubble);
+    add(Staleness, meanStalenessIn(store, interval));
+    // Without the messages that were dropped, the rate would be too low.
+    if (store.eventsDropped() > eventsDropped_) return;
+    const auto load = store.linkHistory().busiestIn(interval.begin, interval.end, store.capacities());
+    if (!load) return;
+    busiestLink_ = load->direction.link;
+    add(Link, 8 * load->bytesPerSecond);
+    if (const auto capacity = store.capacities().of(load->direction)) add(Capacity, 8 * *capacity);
 }
 
 void RunCurves::takeDivergenceWarning(const RunStore& store) {
@@ -87,22 +179,41 @@ void RunCurves::takeDivergenceWarning(const RunStore& store) {
     }
 }
 
-void RunCurves::followTrust(const RunStore& store) {
-    const auto& measured = store.all<TrustMeasured>();
-    const auto& tests = store.evaluations();
-    for (auto next = std::ranges::upper_bound(measured, trustStep_, {}, &TrustMeasured::step);
-         next != measured.end(); ++next) {
-        trustStep_ = next->step;
-        // Only the evaluation, which comes first, has the bytes.
-        const auto test = std::ranges::lower_bound(tests, next->step, {}, &Evaluated::step);
-        const double bytes = test == tests.end() ? 0 : static_cast<double>(test->payloadBytes);
-        const auto add = [&](CurveQuantity quantity, double value) {
-            if (!std::isnan(value))
-                curve(quantity).add({next->step, secondsOf(next->stamp.at), value, bytes, next->step});
-        };
-        add(CurveQuantity::Backdoor, next->backdoorAccuracy);
-        add(CurveQuantity::Epsilon, next->epsilon);
-    }
+void RunCurves::followEvaluations(const RunStore& store) {
+    using enum CurveQuantity;
+    for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_))
+        for (const auto& [quantity, value] :
+             {std::pair(Accuracy, one.testAccuracy), {TestLoss, one.testLoss}})
+            curve(quantity).add(
+                {one.step, secondsOf(one.stamp.at), value, static_cast<double>(one.payloadBytes), one.step});
+    for (const TrustMeasured& one : eventsAfterStep<TrustMeasured>(store, trustStep_))
+        for (const auto& [quantity, value] :
+             {std::pair(Backdoor, one.backdoorAccuracy), {Epsilon, one.epsilon}})
+            if (!std::isnan(value)) curve(quantity).add(evaluationPoint(store, one, value));
+    for (const ConsensusMeasured& one : eventsAfterStep<ConsensusMeasured>(store, driftStep_))
+        curve(Drift).add(evaluationPoint(store, one, one.distance));
+    if (store.resolved().data().shape.isSequence()) return;
+    for (const PredictionsCounted& one :
+         addedSince(store.all<PredictionsCounted>(), store.ever<PredictionsCounted>(), predictionsTaken_))
+        addPredictions(store, one);
+}
+
+void RunCurves::addPredictions(const RunStore& store, const PredictionsCounted& counted) {
+    constexpr std::size_t kMaxClients = 32, kClientBuckets = 48;
+    if (const auto scores = macroAverage(ConfusionMatrix(counted).byClass()))
+        curve(CurveQuantity::F1).add(evaluationPoint(store, counted, scores->f1));
+    const std::vector<float>& accuracies = counted.clientAccuracies;
+    double worst = NAN;
+    for (const float accuracy : accuracies) worst = std::fmin(worst, accuracy);
+    if (std::isnan(worst)) return;
+    curve(CurveQuantity::ClientAccuracy).add(evaluationPoint(store, counted, worst));
+    for (const std::size_t count = std::min(kMaxClients, accuracies.size()); clients_.size() < count;)
+        clients_.push_back(
+            {static_cast<int>(clients_.size() * accuracies.size() / count), ThinnedCurve(kClientBuckets)});
+    for (ClientCurve& one : clients_)
+        if (one.client < std::ssize(accuracies))
+            one.accuracy.add(
+                evaluationPoint(store, counted, accuracies[static_cast<std::size_t>(one.client)]));
 }
 
 void RunCurves::followRates(const RunStore& store) {

@@ -1,23 +1,23 @@
 #pragma once
 
 #include <QtGlobal>
-#include <array>
 #include <optional>
 #include <vector>
 
 #include "engine/spec/run_spec.h"
+#include "ui/kit/curve_quantity.h"
+#include "ui/run/store/links.h"
 #include "ui/views/curves/curve_points.h"
 #include "ui/views/curves/run_rates.h"
+
+namespace rondo {
+struct PredictionsCounted;
+}  // namespace rondo
 
 namespace rondo::ui {
 
 class RunStore;
 struct KeptRun;
-
-/// What a plot shows. Accuracy and Backdoor are fractions. Progress counts the steps of a shape-only run.
-/// Rate is the learning rate. StepTime is in seconds, and only a watched job has it.
-enum class CurveQuantity { Loss, Accuracy, Backdoor, Epsilon, Progress, Rate, StepTime };
-inline constexpr std::size_t kQuantities = 7;
 
 /// The x axis of the plots.
 enum class Along { Steps, Seconds, Epochs, Bytes };
@@ -25,14 +25,20 @@ enum class Along { Steps, Seconds, Epochs, Bytes };
 /// The curves of one run, in a few hundred points each whatever its length, and where its loss went wrong.
 class RunCurves {
   public:
-    RunCurves() = default;
+    RunCurves();
     explicit RunCurves(const KeptRun& run);
     /// Reads what is new in the store. Another run needs another object.
     void follow(const RunStore& store);
 
-    const ThinnedCurve& operator[](CurveQuantity quantity) const {
-        return curves_[static_cast<std::size_t>(quantity)];
-    }
+    const ThinnedCurve& operator[](CurveQuantity quantity) const { return curves_[indexOf(quantity)]; }
+    struct ClientCurve {
+        int client = 0;
+        ThinnedCurve accuracy;
+    };
+    /// Of all clients, or of an even sample of many. A kept run has none.
+    const std::vector<ClientCurve>& clients() const { return clients_; }
+    /// The link of the latest point of CurveQuantity::Link.
+    const std::optional<NetworkLink>& busiestLink() const { return busiestLink_; }
     double xOf(const CurvePoint& point, Along along) const;
     double stepsPerEpoch() const { return stepsPerEpoch_; }
     bool countsRounds() const { return countsRounds_; }
@@ -52,28 +58,33 @@ class RunCurves {
     const std::optional<CurvePoint>& spike() const { return spike_; }
 
   private:
-    static constexpr std::size_t kBuckets = 512;
-    ThinnedCurve& curve(CurveQuantity quantity) { return curves_[static_cast<std::size_t>(quantity)]; }
+    ThinnedCurve& curve(CurveQuantity quantity) { return curves_[indexOf(quantity)]; }
     void start(const RunSpec& spec);
     void addLoss(const CurvePoint& point);
     void takeDivergenceWarning(const RunStore& store);
-    void followTrust(const RunStore& store);
+    void followEvaluations(const RunStore& store);
+    void addPredictions(const RunStore& store, const PredictionsCounted& counted);
+    /// Adds a point for each group of steps whose spans and messages have arrived. The groups grow with the
+    /// run.
+    void followIntervals(const RunStore& store);
+    void addInterval(const RunStore& store, std::size_t first, std::size_t last);
     void addRate(CurvePoint point);
     /// Recomputes the curve of the learning rate if the run has a new fork or generation.
     void followRates(const RunStore& store);
 
-    std::array<ThinnedCurve, kQuantities> curves_{
-        ThinnedCurve(kBuckets), ThinnedCurve(kBuckets), ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
-        ThinnedCurve(kBuckets), ThinnedCurve(kBuckets), ThinnedCurve(kBuckets)};
+    std::vector<ThinnedCurve> curves_;
+    std::vector<ClientCurve> clients_;
+    std::optional<NetworkLink> busiestLink_;
     std::optional<RunRates> rates_;
     std::optional<std::size_t> rateChangesTaken_;
     std::optional<CurvePoint> divergence_, spike_;
     std::vector<CurvePoint> forks_;
     double stepsPerEpoch_ = 1, startLoss_ = 1;
     bool countsRounds_ = false, trainsLocally_ = false;
-    quint64 stepsTaken_ = 0, evaluationsTaken_ = 0;
+    quint64 stepsTaken_ = 0, evaluationsTaken_ = 0, stepsInIntervals_ = 0, eventsDropped_ = 0;
     std::size_t noticesTaken_ = 0;
-    int trustStep_ = -1;
+    int trustStep_ = -1, driftStep_ = -1;
+    quint64 predictionsTaken_ = 0;
 };
 
 /// The point of a kept run after `steps` steps, or the next one that it has.

@@ -3,7 +3,7 @@
 #include <QWidget>
 
 #include "ui/kit/themed.h"
-#include "ui/views/panels/metrics_values.h"
+#include "ui/views/curves/metrics_values.h"
 
 namespace rondo::ui {
 

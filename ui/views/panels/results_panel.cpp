@@ -11,7 +11,7 @@
 #include "ui/run/store/run_forks.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/tr.h"
-#include "ui/views/panels/metrics_values.h"
+#include "ui/views/curves/metrics_values.h"
 
 namespace rondo::ui {
 

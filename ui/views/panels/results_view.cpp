@@ -6,7 +6,6 @@
 
 #include "ui/kit/segmented_control.h"
 #include "ui/tr.h"
-#include "ui/views/charts/run_chart.h"
 #include "ui/views/charts/why_view.h"
 #include "ui/views/panels/results_panel.h"
 
@@ -15,11 +14,11 @@ namespace rondo::ui {
 namespace {
 
 int resultSectionIndex(const QString& name) {
-    return static_cast<int>(QStringList{"results", "stepTime", "bandwidth", "why"}.indexOf(name));
+    return static_cast<int>(QStringList{"results", "why"}.indexOf(name));
 }
 
 QStringList resultSectionTitles() {
-    return {tr("Report"), tr("Step time"), tr("Bandwidth"), tr("Time split")};
+    return {tr("Report"), tr("Time split")};
 }
 
 }  // namespace
@@ -38,8 +37,6 @@ ResultsView::ResultsView(const RunStore& store, Focus& focus)
     row->addWidget(choice_, 0, Qt::AlignTop);
     row->addLayout(sections_, 1);
     sections_->addWidget(report_);
-    sections_->addWidget(new RunChart(store, focus, stepTimeChart));
-    sections_->addWidget(new RunChart(store, focus, bandwidthChart));
     sections_->addWidget(why_);
     connect(choice_, &SegmentedControl::chosen, this, [this](int index) {
         wanted_ = index;
@@ -65,9 +62,7 @@ void ResultsView::showSection(const QString& name) {
 
 void ResultsView::refresh() {
     const bool hasSteps = !store_.steps().empty() && !serves(store_.spec());
-    // A large model simulates only one GPU of each stage, so its messages are not the cluster's traffic.
-    const bool hasTraffic = !store_.links().empty() && !traitsOf(store_.spec()).represented;
-    const QList<bool> filled{store_.over(), hasSteps, hasTraffic, hasSteps};
+    const QList<bool> filled{store_.over(), hasSteps};
     for (int i = 0; i < filled.size(); ++i) choice_->option(i).setVisible(filled[i]);
     choice_->setVisible(filled.count(true) > 1);
     const int shown =
@@ -77,7 +72,6 @@ void ResultsView::refresh() {
 }
 
 Sheet ResultsView::sheet() const {
-    if (const auto* chart = qobject_cast<RunChart*>(sections_->currentWidget())) return chart->sheet();
     return sections_->currentWidget() == why_ ? why_->sheet() : report_->sheet();
 }
 

@@ -14,7 +14,7 @@ class ResultsPanel;
 class SegmentedControl;
 class WhyView;
 
-/// What a run measured, one section at a time: its report, step times, bandwidth and time split. A section
+/// What a run measured, one section at a time: its report and its time split. A section
 /// that has nothing to show is hidden. Thread: GUI only.
 class ResultsView final : public Themed<QWidget> {
     Q_OBJECT

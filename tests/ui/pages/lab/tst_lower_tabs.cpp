@@ -13,6 +13,8 @@
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/views/charts/why_view.h"
+#include "ui/views/curves/curve_canvas.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/panels/compression_panel.h"
@@ -67,8 +69,10 @@ class tst_lower_tabs : public QObject {
         QVERIFY(tabs->isTabVisible(tabs->indexOf(pane<ResultsView>())));
         press(Qt::Key_7, Qt::ShiftModifier);
         QVERIFY(pane<WhyView>()->isVisible());
-        window_->panels().show({"stepTime"});
-        QCOMPARE(pane<ResultsView>()->sheet().header.first(), QString("Step"));
+        window_->panels().get<CurvePlot>().setPlots({"accuracy"});
+        press(Qt::Key_6, Qt::ShiftModifier);
+        QCOMPARE(window_->findChild<CurveCanvas*>()->scene().charts.front().quantity,
+                 CurveQuantity::StepTime);
     }
 
     void menu_namesEveryTab() {

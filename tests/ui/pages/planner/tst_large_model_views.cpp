@@ -8,7 +8,7 @@
 #include "tests/support/window/text_audit.h"
 #include "ui/pages/planner/step_parts_view.h"
 #include "ui/run/store/run_verdict.h"
-#include "ui/views/panels/metrics_values.h"
+#include "ui/views/curves/metrics_values.h"
 #include "ui/views/timeline/transfer_labels.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -89,7 +89,7 @@ class TestLargeModelViews : public QObject {
         QVERIFY(std::abs(shown.time.seconds() - store.duration()) < 1e-6);
         QVERIFY(std::abs(shown.time.tensorTransfer / plan.tensorTransfer - 1) < 0.05);
 
-        const HeadlineMetrics metrics = measuredMetrics(store, verdictAt(store, {}));
+        const HeadlineMetrics metrics = measuredMetrics(store, verdictAt(store, {})).headline;
         QVERIFY(metrics[0].notes.first().startsWith("plan "));
         QCOMPARE(metrics[1].names.first(), "Est. MFU");
 

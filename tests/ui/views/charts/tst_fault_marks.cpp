@@ -8,7 +8,7 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
-#include "ui/views/charts/run_chart.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -71,8 +71,10 @@ class TestFaultMarks : public QObject {
         const Theme& colours = Theme::byName(theme);
         RunStore store;
         Focus focus;
-        RunChart bandwidth(store, focus, bandwidthChart);
-        RunChart steps(store, focus, stepTimeChart);
+        CurvePlot bandwidth(store, focus);
+        bandwidth.setPlots({"bandwidth"});
+        CurvePlot steps(store, focus);
+        steps.setPlots({"stepTime"});
         TimelineView timeline(store, focus);
         TopologyView topology(store, focus);
         store.apply(RingRun{}.all());
@@ -131,7 +133,8 @@ class TestFaultMarks : public QObject {
     void hundredFaults_takeNoMoreStrokesThanPixels() {
         RunStore store;
         Focus focus;
-        RunChart steps(store, focus, stepTimeChart);
+        CurvePlot steps(store, focus);
+        steps.setPlots({"stepTime"});
         TimelineView timeline(store, focus);
         TopologyView topology(store, focus);
         std::vector<Event> events = RingRun{.steps = 200}.all();
@@ -149,7 +152,8 @@ class TestFaultMarks : public QObject {
     void newRun_hasNoMarksOfTheOld() {
         RunStore store;
         Focus focus;
-        RunChart steps(store, focus, stepTimeChart);
+        CurvePlot steps(store, focus);
+        steps.setPlots({"stepTime"});
         steps.resize(400, 300);
         store.apply(RingRun{}.all());
         store.apply(std::vector<Event>{fault(FaultKind::Slow, 2, 30, 10)});

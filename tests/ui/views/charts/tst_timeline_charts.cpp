@@ -8,7 +8,6 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/kit/segmented_control.h"
-#include "ui/views/charts/run_chart.h"
 #include "ui/views/charts/why_view.h"
 #include "ui/views/panels/results_view.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -55,27 +54,6 @@ class tst_timeline_charts : public QObject {
         QVERIFY(view.splits()[0].split.compute < 0.012);
     }
 
-    void stepTime_ofALongRun_hasFewPoints_withTheMeanOfTheirSteps() {
-        RunStore store;
-        store.apply(RingRun{.workers = 2, .steps = 1000}.all());
-        const ChartSpec chart = stepTimeChart(store).chart;
-        QCOMPARE(chart.xs.size(), std::size_t{250});
-        QCOMPARE(chart.xs.back(), 1000.0);
-        for (const double seconds : chart.series[0].values) QVERIFY(std::abs(seconds - 0.012) < 1e-3);
-    }
-
-    void bandwidth_integratesToTheBitsThatTheBusiestLinkSent() {
-        RunStore store;
-        store.apply(RingRun{}.all());
-        const auto [chart, ends] = bandwidthChart(store);
-        double shown = 0, sent = 0;
-        for (std::size_t i = 0; i < ends.size(); ++i)
-            shown += chart.series[0].values[i] * 1e9 * (ends[i] - (i > 0 ? ends[i - 1] : 0));
-        for (const auto& [link, counter] : store.links())
-            if (link.from == 0) sent += 8 * static_cast<double>(counter.payloadBytes);
-        QVERIFY(std::abs(shown / sent - 1) < 1e-6);
-    }
-
     void results_hideEmptySections() {
         RunStore store;
         Focus focus;
@@ -84,11 +62,11 @@ class tst_timeline_charts : public QObject {
         const auto* choice = view.findChild<SegmentedControl*>();
         QVERIFY(!choice->isVisible());
         store.apply(RingRun{.steps = 4, .ended = false}.all());
-        QVERIFY(!choice->option(0).isVisible() && choice->option(1).isChecked());
+        QVERIFY(!choice->isVisible() && choice->option(1).isChecked());
         store.apply(RingRun{.steps = 4}.all());
         QVERIFY(choice->option(0).isVisible() && choice->option(0).isChecked());
-        QTest::mouseClick(&choice->option(2), Qt::LeftButton);
-        QVERIFY(view.sheet().header[1].startsWith("Bandwidth (Gbit/s)"));
+        QTest::mouseClick(&choice->option(1), Qt::LeftButton);
+        QVERIFY(view.findChild<WhyView*>()->isVisible());
     }
 
     void text_isNeverElidedClippedOrOverlapping_data() {
@@ -103,8 +81,6 @@ class tst_timeline_charts : public QObject {
                                 : PipelineRun(ScheduleChoice::Interleaved, 4, 8, true, true).all(3));
         TimelineView timeline(store, focus);
         WhyView why(store, focus);
-        RunChart steps(store, focus, stepTimeChart);
-        RunChart bandwidth(store, focus, bandwidthChart);
         QStringList problems;
         const auto audit = [&](auto& view) {
             view.show();
@@ -117,8 +93,6 @@ class tst_timeline_charts : public QObject {
         };
         audit(timeline);
         audit(why);
-        audit(steps);
-        audit(bandwidth);
         QVERIFY2(problems.isEmpty(), qPrintable(problems.join('\n')));
     }
 };

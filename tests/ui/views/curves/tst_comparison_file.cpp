@@ -185,8 +185,11 @@ class TestComparisonFile final : public QObject {
         // (five bytes if they are empty), or before those of pipelines, privacy or serving (two bytes each).
         const std::size_t whole = good.size() - 24;
         constexpr std::size_t kStepAndMemory = 9 + 1 + 1;  // of which this run has the first
-        // The list of metrics comes last, and begins with its length and that of its first key.
+        // The lists of metrics and of curves come last. Each begins with its length and that of its first
+        // key.
         const std::size_t named = good.rfind("test_accuracy") - 2 - 24;
+        const std::size_t curves =
+            good.rfind(kept.entries()[0].run->otherCurves.begin()->first.toStdString()) - 2 - 24;
         for (std::size_t size = 0; size < whole; ++size) {
             const std::string fields = good.substr(24, size);
             const auto sum = crc32(0, reinterpret_cast<const Bytef*>(fields.data()), static_cast<uInt>(size));
@@ -194,7 +197,7 @@ class TestComparisonFile final : public QObject {
                                                 little(static_cast<std::uint32_t>(sum)) + fields);
             QVERIFY2(
                 readComparison(path()).ok() ==
-                    (size == named ||
+                    (size == named || size == curves ||
                      QList<std::size_t>({0, 1, 2, 7, 9, 11, 13}).contains(named - kStepAndMemory - size)),
                 qPrintable(QString::number(size)));
         }

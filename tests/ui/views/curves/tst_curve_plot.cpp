@@ -1,16 +1,21 @@
 #include <QAction>
+#include <QApplication>
 #include <QComboBox>
 #include <QImage>
+#include <QMenu>
 #include <QPushButton>
 #include <QSignalSpy>
+#include <QTemporaryDir>
 #include <QTest>
 #include <QToolButton>
+#include <QWheelEvent>
 #include <cmath>
 
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
 #include "tests/support/window/text_audit.h"
+#include "ui/views/curves/comparison_file.h"
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
 
@@ -34,7 +39,7 @@ struct Drawn {
     Drawn() {
         kept.follow(store);
         view.setKept(kept);
-        resize({348, 310});
+        resize({470, 440});
     }
     void resize(QSize size) {
         view.resize(size);
@@ -43,7 +48,28 @@ struct Drawn {
     }
     const CurveCanvas::Scene& scene() const { return view.canvas().scene(); }
     const CurveChart& chart(CurveQuantity quantity) const {
-        return *std::ranges::find(scene().charts, quantity, &CurveChart::quantity);
+        return scene().charts.at(static_cast<std::size_t>(quantities().indexOf(quantity)));
+    }
+    QList<CurveQuantity> quantities() const {
+        QList<CurveQuantity> all;
+        for (const CurveChart& one : scene().charts) all << one.quantity;
+        return all;
+    }
+    /// Opens the menu of a title, from 1, and clicks an entry.
+    bool choose(int title, const QString& entry) {
+        QTest::mouseClick(view.findChild<QWidget*>(QString("plotTitle%1").arg(title)), Qt::LeftButton);
+        auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
+        if (!menu) return false;
+        const QList<QAction*> entries = menu->actions();
+        const auto found = std::ranges::find(entries, entry, &QAction::text);
+        if (found != entries.end()) (*found)->trigger();
+        menu->close();
+        return found != entries.end();
+    }
+    void turnWheel(QPointF at, int notches) {
+        QWheelEvent wheel(at, at, {}, {0, 120 * notches}, Qt::NoButton, Qt::NoModifier, Qt::NoScrollPhase,
+                          false);
+        QCoreApplication::sendEvent(&view.canvas(), &wheel);
     }
     QStringList texts() const {
         QStringList all;
@@ -79,19 +105,118 @@ std::vector<Event> trustEvents(double backdoor, double epsilon) {
 class tst_curve_plot : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void lossAndAccuracy_areSeparatePlotsWithTheirValues() {
+    void fourPlots_shareTheirXAxis_andKeepTheirHeightBesideManyRuns() {
         Drawn plot;
-        plot.store.apply(ComparedRun{}.events());
-        QCOMPARE(plot.scene().charts.size(), std::size_t{2});
-        QVERIFY(plot.chart(Loss).frame.area.bottom() < plot.chart(Accuracy).header.top());
-        QCOMPARE(plot.scene().current[Loss].raw.size(), std::size_t{100});
-        QCOMPARE(plot.scene().current[Accuracy].line.size(), std::size_t{10});
-        for (const char* words : {"Training loss", "0.0200", "Test accuracy", "100.0%"})
+        plot.store.apply(RingRun{.ended = false}.all());
+        for (const char* words : {"Loss", "Test accuracy", "Busiest link", "Step time", "theory 11.5"})
             QVERIFY2(plot.says(words), words);
-        plot.resize({1062, 412});
-        QVERIFY(plot.chart(Loss).frame.area.right() < plot.chart(Accuracy).header.left());
+        for (int runs = 0; runs <= 30; ++runs) {
+            QCOMPARE(plot.quantities(), QList({TestLoss, Accuracy, Link, StepTime}));
+            for (const CurveChart& chart : plot.scene().charts) {
+                QVERIFY(chart.frame.area.height() >= 120);
+                QCOMPARE(chart.frame.xHigh, plot.chart(TestLoss).frame.xHigh);
+            }
+            ComparedRun{.workers = runs + 1, .begun = runs + 1}.keepIn(plot.kept);
+        }
+        plot.resize({348, 310});
+        QCOMPARE(plot.quantities(), QList({TestLoss, Accuracy}));
+        plot.view.showSection("bandwidth");
+        QCOMPARE(plot.quantities(), QList({Accuracy, Link}));
         plot.store.clear();
         QVERIFY(plot.scene().current.empty());
+    }
+
+    void testLoss_isPlottedAboveAFallingTrainingLoss() {
+        Drawn plot;
+        std::vector<Event> events = ComparedRun{}.events();
+        for (Event& event : events)
+            if (auto* test = std::get_if<Evaluated>(&event)) test->testLoss = test->step / 32.0;
+        plot.store.apply(events);
+        QVERIFY(plot.says("test 3.1") && plot.says("training 0.0200"));
+        QVERIFY(plot.chart(TestLoss).frame.yHigh > 100 / 32.0);
+        QCOMPARE(plot.scene().current[Loss].raw.size(), std::size_t{100});
+    }
+
+    void busiestLink_integratesToTheBitsThatItSent_liveAndInAReplay() {
+        const RingRun run{.steps = 300};
+        Drawn live, replay;
+        for (const Event& event : run.all()) live.store.apply(std::span(&event, 1));
+        replay.store.apply(run.all());
+        for (Drawn* plot : {&live, &replay}) {
+            plot->view.setAlong(Along::Seconds);
+            double shown = 0, sent = 0, before = plot->store.steps().front().begin;
+            for (const CurveXY& point : plot->scene().current[Link].line)
+                shown += point.y * (point.x - std::exchange(before, point.x));
+            for (const auto& [link, counter] : plot->store.links())
+                if (link.from == 0) sent += 8 * static_cast<double>(counter.payloadBytes);
+            QVERIFY2(std::abs(shown / sent - 1) < 0.01, qPrintable(QString::number(shown / sent)));
+        }
+    }
+
+    void droppedMessages_leaveNoRateThatIsTooLow() {
+        Drawn plot;
+        std::vector<Event> events = RingRun{}.all();
+        events.insert(events.begin() + 1, EventsDropped{{}, 500});
+        plot.store.apply(events);
+        QVERIFY(plot.scene().current[Link].line.empty() && plot.says("too fast"));
+    }
+
+    void title_isAMenuOfTheOtherQuantities() {
+        Drawn plot;
+        plot.store.apply(RingRun{}.all());
+        QVERIFY(!plot.choose(3, "Bubble") && !plot.choose(3, "Mean staleness"));
+        QVERIFY(plot.choose(3, "Total traffic") && plot.choose(1, "Step time"));
+        QCOMPARE(plot.quantities(), QList({StepTime, Accuracy, Traffic, TestLoss}));
+        QCOMPARE(plot.scene().current[Traffic].line.back().y, 1.92e6);
+        plot.view.reset();
+        QCOMPARE(plot.quantities(), QList({TestLoss, Accuracy, Link, StepTime}));
+    }
+
+    void recordedCounts_giveF1AndEachClientsAccuracy() {
+        Drawn plot;
+        plot.store.apply(ComparedRun{}.events());
+        plot.store.apply(
+            std::vector<Event>{PredictionsCounted{{}, 100, 2, {0, 1}, {90, 10}, {0.75F, 0.25F, NAN}}});
+        QVERIFY(plot.choose(3, "Macro F1") && plot.choose(4, "Each client's accuracy"));
+        // Always predicting the first class gives it an F1 of 180 / 190, and the other class 0.
+        QCOMPARE(plot.scene().current[F1].line.back().y, 9.0 / 19);
+        QCOMPARE(plot.view.canvas().headerOf(plot.chart(ClientAccuracy)).value, QString("25.0%"));
+        QCOMPARE(plot.scene().current.clients.at(0).back().y, 0.75);
+    }
+
+    void wheel_zoomsAllPlotsAroundThePointer() {
+        Drawn plot;
+        plot.store.apply(ComparedRun{}.events());
+        const PlotFrame whole = plot.chart(Accuracy).frame;
+        const QPointF at(whole.xOf(80), whole.area.center().y());
+        plot.turnWheel(at, 5);
+        for (const CurveChart& chart : plot.scene().charts)
+            QVERIFY(chart.frame.xLow > 50 && chart.frame.xHigh < 90);
+        QVERIFY(std::abs(plot.chart(Accuracy).frame.xAt(at.x()) - 80) < 1);
+        QVERIFY(plot.chart(TestLoss).frame.yHigh < 1);
+        QCOMPARE(test::textProblems(plot.view), QStringList());
+        plot.turnWheel(at, -9);
+        QCOMPARE(plot.chart(Accuracy).frame.xLow, 0.0);
+        QCOMPARE(plot.chart(Accuracy).frame.xHigh, whole.xHigh);
+    }
+
+    void pointing_givesEveryRunsValue_alsoFromAComparisonFile() {
+        Drawn first, plot;
+        first.store.apply(RingRun{.steps = 20}.all());
+        first.kept.keep(first.store);
+        first.kept.rename(first.kept.entries()[0].id, "Short");
+        const QTemporaryDir folder;
+        QVERIFY(writeComparison(folder.filePath("runs.rondocmp"), first.kept.entries()).empty());
+        plot.kept.add(readComparison(folder.filePath("runs.rondocmp")).value());
+        plot.store.apply(ComparedRun{}.events());
+        const PlotFrame& frame = plot.chart(StepTime).frame;
+        const auto tipAt = [&](double step) {
+            return plot.view.canvas()
+                .tipAt({frame.xOf(step), frame.area.center().y()})
+                .replace(QChar(0xa0), ' ');
+        };
+        QVERIFY2(tipAt(10).endsWith(": 100 ms\nShort: 12 ms"), qPrintable(tipAt(10)));
+        QVERIFY2(tipAt(50).endsWith("Short: 12 ms at its end"), qPrintable(tipAt(50)));
     }
 
     void everyAxis_holdsForTheRunAndForKeptRuns_data() {
@@ -111,7 +236,7 @@ class tst_curve_plot : public QObject {
         plot.view.findChild<QComboBox*>()->setCurrentIndex(along);
         QCOMPARE(plot.scene().current[Loss].line.back().x, last / 2);
         QCOMPARE(plot.scene().compared[0][Loss].line.back().x, last);
-        QVERIFY(plot.chart(Loss).frame.xHigh >= last);
+        QVERIFY(plot.chart(TestLoss).frame.xHigh >= last);
         QCOMPARE(plot.says("kB"), along == 3);
     }
 
@@ -125,7 +250,7 @@ class tst_curve_plot : public QObject {
             QVERIFY2(plot.says(words), words);
         const Sheet sheet = plot.view.sheet();
         const auto row =
-            std::ranges::find_if(sheet.rows, [](const QStringList& one) { return one.back() == "1.5"; });
+            std::ranges::find_if(sheet.rows, [](const QStringList& one) { return one[8] == "1.5"; });
         QVERIFY(row != sheet.rows.end());
         QCOMPARE((*row)[7], QString("0.99"));
         plot.kept.keep(plot.store);
@@ -139,11 +264,11 @@ class tst_curve_plot : public QObject {
             spec.optimizer = SgdOptimizer{0.5};
             spec.rateSchedule = {10, RateSchedule::Step, 50, 0.1};
         }));
-        for (const QSize size : {QSize(348, 310), QSize(706, 420)}) {
+        for (const QSize size : {QSize(470, 440), QSize(706, 440)}) {
             plot.resize(size);
             QVERIFY(plot.says("Learning rate") && plot.says("Test accuracy"));
-            QVERIFY(plot.chart(Loss).frame.area.bottom() < plot.chart(Rate).header.top());
-            QCOMPARE(plot.chart(Loss).frame.xOf(50), plot.chart(Rate).frame.xOf(50));
+            QVERIFY(plot.chart(TestLoss).frame.area.bottom() < plot.chart(Rate).header.top());
+            QCOMPARE(plot.chart(TestLoss).frame.xOf(50), plot.chart(Rate).frame.xOf(50));
         }
         plot.kept.keep(plot.store);
         plot.store.clear();
@@ -224,15 +349,17 @@ class tst_curve_plot : public QObject {
     void divergedRun_isClippedAndFlagged() {
         Drawn plot;
         plot.store.apply(explodingRun());
-        QVERIFY(plot.says("diverged at step 12") && plot.says("1e14"));
-        QVERIFY(plot.chart(Loss).frame.yHigh < 5);
+        QVERIFY(plot.says("diverged at step 12"));
+        QCOMPARE(plot.view.canvas().headerOf({Loss}).value, QString("1e14"));
+        QVERIFY(plot.chart(TestLoss).frame.yHigh < 5);
         QVERIFY(plot.scene().current[Loss].line[10].y < 1);  // smoothing doesn't move the divergence
         plot.kept.keep(plot.store);
         plot.store.apply(ComparedRun{}.events());
         QVERIFY(plot.says("diverged at step 12") && plot.says("Exploding, diverged"));
-        QVERIFY(plot.chart(Loss).frame.yHigh < 5);
+        QVERIFY(plot.chart(TestLoss).frame.yHigh < 5);
         plot.view.setLogarithmic(true);
-        QVERIFY(plot.chart(Loss).frame.yHigh < 1 && std::pow(10, plot.chart(Loss).frame.yLow) <= 0.02);
+        QVERIFY(plot.chart(TestLoss).frame.yHigh < 1 &&
+                std::pow(10, plot.chart(TestLoss).frame.yLow) <= 0.02);
     }
 
     void lossThatIsNaN_isAGapWithAFlag() {
@@ -240,13 +367,15 @@ class tst_curve_plot : public QObject {
         plot.store.apply(RingRun{.nanAtStep = 41}.all());
         QVERIFY(std::isfinite(plot.scene().current[Loss].line[40].y));
         QVERIFY(std::isnan(plot.scene().current[Loss].line[41].y));
-        QVERIFY(plot.says("diverged at step 42"));
+        QVERIFY(plot.says("diverged"));
+        QVERIFY(plot.view.canvas().tipAt(plot.chart(TestLoss).frame.area.center()).contains("at step 42"));
     }
 
     void divergence_isFlaggedWhereTheEngineWarned() {
         Drawn plot;
         plot.store.apply(RingRun{.ended = false, .nanAtStep = 41}.all());
         plot.store.apply(std::vector<Event>{Notice{{}, Notice::Kind::Divergence, 42, "Diverged at step 43"}});
+        plot.resize({706, 440});
         QVERIFY(plot.says("diverged at step 43"));
     }
 
@@ -295,7 +424,7 @@ class tst_curve_plot : public QObject {
         QVERIFY(plot.scene().current[Loss].line[30].y != RingRun{}.lossAt(30));
         for (auto* toggle : plot.view.findChildren<QToolButton*>()) QTest::mouseClick(toggle, Qt::LeftButton);
         QCOMPARE(plot.scene().current[Loss].line[30].y, RingRun{}.lossAt(30));
-        QVERIFY(plot.chart(Loss).frame.yIsPower);
+        QVERIFY(plot.chart(TestLoss).frame.yIsPower);
         QTest::mouseClick(plot.view.findChild<QPushButton*>(), Qt::LeftButton);
         QCOMPARE(pressed.count(), 1);
     }
@@ -359,10 +488,10 @@ class tst_curve_plot : public QObject {
         for (const auto& [along, x] :
              {std::pair(Along::Steps, 30.0), {Along::Seconds, 3.0}, {Along::Epochs, 3.0}}) {
             plot.view.setAlong(along);
-            const PlotFrame frame = plot.chart(Loss).frame;
+            const PlotFrame frame = plot.chart(TestLoss).frame;
             const double y = frame.area.center().y();
             QVERIFY(plot.view.canvas().tipAt({frame.xOf(x), y}).contains("orker 2"));
-            QVERIFY(plot.view.canvas().tipAt({frame.xOf(x / 2), y}).isEmpty());
+            QVERIFY(!plot.view.canvas().tipAt({frame.xOf(x / 2), y}).contains("orker 2"));
         }
     }
 
@@ -373,7 +502,7 @@ class tst_curve_plot : public QObject {
         plot.store.apply(explodingRun());
         plot.focus.setCursor(3);
         for (const Theme* theme : {&Theme::light(), &Theme::projector()})
-            for (const QSize size : {QSize(348, 310), QSize(450, 405), QSize(1062, 412)}) {
+            for (const QSize size : {QSize(348, 310), QSize(450, 405), QSize(470, 440), QSize(1062, 412)}) {
                 setTheme(plot.view, *theme);
                 plot.resize(size);
                 QCOMPARE(test::textProblems(plot.view), QStringList());

@@ -1,4 +1,4 @@
-#include "ui/views/panels/metrics_values.h"
+#include "ui/views/curves/metrics_values.h"
 
 #include <algorithm>
 #include <cmath>
@@ -9,6 +9,7 @@
 #include "engine/estimate/step_cost.h"
 #include "engine/model/large/plan_estimate.h"
 #include "engine/results/step_preview.h"
+#include "ui/kit/curve_quantity.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/store/local_steps.h"
@@ -133,6 +134,21 @@ HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigu
                 .made()};
 }
 
+MetricChoice bubbleMetric(const ResolvedRun& run, const MetricNumbers& measured,
+                          const MetricNumbers& theory) {
+    return {{tr("Bubble")},
+            measured.bubble,
+            measured.bubble ? textbookBubble(run) : theory.bubble,
+            shortPercentText,
+            {},
+            bubbleMeaning(run)};
+}
+
+MetricChoice efficiencyMetric(const MetricNumbers& measured, const MetricNumbers& theory) {
+    return {{tr("Efficiency")}, measured.efficiency,  theory.efficiency,
+            shortPercentText,   tr("compute / step"), infoOf(CurveQuantity::Efficiency).help};
+}
+
 /// What limits or distinguishes this kind of run.
 MetricChoice characteristicMetric(const ResolvedRun& run, const MetricNumbers& measured,
                                   const MetricNumbers& theory) {
@@ -147,23 +163,19 @@ MetricChoice characteristicMetric(const ResolvedRun& run, const MetricNumbers& m
                 compressionRatioText,
                 {},
                 tr("The size of a dense gradient divided by its compressed size.")};
-    if (meshOf(spec).pipeline > 1)
-        return {{tr("Bubble")},
-                measured.bubble,
-                measured.bubble ? textbookBubble(run) : theory.bubble,
-                shortPercentText,
-                {},
-                bubbleMeaning(run)};
+    if (meshOf(spec).pipeline > 1) return bubbleMetric(run, measured, theory);
     if (traitsOf(spec).hasClients())
         return {{tr("Updates")},  measured.updates,
                 theory.updates,   wholeText,
                 tr("aggregated"), tr("The client updates that the server aggregated in the latest round.")};
-    return {{tr("Efficiency")},
-            measured.efficiency,
-            theory.efficiency,
-            shortPercentText,
-            tr("compute / step"),
-            tr("The fraction of a step in which a worker computes, averaged over the workers.")};
+    return efficiencyMetric(measured, theory);
+}
+
+QString scopeOfNumbers(const RunSpec& spec, const MetricNumbers& measured) {
+    if (measured.step) return stepTitle(spec, *measured.step).toLower();
+    if (!measured.period) return measured.ofWholeRun ? tr("mean") : QString();
+    const QString steps = traitsOf(spec).hasClients() ? tr("rounds %1–%2") : tr("steps %1–%2");
+    return steps.arg(measured.period->first).arg(measured.period->second);
 }
 
 HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured,
@@ -223,9 +235,8 @@ HeadlineMetrics largeModelMetrics(const LargeRun& run, std::optional<double> sim
     const auto mfu = [&](double seconds) { return shortPercentText(mfuOf(run, seconds)); };
     const auto tokens = [&](double seconds) {
         const double rate = static_cast<double>(run.plan.globalBatch() * run.model.sequence) / seconds;
-        return rate >= 999'500 ? tr("%1 M").arg(significantText(rate / 1e6))
-               : rate >= 999.5 ? tr("%1 k").arg(significantText(rate / 1e3))
-                               : significantText(rate);
+        if (rate >= 999'500) return tr("%1 M").arg(significantText(rate / 1e6));
+        return rate >= 999.5 ? tr("%1 k").arg(significantText(rate / 1e3)) : significantText(rate);
     };
     return {metric({tr("Est. step time"), tr("Step time")}, durationText, tr("The duration of one step.")),
             metric({tr("Est. MFU"), tr("MFU")}, mfu,
@@ -235,13 +246,12 @@ HeadlineMetrics largeModelMetrics(const LargeRun& run, std::optional<double> sim
                    tr("The tokens per second of all GPUs together."))};
 }
 
-HeadlineMetrics chosenMetrics(const ResolvedRun& run, const MetricNumbers& measured,
-                              const MetricNumbers& theory) {
+RunFigures chosenMetrics(const ResolvedRun& run, const MetricNumbers& measured, const MetricNumbers& theory) {
     const RunSpec& spec = run.spec();
-    if (const auto large = largeRunOf(spec)) return largeModelMetrics(*large, measured.stepSeconds);
-    if (serves(spec)) return servingMetrics(measured.serving, theory.serving);
+    if (const auto large = largeRunOf(spec)) return {largeModelMetrics(*large, measured.stepSeconds)};
+    if (serves(spec)) return {servingMetrics(measured.serving, theory.serving)};
     const bool rounds = traitsOf(spec).hasClients();
-    return {
+    const HeadlineMetrics headline{
         stepTimeMetric(spec, measured, theory),
         MetricChoice{
             {tr("Total traffic"), tr("Traffic")},
@@ -253,15 +263,25 @@ HeadlineMetrics chosenMetrics(const ResolvedRun& run, const MetricNumbers& measu
                    : tr("The bytes that all ranks together send in one step, including what they forward.")}
             .made(),
         characteristicMetric(run, measured, theory).made()};
+    RunFigures figures{headline, efficiencyMetric(measured, theory).made()};
+    if (meshOf(spec).pipeline > 1) figures.bubble = bubbleMetric(run, measured, theory).made();
+    for (HeadlineMetric* metric :
+         {&figures.headline[0], &figures.headline[1], &figures.efficiency, &figures.bubble})
+        if (metric->measured) metric->scope = scopeOfNumbers(spec, measured);
+    return figures;
 }
 
 }  // namespace
 
-bool countsFastestWorker(const RunStore& store) {
-    const AlgorithmTraits traits = traitsOf(store.spec());
-    const bool allStepsDone = store.result() && store.result()->steps == store.prediction().steps;
+bool hasUnequalAsynchronousWorkers(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
     return traits.synchrony == Synchrony::Asynchronous && traits.layout == RankLayout::Servers &&
-           !store.spec().cluster.overrides.empty() && !allStepsDone;
+           !spec.cluster.overrides.empty();
+}
+
+bool countsFastestWorker(const RunStore& store) {
+    const bool allStepsDone = store.result() && store.result()->steps == store.prediction().steps;
+    return hasUnequalAsynchronousWorkers(store.spec()) && !allStepsDone;
 }
 
 QString communicationFormulaText(const RunSpec& spec) {
@@ -269,25 +289,33 @@ QString communicationFormulaText(const RunSpec& spec) {
     return formula.isEmpty() ? formula : tr("Communication time in theory: %1").arg(formula);
 }
 
-HeadlineMetrics measuredMetrics(const RunStore& store, const RunVerdict& verdict) {
+std::optional<double> predictedStepSeconds(const RunStore& store, double seconds) {
+    const MetricInfo& stepTime = infoOf(Metric::StepSeconds);
+    if (const Prediction* renewed = store.renewedPredictionAt(std::nextafter(seconds, 0.0)))
+        return stepTime.predicted(*renewed);
+    if (store.spec().runOn != RunOn::Lab && store.places().isRegroupedAt(seconds)) return std::nullopt;
+    return stepTime.predicted(store.prediction());
+}
+
+RunFigures measuredMetrics(const RunStore& store, const RunVerdict& verdict) {
     MetricNumbers theory = predictedNumbers(store.prediction());
-    // The report's mean includes shorter steps at the end of an epoch, so theory has to as well.
-    if (const auto& report = store.result();
-        verdict.ofWholeRun && report && report->steps > 0 && !isBranch(store))
-        if (const auto seconds = predictedSeconds(store.prediction(), *report))
-            theory.stepSeconds = *seconds / static_cast<double>(report->steps);
-    const double moment = std::nextafter(verdict.interval.end, 0.0);
-    if (const Prediction* renewed =
-            verdict.ofWholeRun && !verdict.period ? nullptr : store.renewedPredictionAt(moment))
-        theory.stepSeconds = predictedNumbers(*renewed).stepSeconds;
+    const bool ofAllSteps = verdict.ofWholeRun && !verdict.period;
+    const auto& report = store.result();
+    if (!ofAllSteps)
+        theory.stepSeconds = predictedStepSeconds(store, verdict.interval.end);
     else if (store.spec().runOn != RunOn::Lab && store.places().isRegroupedAt(verdict.interval.end))
         theory.stepSeconds.reset();
+    else if (const auto seconds = report && report->steps > 0 && !isBranch(store)
+                                      ? predictedSeconds(store.prediction(), *report)
+                                      : std::nullopt)
+        // The report's mean includes shorter steps at the end of an epoch, so theory has to as well.
+        theory.stepSeconds = *seconds / static_cast<double>(report->steps);
     return chosenMetrics(store.resolved(), measuredNumbers(store, verdict), theory);
 }
 
-HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
+RunFigures predictedMetrics(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
-    if (const auto large = largeRunOf(spec)) return largeModelMetrics(*large, std::nullopt);
+    if (const auto large = largeRunOf(spec)) return {largeModelMetrics(*large, std::nullopt)};
     MetricNumbers theory;
     try {
         theory = predictedNumbers(previewPrediction(run));
@@ -301,11 +329,11 @@ HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
     return chosenMetrics(run, {}, theory);
 }
 
-HeadlineMetrics blankMetrics(const ResolvedRun& run) {
-    HeadlineMetrics metrics = predictedMetrics(run);
+RunFigures blankMetrics(const ResolvedRun& run) {
+    HeadlineMetrics metrics = predictedMetrics(run).headline;
     for (HeadlineMetric& metric : metrics)
         metric = {metric.names, QStringLiteral("–"), {tr("not run yet")}, tr("Press Run to measure it.")};
-    return metrics;
+    return {metrics};
 }
 
 }  // namespace rondo::ui

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <QStringList>
+#include <bitset>
+#include <optional>
+
+namespace rondo::ui {
+
+/// What changes over the course of a run. The last two are only drawn beside another quantity.
+enum class CurveQuantity {
+    TestLoss,
+    Loss,  ///< the training loss
+    Accuracy,
+    F1,
+    ClientAccuracy,  ///< of the worst client
+    Backdoor,
+    Epsilon,
+    Rate,
+    Staleness,
+    Drift,
+    Progress,  ///< the completed steps of a shape-only run
+    Link,
+    Traffic,
+    StepTime,
+    Efficiency,
+    Bubble,
+    PredictedStepTime,
+    Capacity
+};
+inline constexpr std::size_t kQuantities = static_cast<std::size_t>(CurveQuantity::Capacity) + 1;
+
+constexpr std::size_t indexOf(CurveQuantity quantity) {
+    return static_cast<std::size_t>(quantity);
+}
+using QuantitySet = std::bitset<kQuantities>;
+
+enum class CurveUnit { Loss, Fraction, Epsilon, Count, Number, Seconds, Bytes, BitsPerSecond };
+
+struct QuantityInfo {
+    const char* name;    ///< in demos and comparison files; empty if it has no plot of its own
+    const char* column;  ///< in exported tables
+    CurveUnit unit;
+    QStringList titles = {};  ///< longest first
+    QString help = {};
+    std::optional<CurveQuantity> companion = {};  ///< drawn in the same plot
+};
+const QuantityInfo& infoOf(CurveQuantity quantity);
+std::optional<CurveQuantity> quantityNamed(const QString& name);
+/// The names of all plots.
+QStringList plotNames();
+
+QString curveValueText(CurveQuantity quantity, double value);
+
+}  // namespace rondo::ui
