@@ -1,8 +1,10 @@
 // An example as it is installed: the baseline runs when it opens, and its first control charts the answer.
 #include <QDir>
+#include <QPushButton>
 #include <QSignalSpy>
 #include <QTest>
 #include <QToolButton>
+#include <algorithm>
 
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_spec_json.h"
@@ -188,7 +190,10 @@ class TestExampleAnswers final : public QObject {
         const QStringList recordings = window_->controller().recordings().newestFirst();
         QVERIFY(clickInForm(window_->setup(), "Run all"));
         QCOMPARE(bars().front(), QString("Running…"));
-        QVERIFY(choose("Cancel"));
+        const auto buttons = window_->setup().findChildren<QPushButton*>();
+        const auto cancel = std::ranges::find_if(
+            buttons, [](const QPushButton* button) { return button->text().startsWith("Cancel (1 of "); });
+        QVERIFY(cancel != buttons.end() && choose((*cancel)->text()));
         QCOMPARE(bars(), QStringList({notRun_, "5", notRun_}));
         QCOMPARE(window_->controller().recordings().newestFirst(), recordings);
     }

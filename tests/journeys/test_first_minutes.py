@@ -12,7 +12,7 @@ QUICK_EXAMPLES = "pipeline-gpipe.json", "serve-burst.json"
 
 class InTheLab(Journey):
     def await_end_of_run(self):
-        self.until(lambda: self.widgets("Run", "TopBar") and not self.widgets("Cancel", "questionPage"), "the end of the run")
+        self.until(lambda: self.widgets("Run", "TopBar") and not self.widgets("Cancel.*", "questionPage"), "the end of the run")
 
     def parts_of(self, label):
         """The widgets of the example's control with this label."""

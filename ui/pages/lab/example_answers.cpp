@@ -250,6 +250,7 @@ void ExampleAnswers::toggleRunAll() {
         return refresh();
     }
     queue_ = missingRuns();
+    runAllCount_ = queue_.size();
     visited_ = parts_.document.validSpec();
     reference_.reset();
     runNext();
@@ -345,7 +346,12 @@ void ExampleAnswers::refresh() {
                           : !canRun                   ? RunAll::Disabled
                           : isRepeat(missing.front()) ? RunAll::Repeat
                                                       : RunAll::Offered;
-    parts_.page.showAnswers(std::move(entries), runAll, previous_.empty() ? QString() : previousPhrase_);
+    if (!isRunning()) runAllCount_ = 0;
+    const std::size_t total = std::max(runAllCount_, queue_.size());
+    const QString progress =
+        runAllCount_ > 1 ? tr("%1 of %2").arg(total - queue_.size() + 1).arg(total) : QString();
+    parts_.page.showAnswers(std::move(entries), runAll, previous_.empty() ? QString() : previousPhrase_,
+                            progress);
     wordAnswer();
     Q_EMIT changed();
     const bool isComplete =

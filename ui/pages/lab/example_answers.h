@@ -103,6 +103,7 @@ class ExampleAnswers final : public QObject {
     std::vector<Result> results_;
     std::vector<RunSpec> queue_;                              ///< includes the run that the trainer has
     std::vector<std::optional<RunSpec>> charted_, previous_;  ///< now, and before another control moved
+    std::size_t runAllCount_ = 0;  ///< the runs that Run all has queued, until the queue is empty
     QString previousPhrase_;
     mutable std::vector<Column> columns_;
     mutable Column columnsOf_;

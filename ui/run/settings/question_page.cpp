@@ -152,7 +152,7 @@ const std::vector<std::optional<RunSpec>>& QuestionPage::alternatives() const {
 }
 
 void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll,
-                               const QString& previous) {
+                               const QString& previous, const QString& progress) {
     chart_.entries = std::move(entries);
     chart_.entries.resize(alternatives().size());
     previousPhrase_ = previous;
@@ -161,9 +161,10 @@ void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll r
     std::ranges::transform(chart_.entries, outcomes.begin(), &AnswerChart::Entry::outcome);
     const bool isRefuted = Conclusions::of(example_.question).refute(example_.why.toStdString(), outcomes);
     if (std::exchange(isRefuted_, isRefuted) != isRefuted) showTexts();
-    runAll_->setText(runAll == RunAll::UnderWay ? tr("Cancel")
-                     : runAll == RunAll::Repeat ? tr("Repeat with %1 seeds").arg(kSeeds)
-                                                : tr("Run all"));
+    if (runAll == RunAll::UnderWay)
+        runAll_->setText(progress.isEmpty() ? tr("Cancel") : tr("Cancel (%1)").arg(progress));
+    else
+        runAll_->setText(runAll == RunAll::Repeat ? tr("Repeat with %1 seeds").arg(kSeeds) : tr("Run all"));
     runAll_->setEnabled(runAll != RunAll::Disabled);
     for (SettingEditor* one : editors())
         if (auto* bars = qobject_cast<AlternativeBars*>(one)) bars->refresh();

@@ -34,7 +34,9 @@ class QuestionPage final : public FormPage {
     /// Once every alternative has run, the button repeats them with more seeds.
     enum class RunAll { Disabled, Offered, Repeat, UnderWay };
     /// There is an entry for each alternative. `previous` follows "with", and names the earlier settings.
-    void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll, const QString& previous);
+    /// `progress` says how far the runs under way are, and may be empty.
+    void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll, const QString& previous,
+                     const QString& progress);
     /// Shows why the answer is what it is, until the next example, unless the results contradict it.
     void explain();
     /// Hides the results and their explanation, while a presentation is on its way to them.

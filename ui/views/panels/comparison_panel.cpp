@@ -17,6 +17,7 @@
 #include <QToolButton>
 #include <QVBoxLayout>
 #include <algorithm>
+#include <array>
 
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
@@ -28,6 +29,13 @@ namespace rondo::ui {
 namespace {
 
 constexpr auto columnFor = ComparisonModel::columnOf;
+
+/// These are shown whenever a run has them, even if all runs agree.
+bool isMainColumn(int column) {
+    using enum Metric;
+    return std::ranges::count(std::array{TestAccuracy, TestLoss, Seconds, StepSeconds, Traffic}, column,
+                              columnFor) > 0;
+}
 
 QToolButton* button(QWidget* parent, QAction& action) {
     auto* made = new QToolButton(parent);
@@ -140,7 +148,6 @@ QSize ComparisonPanel::minimumSizeHint() const {
 }
 
 void ComparisonPanel::mirror(const ComparisonPanel& shown) {
-    using enum ComparisonModel::Column;
     setTarget(shown.model_->target());
     model_->leaveOutTicks();
     same_->hide();
@@ -148,12 +155,7 @@ void ComparisonPanel::mirror(const ComparisonPanel& shown) {
     // A slide is read from afar: fewer columns make its type larger.
     if (theme().name == Theme::projector().name) resize(width() * 3 / 4, height());
     layout()->activate();
-    tableWidth_ = leaveOut(
-        *table_, {Algorithm, Status, columnFor(Metric::MacroF1), StepsToTarget, columnFor(Metric::Steps),
-                  columnFor(Metric::ClientEnergy), columnFor(Metric::ClientUpload),
-                  columnFor(Metric::ClientDownload), BytesToTarget, Workers, columnFor(Metric::StepSeconds),
-                  columnFor(Metric::PeakMemory), columnFor(Metric::TrainLoss), columnFor(Metric::Traffic),
-                  SecondsToTarget, columnFor(Metric::MachineSeconds)});
+    tableWidth_ = leaveOutColumns();
     // tableWidth_ includes this margin, without which a header can be clipped.
     for (int column = 0; column < model_->columnCount(); ++column)
         if (!table_->isColumnHidden(column))
@@ -239,15 +241,14 @@ void ComparisonPanel::fitButtons() {
 void ComparisonPanel::chooseColumns() {
     using enum ComparisonModel::Column;
     for (int column = Place; column < model_->columnCount(); ++column)
-        table_->setColumnHidden(column, !model_->applies(column) || (column != Status && column != Place &&
-                                                                     model_->isSameInAll(column)));
+        table_->setColumnHidden(
+            column, !model_->applies(column) || (column != Status && column != Place &&
+                                                 !isMainColumn(column) && model_->isSameInAll(column)));
     QStringList same;
     for (const int column : std::initializer_list<int>{
-             columnFor(Metric::TestAccuracy), columnFor(Metric::TestLoss),
              columnFor(Metric::BackdoorAccuracy), columnFor(Metric::Epsilon), columnFor(Metric::LatencyP95),
-             columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory), columnFor(Metric::Bubble),
-             SecondsToTarget, StepsToTarget, columnFor(Metric::TrainLoss), columnFor(Metric::Traffic),
-             columnFor(Metric::Steps), Workers})
+             columnFor(Metric::PeakMemory), columnFor(Metric::Bubble), SecondsToTarget, StepsToTarget,
+             columnFor(Metric::MacroF1), columnFor(Metric::TrainLoss), columnFor(Metric::Steps), Workers})
         if (model_->applies(column) && model_->isSameInAll(column))
             same << model_->titleOf(column).toLower() + u' ' +
                         model_->textOf(*kept_.listed().front().run, column);
@@ -267,19 +268,27 @@ void ComparisonPanel::resizeEvent(QResizeEvent* event) {
     if (event->size().width() != event->oldSize().width() && tableWidth_ == 0) refresh();
 }
 
+int ComparisonPanel::leaveOutColumns() {
+    using enum ComparisonModel::Column;
+    leaveOut(*table_, {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss)});
+    // A column that only some strategies have is mostly dashes.
+    for (int column = SecondsToTarget - 1; column >= FirstMetric; --column) {
+        const auto lacksIt = [&](const KeptRuns::Entry& entry) {
+            return !model_->figure(*entry.run, column);
+        };
+        if (!table_->isColumnHidden(column) && !isMainColumn(column) &&
+            std::ranges::any_of(kept_.listed(), lacksIt))
+            leaveOut(*table_, {column});
+    }
+    return leaveOut(
+        *table_, {BytesToTarget, StepsToTarget, columnFor(Metric::MacroF1), columnFor(Metric::ClientEnergy),
+                  columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload), SecondsToTarget,
+                  columnFor(Metric::PeakMemory), columnFor(Metric::MachineSeconds)});
+}
+
 void ComparisonPanel::fitColumns() {
     using enum ComparisonModel::Column;
-    // The least important columns give way before the table has to scroll. Copy and Export have all of them.
-    if (isVisible() && theme().sparse)
-        leaveOut(*table_, {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
-                           columnFor(Metric::MacroF1), columnFor(Metric::Traffic),
-                           columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory), StepsToTarget,
-                           columnFor(Metric::ClientEnergy), columnFor(Metric::ClientUpload),
-                           columnFor(Metric::ClientDownload), columnFor(Metric::TestLoss)});
-    else if (isVisible())
-        leaveOut(*table_, {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
-                           columnFor(Metric::MacroF1), columnFor(Metric::Traffic),
-                           columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory)});
+    if (isVisible()) leaveOutColumns();
     table_->resizeColumnsToContents();
     int last = kColumns - 1;
     while (last > 0 && table_->isColumnHidden(last)) --last;

@@ -55,6 +55,9 @@ class ComparisonPanel final : public Themed<QWidget> {
     std::vector<int> pair() const;
     void refreshButtons();
     void fitButtons();
+    /// Hides the least important columns until the table need not scroll, and returns its width. Copy and
+    /// Export have all of them.
+    int leaveOutColumns();
     void fitColumns();
     void removeSelected();
     void copy() const;

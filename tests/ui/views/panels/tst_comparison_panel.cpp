@@ -62,6 +62,23 @@ class tst_comparison_panel : public QObject {
         QCOMPARE(cell(0, M::Algorithm), QString("Ring all-reduce, 4 workers"));
     }
 
+    void mainMetrics_stayWhenTheyAreEqual_andWhenOtherColumnsNeedTheRoom() {
+        using M = ComparisonModel;
+        ComparedRun{}.keepIn(*kept_);
+        ComparedRun{
+            .begun = 1,
+            .report = R"({"status": "finished", "clients": [{"received": 3000, "sent": 10, "joules": 5}]})"}
+            .keepIn(*kept_);
+        kept_->rename(kept_->entries()[1].id, "A federated run with a long name");
+        panel_->resize(panel_->minimumSizeHint().width(), 200);
+        panel_->show();
+        QCoreApplication::processEvents();
+        for (const Metric metric :
+             {Metric::TestAccuracy, Metric::TestLoss, Metric::Seconds, Metric::StepSeconds, Metric::Traffic})
+            QVERIFY2(!panel_->table().isColumnHidden(M::columnOf(metric)), infoOf(metric).key);
+        QVERIFY(panel_->table().isColumnHidden(M::columnOf(Metric::ClientEnergy)));
+    }
+
     void clientsFigures_showWhereARunHasClients() {
         using M = ComparisonModel;
         ComparedRun{}.keepIn(*kept_);
