@@ -50,6 +50,17 @@ struct PlotSpacing {
     }
 };
 
+/// "1F1B pipeline" stands for "1F1B pipeline · 4 stages", unless another name begins the same way.
+std::vector<RunLegend::Entry> withShortNames(std::vector<RunLegend::Entry> entries) {
+    QStringList beginnings;
+    for (const RunLegend::Entry& entry : entries)
+        beginnings << entry.names.first().section(QStringLiteral(" · "), 0, 0);
+    for (qsizetype i = 0; i < beginnings.size(); ++i)
+        if (beginnings.count(beginnings[i]) == 1)
+            entries[static_cast<std::size_t>(i)].names.first() = beginnings[i];
+    return entries;
+}
+
 }  // namespace
 
 const CurveCanvas::Scene& CurveCanvas::scene() const {
@@ -154,8 +165,11 @@ QRectF CurveCanvas::layOutFooter(QRectF space, std::size_t plots) const {
     };
     int rows = std::max(2, static_cast<int>(space.height() / 5 / line));
     const int fewestRows = leavesRoom(RunLegend(entries, space.width(), 1, theme()).height()) ? 1 : rows;
-    do scene_.legend = RunLegend(entries, space.width(), rows, theme());
-    while (rows-- > fewestRows && !leavesRoom(scene_.legend.height()));
+    while (rows > fewestRows && !leavesRoom(RunLegend(entries, space.width(), rows, theme()).height()))
+        --rows;
+    scene_.legend = RunLegend(entries, space.width(), rows, theme());
+    if (RunLegend(entries, space.width(), rows + 1, theme()).height() > scene_.legend.height())
+        scene_.legend = RunLegend(withShortNames(entries), space.width(), rows, theme());
     scene_.legendAt = take(scene_.legend.height()).topLeft();
     scene_.axisTitle = take(axisTitle);
     return space;
