@@ -56,9 +56,9 @@ class Room:
         if self.behind:
             return ["uplink to the switch of " + ".*".join(f"desk-{desk}" for desk in self.behind)]
         # If a machine exchanges data with only one other, either may be at fault.
-        in_pair = r"|connection between [^;]*desk-{0}\b" * bool(self.later_rate)
+        in_pair = r"|connection between [^;]*desk-{0}\b" * bool(self.later_rate or (self.download and self.strategy in SERVED))
         patterns = [(r"desk-{0}'s [^;]*link" + in_pair).format(desk) for desk in self.guilty]
-        when = "describes (step|round)s [3-6] to (8|9|10|11)\\b" if self.recovers else "since (step|round) [3-6]"
+        when = "(describes|In) (step|round)s [3-6] to (8|9|10|11)\\b" if self.recovers else "since (step|round) [3-6]"
         patterns += [when] * bool(self.later_rate) + ["packet loss"] * bool(self.loss_percent)
         if self.cause == "slow link and host":
             patterns.append("host's")

@@ -50,6 +50,7 @@ class TestRunPeriods : public QObject {
     void lastingChange_startsAPeriod() {
         QCOMPARE(cutsIn(stepsOf({{5, 0.2}, {10, 2}, {20, 0.2}})), (Cuts{5, 15}));
         QCOMPARE(cutsIn(stepsOf({{5, 0.2}, {2, 2}})), Cuts{5});
+        QCOMPARE(cutsIn(stepsOf({{1, 0.2}, {8, 0.5}, {14, 0.02}})), (Cuts{1, 9}));
     }
 
     void jitterAndSingleSlowSteps_startNone() {

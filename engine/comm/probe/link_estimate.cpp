@@ -100,7 +100,11 @@ LinkEstimate joinDirections(const PortSamples& up, const PortSamples& down) {
     const auto& [slower, faster] = std::ranges::minmax(up, down, {}, &PortSamples::capacity);
     if ((slower.isExact() || slower.lagsWithSeveral) && faster.capacity() > kAsymmetric * slower.capacity())
         return {up.capacity(), down.capacity(), false};
-    if (!slower.isExact()) return {faster.capacity(), faster.capacity(), !faster.isExact()};
+    if (!slower.isExact())
+        return {.up = faster.capacity(),
+                .down = faster.capacity(),
+                .atLeast = !faster.isExact(),
+                .reached = std::array{up.highest, down.highest}};
     const double both = std::midpoint(up.capacity(), down.capacity());
     return {both, both, false};
 }

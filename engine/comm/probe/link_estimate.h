@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <span>
@@ -31,6 +32,9 @@ struct LinkEstimate {
     bool atLeast = true;        ///< something else limited all of its flows
     bool secondSwitch = false;  ///< NetworkEstimate::uplink lies between it and the host
     double peerRoundTrip = 0;   ///< in seconds, to most of the workers that it has met; 0 if it is unknown
+    /// The highest rates that flows reached, up and down, if one direction is only assumed to equal the
+    /// other.
+    std::optional<std::array<double, 2>> reached = {};
 };
 struct NetworkEstimate {
     std::vector<LinkEstimate> machines;

@@ -340,6 +340,15 @@ class TrafficAnalysis {
         });
     }
 
+    /// False if neither the probe nor the run has seen this direction of the link carry more. It may then
+    /// have been slow all along.
+    bool wasFasterBefore(const SlowFlow& flow, std::size_t side) {
+        const double faster = flow.rates[side] / kBusyLink;
+        const auto& reached = probe_.machines.at(static_cast<std::size_t>(flow.machines[side])).reached;
+        return !reached || reached->at(side) > faster ||
+               portOf(flow.machines[side], side).shownRate(0) > faster;
+    }
+
     void lowerLink(int machine, const std::vector<SlowFlow>& slow) {
         LinkFinding& finding = findingOf(machine);
         std::set<int> peers;
@@ -351,7 +360,8 @@ class TrafficAnalysis {
                 rate = std::max(rate, flow.rates[side]);
                 peers.insert(flow.machines[1 - side]);
                 mayBePeer = mayBePeer || flow.suspects[1 - side];
-                finding.slowSince = std::min(finding.slowSince.value_or(flow.since), flow.since);
+                if (wasFasterBefore(flow, side))
+                    finding.slowSince = std::min(finding.slowSince.value_or(flow.since), flow.since);
             }
             rateOf(machine, side) =
                 rate > 0 ? rate : std::max(rateOf(machine, side), portOf(machine, side).capacity);

@@ -45,7 +45,8 @@ void PeriodCutter::extend(StepMark mark) {
 }
 
 std::optional<StepPeriod> PeriodCutter::add(StepMark mark, bool isLast) {
-    constexpr double kChange = 1.5, kMinPeriodSeconds = 1;
+    constexpr double kChange = 1.5, kPlainChange = 2.5, kMinPeriodSeconds = 1;
+    constexpr std::int64_t kMinFinalSteps = 4;
     const double typical = typicalStepSeconds();
     const auto directionOf = [typical](double step) {
         if (typical > 0 && step > kChange * typical) return 1;
@@ -63,13 +64,18 @@ std::optional<StepPeriod> PeriodCutter::add(StepMark mark, bool isLast) {
         previousAt_ = latest_.at;
     }
     latest_ = std::move(mark);
-    if (deviating_.size() < (isLast ? 2U : 3U) ||
-        latest_.runSeconds - beforeThem_.end.runSeconds < kMinPeriodSeconds)
-        return std::nullopt;
+    if (deviating_.empty()) return std::nullopt;
+    const StepPeriod since{beforeThem_.end, latest_};
+    const bool lasts = deviating_.size() >= (isLast ? 2U : 3U) && since.seconds() >= kMinPeriodSeconds;
+    // Jitter only delays steps, so a few much faster ones at the end suffice.
+    const bool hasRecovered =
+        isLast && since.steps() >= kMinFinalSteps && kPlainChange * since.stepSeconds() < typical;
+    if (!lasts && !hasRecovered) return std::nullopt;
+    const bool isSlower = since.stepSeconds() > typical;
     recent_.assign(deviating_.begin() + 1, deviating_.end());  // the first one has both speeds
     deviating_.clear();
-    // A single step may have been an outlier, or a part of the warm-up.
-    if (beforeThem_.steps() < 2) return std::nullopt;
+    // A single slow step may have been an outlier, or a part of the warm-up.
+    if (beforeThem_.steps() < (isSlower ? 1 : 2)) return std::nullopt;
     begin_ = beforeThem_.end;
     return beforeThem_;
 }

@@ -44,7 +44,7 @@ class PeriodCutter {
 
     bool completesBlock(std::int64_t stepsDone, double runSeconds) const;
     /// Returns the period that this block shows to have ended. In the last block of a world, two in a row
-    /// suffice.
+    /// suffice, and so do four much faster steps.
     std::optional<StepPeriod> add(StepMark mark, bool isLast = false);
     /// Adds a block that starts no period.
     void extend(StepMark mark);

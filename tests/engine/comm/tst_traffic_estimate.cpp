@@ -1,5 +1,6 @@
 // Links that change during a run. tests/rooms/links tries the same on the kernel's TCP.
 #include <QTest>
+#include <array>
 #include <cmath>
 
 #include "engine/comm/probe/traffic_estimate.h"
@@ -52,10 +53,12 @@ class Traffic {
     std::vector<LinkFinding> findings(std::int64_t latestChange = 1000) const {
         NetworkEstimate probe{std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}, {}, uplink};
         probe.machines[2].secondSwitch = probe.machines[3].secondSwitch = uplink.has_value();
+        probe.machines[1].reached = reached;
         return estimateFromTraffic(probe, slices_, latestChange);
     }
 
-    std::optional<double> uplink;  ///< to the workers 2 and 3
+    std::optional<double> uplink;                  ///< to the workers 2 and 3
+    std::optional<std::array<double, 2>> reached;  ///< by worker 1 in the probe
 
   private:
     std::int64_t now_ = 0;
@@ -82,6 +85,15 @@ std::vector<Flow> pushes(double hostRate) {
 class TestTrafficEstimate final : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void directionThatWasNeverSeenFaster_hasNotChanged() {
+        Traffic traffic;
+        traffic.then(40, {{kWorkers, 1, kRate / 10}});
+        QVERIFY(traffic.findings()[1].slowSince);
+        traffic.reached = {kRate, kRate / 10};
+        QVERIFY(!traffic.findings()[1].slowSince);
+        QCOMPARE(traffic.findings()[1].link.down, kRate / 10);
+    }
+
     void fullLinks_explainTheirTransfers() {
         QCOMPARE(Traffic().changes(), "");
         QCOMPARE(Traffic().then(50, ring()).changes(), "");
