@@ -300,7 +300,7 @@ std::string labelOf(RunOutcome::Flaw flaw) {
 
 std::string measureTitle(Metric metric, const RunSpec& spec) {
     const bool hasRounds = traitsOf(spec).hasClients();
-    const std::string steps = hasRounds ? "Rounds" : "Steps";
+    std::string steps = hasRounds ? "Rounds" : "Steps";
     const std::string target = spec.stop.accuracy ? formatPercent(*spec.stop.accuracy) : "target";
     if (metric == Metric::SecondsToTarget) return "Time to " + target;
     if (metric == Metric::StepsToTarget) return steps + " to " + target;

@@ -73,7 +73,8 @@ class Room:
         blamed = re.sub(r"between \S+ and (the host|\S+)|switch of (desk-\d+(, | and )?)+|because .*", "", text)
         innocent = {int(desk) for desk in re.findall(r"desk-(\d+)", blamed)} - set(self.guilty)
         absent = ["Wi-Fi", "relay", "frozen", *["packet loss"] * (not self.loss_percent), *["slow since"] * (not self.later_rate),
-                  *["uplink"] * (not self.behind), *["host's"] * (self.cause == "sampled clients"), *["latency"] * (self.cause == "distant host"),
+                  *["uplink"] * (not self.behind), *["host's"] * (self.cause == "sampled clients"),
+                  *["latency"] * (self.cause == "distant host"),
                   r"desk-\d+'s [^;]*link" if self.cause == "slow CPU" else "straggler|slower comput"]
         if innocent or re.search("|".join(absent), text) or not all(pair & set(self.guilty) for pair in pairs):
             return "WRONG"
