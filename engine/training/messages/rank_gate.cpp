@@ -90,7 +90,8 @@ Nanoseconds RankGate::now() const {
     while (latest < measured && !latest_.compare_exchange_weak(latest, measured, std::memory_order_relaxed)) {
     }
     const Nanoseconds running{std::max(latest, measured) - stoodStill_.load(std::memory_order_acquire)};
-    return runTimeOf(running, slowMotion_);
+    // An estimate that is behind the host's clock would put the first step before the start of the run.
+    return runTimeOf(std::max(running, Nanoseconds{0}), slowMotion_);
 }
 
 void RankGate::take(const AllowSteps& order) {

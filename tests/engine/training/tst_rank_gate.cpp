@@ -49,6 +49,19 @@ class TestRankGate : public QObject {
         QCOMPARE(gate.now(), Nanoseconds(2s));
     }
 
+    /// The coordinator removes a worker that reports a negative time.
+    void estimateBehindTheHostsClock_givesNoTimeBeforeTheRun() {
+        Nanoseconds estimate = 104s - 3ms;
+        BeginWorld world;
+        world.runBegan = 99s;
+        RankGate gate([](const RankReport&) {}, [&] { return estimate; }, world);
+        gate.useTrainingClock(1);
+        gate.take(AllowSteps{Step{1}, false, 5s});
+        QCOMPARE(gate.now(), Nanoseconds(0s));
+        estimate += 10ms;
+        QCOMPARE(gate.now(), Nanoseconds(7ms));
+    }
+
     void betterEstimateOfTheHostsClock_neverSetsItBack() {
         Nanoseconds host = 100s;
         RankGate gate([](const RankReport&) {}, [&] { return host; }, BeginWorld{});
