@@ -159,7 +159,7 @@ void EngineRoom::require(const RunSpec& spec) {
     const auto here = ready();
     if (!here)
         throw BadInput(Problem{
-            "run_on", "no class is open; choose Host in the Class tab so that other machines can join"});
+            "run_on", "no class is open; choose Host in the Machines tab so that other machines can join"});
     const std::vector<std::string> leftOut = room_->expect(spec);
     const int fit = *here - static_cast<int>(leftOut.size());
     if (fit >= spec.workers) return;

@@ -121,7 +121,7 @@ void EngineService::invite(const PhoneSettings& settings) {
 Result<RunSpec> EngineService::specForPhones(const RunSpec& spec) {
     const net::PhoneClass* phones = room_.phones();
     if (!phones || !phones->invited())
-        return Problem{"", "No phones are invited. Choose Train on phones on the Class page."};
+        return Problem{"", "No phones are invited. Choose Train on phones on the Machines page."};
     const auto changed = withPhones(spec, phones->ready());
     if (!changed) return changed.problems();
     if (Problems problems = validate(*changed); !problems.empty()) return problems;

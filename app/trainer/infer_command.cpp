@@ -35,7 +35,7 @@ std::vector<double> imageSample(const InferOptions& options, const SampleShape& 
         throw BadInput(Problem{
             options.file, input.isPoint() ? "this model takes tabular data; give it a table, not an image"
                                           : "infer supports only models of square images or tables; use the "
-                                            "Ask panel in the desktop app"});
+                                            "Predictions tab in the desktop app"});
     PictureFormat format{input.dims[1], input.dims[0] == 3};
     if (trained.white > 255) format.white = trained.white;
     std::vector<std::uint8_t> pixels(static_cast<std::size_t>(format.bytes()));

@@ -75,7 +75,8 @@ Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSecond
     // If no cause is notable, the longest part of the run speaks for it.
     const auto isNotable = [&](const SharedCause& cause) { return cause.lost >= kNotableLoss * runSeconds; };
     std::ranges::stable_sort(causes, std::greater(), [&](const SharedCause& cause) {
-        return std::pair(isNotable(cause) ? cause.lost : 0, cause.isInterruption() ? 0 : cause.seconds);
+        const double notableLoss = isNotable(cause) ? cause.lost : 0;
+        return std::pair(notableLoss, cause.isInterruption() ? 0 : cause.seconds);
     });
     const SharedCause& first = causes.front();
     const PeriodCause& shown = first.costliest();

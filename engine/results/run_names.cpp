@@ -23,11 +23,7 @@ namespace rondo {
 
 namespace {
 
-struct RunDifference {
-    std::string path;    ///< of the setting
-    std::string phrase;  ///< follows "with"
-};
-
+constexpr std::size_t kMaxNameParts = 3;
 constexpr const char *kStrategyPath = "algorithm", *kPlacePath = "run_on",
                      *kOverridesPath = "cluster.overrides";
 
@@ -253,28 +249,30 @@ std::vector<SettingDifference> differencesInEffect(const RunSpec& spec, const Ru
 std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& other,
                                           const ExampleQuestion& question = {}) {
     std::vector<RunDifference> all;
-    const auto add = [&](std::string path, std::string phrase) {
+    const auto add = [&](std::string path, std::string phrase, bool isAbsence = false) {
         const auto control = std::ranges::find(question.controls, path, &ExampleControl::path);
         if (control != question.controls.end())
             if (std::string own = control->phraseOf(control->valueIn(spec)); !own.empty()) phrase = own;
-        all.push_back({std::move(path), std::move(phrase)});
+        const bool isAlternative = control != question.controls.end() && control == question.controls.begin();
+        all.push_back({std::move(path), std::move(phrase), isAbsence && !isAlternative});
     };
     if (!haveSameStrategy(spec, other)) {
         add("algorithm.kind", strategyPhrase(spec));
         all.back().path = kStrategyPath;
     }
-    if (placeName(spec) != placeName(other)) add(kPlacePath, placePhrase(spec, other));
+    if (placeName(spec) != placeName(other))
+        add(kPlacePath, placePhrase(spec, other), spec.runOn == RunOn::Virtual);
     for (const std::string& phrase : overridePhrases(withOverridesInEffect(spec.cluster, spec),
                                                      withOverridesInEffect(other.cluster, spec)))
-        add(kOverridesPath, phrase);
-    if (spec.faults != other.faults) add("faults", faultsPhrase(spec, other));
+        add(kOverridesPath, phrase, spec.cluster.overrides.empty());
+    if (spec.faults != other.faults) add("faults", faultsPhrase(spec, other), spec.faults.empty());
     const std::string variantPath = "algorithm." + std::string(traitsOf(spec).variantKey);
     std::string replaced;  // a group of another kind, which its kind describes
     for (const SettingDifference& one : differencesInEffect(spec, other)) {
         const std::string& path = one.row.path;
         if (!replaced.empty() && isPartOf(path, replaced)) continue;
         if (one.row.editor == FormRow::Editor::Kind) replaced = path.substr(0, path.rfind('.'));
-        add(path, settingPhrase(spec, one.row, one.b.value_or(nullptr)));
+        add(path, settingPhrase(spec, one.row, one.b.value_or(nullptr)), one.b == "none");
         if (path == variantPath) std::rotate(all.begin(), all.end() - 1, all.end());
     }
     if (!haveSameStrategy(spec, other))
@@ -311,6 +309,20 @@ std::vector<const RunSpec*> representativesOf(std::span<const RunSpec> runs) {
     return chosen;
 }
 
+bool hasPath(std::span<const RunDifference> differences, std::string_view path) {
+    return std::ranges::count(differences, path, &RunDifference::path) > 0;
+}
+
+/// Puts the strategy first, then the place. The strategy's phrase includes its variant.
+void arrangeForName(std::vector<RunDifference>& parts, const RunSpec& run) {
+    const std::string variantPath = "algorithm." + std::string(traitsOf(run).variantKey);
+    if (hasPath(parts, kStrategyPath))
+        std::erase_if(parts, [&](const RunDifference& one) { return one.path == variantPath; });
+    const std::array order{std::string(kStrategyPath), variantPath, std::string(kPlacePath)};
+    std::ranges::stable_sort(parts, {},
+                             [&](const RunDifference& one) { return std::ranges::find(order, one.path); });
+}
+
 /// Each setting in which `run` differs from any of the others, in the order in which a name gives them.
 std::vector<RunDifference> differencesFromAll(const RunSpec& run, std::span<const RunSpec* const> others,
                                               const ExampleQuestion& question) {
@@ -326,16 +338,26 @@ std::vector<RunDifference> differencesFromAll(const RunSpec& run, std::span<cons
         }
     }
     const bool hasTunedRates = !question.controls.empty() && !question.controls.front().learningRates.empty();
-    const bool namesStrategy = std::ranges::count(own, kStrategyPath, &RunDifference::path) > 0;
-    const std::string variantPath = "algorithm." + std::string(traitsOf(run).variantKey);
-    std::erase_if(own, [&](const RunDifference& one) {
-        return (namesStrategy && one.path == variantPath) ||
-               (hasTunedRates && one.path == "optimizer.learning_rate");
-    });
-    const std::array order{std::string(kStrategyPath), variantPath, std::string(kPlacePath)};
-    std::ranges::stable_sort(own, {},
-                             [&](const RunDifference& one) { return std::ranges::find(order, one.path); });
+    if (hasTunedRates)
+        std::erase_if(own, [](const RunDifference& one) { return one.path == "optimizer.learning_rate"; });
+    arrangeForName(own, run);
     return own;
+}
+
+/// What sets a run apart from another alternative of the question's first control.
+std::vector<RunDifference> alternativeOf(const RunSpec& run, const ExampleQuestion& question) {
+    if (question.controls.empty()) return {};
+    const ExampleControl& control = question.controls.front();
+    const boost::json::value own = control.valueIn(run);
+    const auto value = std::ranges::find_if(control.values, [&](const auto& other) { return other != own; });
+    if (own.is_null() || value == control.values.end()) return {};
+    const auto sibling = question.with(run, control, *value);
+    if (!sibling) return {};
+    std::vector<RunDifference> parts = differencesFromAll(run, std::array{&*sibling}, question);
+    const auto ofControl = std::ranges::find(parts, control.path, &RunDifference::path);
+    if (ofControl != parts.end()) return {*ofControl};
+    parts.resize(std::min<std::size_t>(parts.size(), 1));
+    return parts;
 }
 
 }  // namespace
@@ -410,10 +432,84 @@ std::vector<std::string> namesOfRuns(std::span<const RunSpec> runs, const Exampl
     return names;
 }
 
+std::string RunNames::Named::text() const {
+    const std::string list = listOfChanges(phrasesOf(parts));
+    if (spec.name.empty()) return capitalised(list);
+    return list.empty() ? spec.name : spec.name + ", " + list;
+}
+
+RunNames::Named RunNames::describe(const RunSpec& spec) const {
+    Named run{spec, {}};
+    if (spec.name.empty()) run.parts = alternativeOf(spec, question_);
+    if (spec.name.empty() && run.parts.empty()) run.parts.push_back({kStrategyPath, strategyPhrase(spec)});
+    const std::vector<RunDifference> subject = run.parts;
+    std::vector<const RunSpec*> others;
+    std::set<std::string> knownPaths;
+    bool hasAlike = false;
+    for (const Named& other : runs_) {
+        if (other.spec.name != spec.name || !other.isRepresentative) continue;
+        others.push_back(&other.spec);
+        hasAlike |= haveSameStrategy(spec, other.spec) && placeName(spec) == placeName(other.spec);
+        for (const RunDifference& part : other.parts) knownPaths.insert(part.path);
+    }
+    run.isRepresentative = !hasAlike;
+    for (RunDifference& one : differencesFromAll(spec, others, question_)) {
+        run.isRepresentative |= !knownPaths.contains(one.path) && !one.isAbsence;
+        if (!hasPath(subject, one.path)) run.parts.push_back(std::move(one));
+    }
+    // Two runs show that the setting which the first one is named after varies.
+    run.isRepresentative |= others.size() < 2;
+    arrangeForName(run.parts, spec);
+    return run;
+}
+
+/// Leaves out what goes without saying, and in a long name what the first run has too, unless another run
+/// has the resulting name.
+RunNames::Named RunNames::shortened(Named run) const {
+    Named brief = run;
+    std::erase_if(brief.parts, [](const RunDifference& one) { return one.isAbsence; });
+    if (brief.parts.size() > kMaxNameParts) {
+        const auto changes = differencesFromAll(run.spec, std::array{&runs_.front().spec}, question_);
+        const auto isUsual = [&](const RunDifference& one) { return !hasPath(changes, one.path); };
+        brief.parts.erase(std::remove_if(brief.parts.begin() + 1, brief.parts.end(), isUsual),
+                          brief.parts.end());
+    }
+    const std::string text = brief.text();
+    const bool isTaken = text.empty() || std::ranges::count(runs_, text, &Named::text) > 0;
+    return isTaken ? run : brief;
+}
+
+void RunNames::distinguish(Named& earlier, const Named& newcomer) const {
+    const auto holdsForNewcomer = [&](const RunDifference& part) {
+        return !hasPath(newcomer.parts, part.path) ||
+               std::ranges::count(newcomer.parts, part.phrase, &RunDifference::phrase) > 0;
+    };
+    if (earlier.spec.name != newcomer.spec.name || earlier.parts.size() >= kMaxNameParts ||
+        !std::ranges::all_of(earlier.parts, holdsForNewcomer))
+        return;
+    for (RunDifference& one : differencesFromAll(earlier.spec, std::array{&newcomer.spec}, question_)) {
+        if (one.isAbsence || hasPath(earlier.parts, one.path)) continue;
+        earlier.parts.push_back(std::move(one));
+        return arrangeForName(earlier.parts, earlier.spec);
+    }
+}
+
+void RunNames::add(const RunSpec& spec) {
+    if (std::ranges::count(runs_, spec, &Named::spec) > 0) return;
+    const Named newcomer = describe(spec);
+    Named named = shortened(newcomer);
+    for (Named& earlier : runs_) distinguish(earlier, newcomer);
+    runs_.push_back(std::move(named));
+}
+
+std::string RunNames::of(const RunSpec& spec) const {
+    const auto found = std::ranges::find(runs_, spec, &Named::spec);
+    return found == runs_.end() ? std::string() : found->text();
+}
+
 std::string listOfChanges(std::span<const std::string> phrases) {
-    constexpr std::size_t kMaxListed = 3;
     std::string list;
-    for (std::string phrase : phrases.first(std::min(phrases.size(), kMaxListed))) {
+    for (std::string phrase : phrases.first(std::min(phrases.size(), kMaxNameParts))) {
         // "a learning rate of 0.1" becomes "learning rate 0.1".
         if (const std::size_t of = phrase.rfind(" of ");
             of != std::string::npos && (phrase.starts_with("a ") || phrase.starts_with("an ")))
@@ -422,7 +518,7 @@ std::string listOfChanges(std::span<const std::string> phrases) {
             if (phrase.starts_with(article)) phrase.erase(0, article.size());
         list.append(list.empty() ? "" : ", ").append(phrase);
     }
-    return phrases.size() > kMaxListed ? list + ", …" : list;
+    return phrases.size() > kMaxNameParts ? list + ", …" : list;
 }
 
 }  // namespace rondo

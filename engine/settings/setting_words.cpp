@@ -278,7 +278,7 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
 
 std::string placeName(const RunSpec& spec) {
     if (spec.runOn == RunOn::Processes) return isSlowed(spec) ? "Processes, slowed" : "Processes, full speed";
-    if (spec.runOn == RunOn::Lab) return isSlowed(spec) ? "Class, slowed" : "Class";
+    if (spec.runOn == RunOn::Lab) return isSlowed(spec) ? "Machines, slowed" : "Machines";
     if (spec.runOn == RunOn::Gloo) return "Gloo";
     return spec.runOn == RunOn::Virtual ? "Simulated" : "Threads";
 }

@@ -50,7 +50,7 @@ class Connection {
         std::function<void(const Closed&)> closed;  ///< once; no other handler is called after it
         /// Called after each period of silence (see keepAlive). Returning true keeps the connection open.
         std::function<bool(const std::string& why)> silent;
-        /// So many bytes of a binary message have arrived, and the connection waits for the rest.
+        /// Called with the number of bytes received so far while a binary message is incomplete.
         std::function<void(std::size_t)> partial = {};
     };
 

@@ -112,8 +112,9 @@ class TestBranchFromHere final : public QObject {
         runBranch(2);
 
         const CurveCanvas::Scene& scene = curves().scene();
-        QCOMPARE(scene.current.names.first(), "learning rate 0.01 (this run)");
-        QCOMPARE(scene.compared.at(0).names.first(), "original: learning rate 0.1");
+        QCOMPARE(scene.current.names.first(), "Branch: learning rate 0.01");
+        QVERIFY2(scene.compared.at(0).names.first().endsWith(", learning rate 0.1"),
+                 qPrintable(scene.compared[0].names.first()));
         const auto &branch = scene.current[CurveQuantity::Loss].line,
                    &parent = scene.compared[0][CurveQuantity::Loss].line;
         QCOMPARE(branch.size(), 80u);
@@ -135,7 +136,7 @@ class TestBranchFromHere final : public QObject {
         type("branchStep", "50");
         choose("branchCompression", 2);
         runBranch(4);
-        QCOMPARE(curves().scene().current.names.first(), "Top-k, without worker 2 (this run)");
+        QCOMPARE(curves().scene().current.names.first(), "Branch: Top-k, without worker 2");
         find<TimelineView>().zoomToAll();
         QCOMPARE(find<TimelineView>().window().begin,
                  window().kept().entries().back().run->forks.back().seconds);

@@ -115,8 +115,8 @@ class TestExamplePage final : public QObject {
             qPrintable(verdict()));
         const QString legend = curves().legend.texts().join('|');
         QVERIFY2(legend.startsWith("Median") && legend.contains("|Average"), qPrintable(legend));
-        QCOMPARE(window_->kept().listed().size(), std::size_t{2});
-        QVERIFY(window_->kept().entries().empty());
+        QCOMPARE(window_->kept().entries().size(), std::size_t{2});
+        QVERIFY(window_->kept().stored().empty());
         keepPicture(*window_, "median");
 
         QVERIFY(clickOn(*window_, "Side by side"));

@@ -105,7 +105,7 @@ class TestLabAgreement final : public QObject {
                 break;
         }
         if (controller().busy()) return finishRun() ? "finish" : "no finish";
-        if (window_->store().over()) window_->panels().show({"stepPair"});
+        if (window_->store().over()) window_->panels().show({"stepPair"});  // a released name
         return startSlowRun() ? "run" : "no run";
     }
 
@@ -155,7 +155,7 @@ class TestLabAgreement final : public QObject {
         QCOMPARE(axis->currentText(), "Epochs");
         QVERIFY(axis->findText("Steps") < 0 && axis->findText("Rounds") < 0);
         QCOMPARE(window_->panels().get<CurvePlot>().canvas().scene().legend.texts(),
-                 QStringList({"FedAvg, 2 rounds (this run)", "Ring, 6 steps (previous run)"}));
+                 QStringList({"FedAvg, 2 rounds", "Ring"}));
     }
 
     void onlySimulations_haveALowerPriority() {
@@ -189,8 +189,8 @@ class TestLabAgreement final : public QObject {
         controller().injectFault({.kind = FaultKind::Slow, .worker = 1, .factor = 3});
         QVERIFY(finishRun());
         QStringList names;
-        for (const KeptRuns::Entry& entry : window_->kept().listed()) names << entry.name;
-        QCOMPARE(names, QStringList({"No faults (previous run)", "Worker 1 slowed 3× (this run)"}));
+        for (const KeptRuns::Entry& entry : window_->kept().entries()) names << entry.name;
+        QCOMPARE(names, QStringList({"Ring", "Ring, worker 1 slowed 3×"}));
     }
 
     void aRunInSlowMotion_andItsCopyFromTheBackground_appearOnce() {
@@ -201,7 +201,7 @@ class TestLabAgreement final : public QObject {
         QVERIFY(waitFor([&] { return answers->count() == 1; }) && finishRun());
         QVERIFY(clickOn(window_->setup(), "3"));
         QVERIFY(waitFor([&] { return answers->count() == 2; }) && finishRun());
-        QCOMPARE(window_->kept().listed().size(), 2U);
+        QCOMPARE(window_->kept().entries().size(), 2U);
         QCOMPARE(controller().recordings().newestFirst().size(), 2);
     }
 };

@@ -12,10 +12,10 @@
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/narration_bar.h"
-#include "ui/pages/lab/step_pair_view.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/views/comparison/answer_view.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -57,7 +57,7 @@ class TestOwnDemo final : public QObject {
     }
     QList<qint64> listedWorkers() const {
         QList<qint64> workers;
-        for (const KeptRuns::Entry& entry : window_->kept().listed()) workers << entry.run->spec.workers;
+        for (const KeptRuns::Entry& entry : window_->kept().entries()) workers << entry.run->spec.workers;
         return workers;
     }
     QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
@@ -126,7 +126,7 @@ class TestOwnDemo final : public QObject {
         }
         QCOMPARE(listedWorkers(), QList<qint64>({2, 3, 4}));
         const QString last = window_->controller().recordingFile(), file = folder_->path("other name.json");
-        const auto stepSeconds = window_->kept().listed().front().run->metrics[Metric::StepSeconds];
+        const auto stepSeconds = window_->kept().entries().front().run->metrics[Metric::StepSeconds];
         window_->document().save(file);
         window_->findChild<SettingsFiles*>()->startNew();
         restart();
@@ -134,15 +134,15 @@ class TestOwnDemo final : public QObject {
         window_->openFile(file);
         QVERIFY(settles());
         QCOMPARE(listedWorkers(), QList<qint64>({2, 3, 4}));
-        QCOMPARE(window_->kept().listed().front().run->metrics[Metric::StepSeconds], stepSeconds);
+        QCOMPARE(window_->kept().entries().front().run->metrics[Metric::StepSeconds], stepSeconds);
 
-        window_->kept().remove(std::array{window_->kept().listed().front().id});
+        window_->kept().remove(std::array{window_->kept().entries().front().id});
         QVERIFY(QFile::remove(last));
         restart();
         QVERIFY(settles());
         QCOMPARE(listedWorkers(), QList<qint64>({3}));
-        window_->kept().setShown(window_->kept().listed().front().id, true);
-        QCOMPARE(window_->kept().entries().size(), 1U);
+        window_->kept().setShown(window_->kept().entries().front().id, true);
+        QCOMPARE(window_->kept().stored().size(), 1U);
     }
 
     void runsInTheBackground_areKeptToo_andRunsComparesThemAll() {
@@ -158,30 +158,20 @@ class TestOwnDemo final : public QObject {
         window_->findChild<SettingsFiles*>()->startNew();
         window_->showPlace(Place::Runs);
         auto* list = window_->findChild<RunList*>();
-        QTRY_COMPARE(list->table().model()->rowCount(), 3);
+        QTRY_COMPARE(list->table().model()->rowCount(), 4);  // with the row of their experiment
         list->table().selectAll();
         QVERIFY(clickInForm(*list, "Co&mpare") && settles());
         QCOMPARE(window_->kept().entries().size(), 3U);
         QCOMPARE(window_->place(), Place::Lab);
     }
 
-    void anotherStrategy_isJudgedBySpeed_withBothStepsOnOneScale() {
+    void anotherStrategy_isJudgedBySpeed() {
         SKIP_UNLESS_EXHAUSTIVE();
         window_->openFile(write(R"(, "cluster": {"device_gflops": 0.001})"));
         QVERIFY(run());
         window_->document().chooseStrategy(Strategy::Zero);
         QVERIFY(run());
         QVERIFY2(verdict().startsWith("A step takes"), qPrintable(verdict()));
-        const double slow = window_->store().result()->seconds / 4;
-        window_->document().change("cluster.device_gflops", 0.1, false);
-        QVERIFY(run());
-        const TimelinePicture picture = window_->panels().get<StepPairView>().picture();
-        const auto widthOf = [&](std::size_t run) {
-            return picture.runs.at(run).xOf(picture.runs[run].rows[0].lane.blocks.back().end) -
-                   picture.runs[run].xOf(0);
-        };
-        QVERIFY(std::abs(widthOf(1) / widthOf(0) * slow / (window_->store().result()->seconds / 4) - 1) <
-                0.02);
     }
 
     void controls_doNotAskToSave_butOtherEditsDo() {
@@ -214,7 +204,7 @@ class TestOwnDemo final : public QObject {
             for (const auto valueOf : {&AnswerChart::value, &AnswerChart::theory})
                 QCOMPARE(qRound(1000 * (figure.series[series].*valueOf)(3, Metric::StepSeconds).value_or(0)),
                          messages);
-        QCOMPARE(window_->kept().listed().size(), 8U);
+        QCOMPARE(window_->kept().entries().size(), 8U);
         QCOMPARE(textProblems(*window_), QStringList());
 
         QVERIFY(run());
@@ -230,11 +220,53 @@ class TestOwnDemo final : public QObject {
         QVERIFY(clickOn(*window_->panels().tabs(), "Chart"));
         const AnswerView& view = window_->panels().get<AnswerView>();
         QVERIFY(view.isVisible());
-        QCOMPARE(view.figure().series.at(0).names,
-                 QStringList({"Ring (previous run)", "Parameter server (this run)"}));
+        QCOMPARE(view.figure().series.at(0).names, QStringList({"Ring", "Parameter server"}));
         QVERIFY(view.figure().wordings.value(0).contains("with the parameter server"));
         window_->panels().show({"compare"});
         QTRY_VERIFY(window_->panels().tabs()->isVisible() && !view.isVisible());
+    }
+
+    void ticks_decideTheChartAndTheHeadline() {
+        window_->openFile(write({}));
+        for (const int workers : {2, 3, 4}) {
+            window_->document().setWorkers(workers);
+            QVERIFY(run());
+        }
+        QVERIFY2(verdict().contains("4 workers") && verdict().contains("3 workers"), qPrintable(verdict()));
+        KeptRuns& kept = window_->kept();
+        kept.setShown(kept.entries()[0].id, true);
+        kept.setShown(kept.entries()[1].id, false);
+        QVERIFY2(verdict().contains("4 workers") && verdict().contains("2 workers"), qPrintable(verdict()));
+        QCOMPARE(figureOfRuns(kept, false).series.at(0).names,
+                 QStringList({"Ring, 2 workers", "Ring, 4 workers"}));
+
+        window_->showPlace(Place::Runs);
+        RunListModel& runs = window_->findChild<RunList*>()->model();
+        QTRY_VERIFY(runs.runs().size() == 3 && !runs.reading());
+        QVERIFY(runs.setData(runs.index(2, RunListModel::Name), "Two", Qt::EditRole));
+        QCOMPARE(kept.entries()[0].name, "Two");
+    }
+
+    void aPresentation_narratesBothAlternatives_andThenShowsThemTogether() {
+        window_->openFile(write(R"(, "demo": {"question": "Which?", "measure": ["step_seconds"],
+            "controls": [{"path": "algorithm.kind", "values": ["all_reduce", "parameter_server"]}]})"));
+        QVERIFY(settles());
+        LabPage& lab = *window_->findChild<LabPage*>();
+        lab.setPresenting(true);
+        QVERIFY(settles());
+        QTRY_VERIFY(!lab.contrast().isLoading());
+        QStringList sentences, contrasted;
+        for (int press = 0; press < 10; ++press) {
+            window_->findChild<NarrationBar*>()->step(true);
+            (lab.contrast().isVisible() ? contrasted : sentences)
+                << window_->findChild<QLabel*>("narration")->text();
+        }
+        QVERIFY(sentences.contains("Every worker has the sum"));
+        QVERIFY2(contrasted.size() > 2 && contrasted.filter("server").size() > 1,
+                 qPrintable(contrasted.join('|')));
+        QVERIFY2(contrasted.last().contains("per step") || contrasted.last().contains("equally long"),
+                 qPrintable(contrasted.last()));
+        QCOMPARE(window_->panels().featured().place, PanelPlace::Answer);
     }
 
     void aMaximisedPicture_isNarratedUpToItsResult() {

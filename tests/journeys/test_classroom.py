@@ -28,15 +28,15 @@ class ClassJourney(Journey):
         self.click(".*", "formBack")
         self.click("Run", "TopBar")
         self.click(".*class.*", "QMessageBox.*QPushButton")
-        self.click("Class", "TopBar")
+        self.click("Machines", "TopBar")
 
 
 class Classroom(ClassJourney):
     def test_start_workers_train_and_keep_the_code(self):
         room = SshRoom(self)
         self.start()
-        self.click("Cluster", "TopBar")
-        self.click("Class", "TopBar")
+        self.click("Jobs", "TopBar")
+        self.click("Machines", "TopBar")
         port = free_port()
         self.fill("listenAt", f"127.0.0.1:{port}")
         self.xdotool(*self.point(self.find(path="keepCode"), 0.05), "click", 1)
@@ -72,7 +72,7 @@ class Classroom(ClassJourney):
         self.click("Simulate this class.*")
         self.find("The settings now simulate this class.* may be faster.*")
         self.assertTrue(self.find("Simulated")["checked"])
-        self.click("Class", "TopBar")
+        self.click("Machines", "TopBar")
         self.click("Close the class")
         self.click("Close", "QMessageBox")
         self.until(lambda: not room.workers(), "the end of the workers")

@@ -49,8 +49,8 @@ class Logins(ManagedJourney):
         room.server.kill()  # All machines are off.
         room.server.wait()
         self.start()
-        self.click("Cluster", "TopBar")
-        self.click("Class", "TopBar")
+        self.click("Jobs", "TopBar")
+        self.click("Machines", "TopBar")
         self.fill("listenAt", f"127.0.0.1:{free_port()}")
         self.fill("sshCommand", room.ssh)
         self.fill("machineList", "new[1-2] pc1")
@@ -168,7 +168,7 @@ class Others(ManagedJourney):
         self.leave("labelQuestion")
         self.find("Finished.*", "TopBar")
 
-        self.click("Cluster", "TopBar")
+        self.click("Jobs", "TopBar")
         self.choose("f", "Open job trace…")
         self.open_file(self.home / "jobs.csv")
         self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")

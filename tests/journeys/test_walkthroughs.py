@@ -89,7 +89,7 @@ class PhoneRehearsal(Walkthrough):
     def test_clipping_defeats_two_attackers(self):
         self.expected_problems = [re.compile(".*(generated digits|empty seats|sign-flipped|diverged).*", re.DOTALL)]
         self.start()
-        self.click("Class", "TopBar")
+        self.click("Machines", "TopBar")
         self.fill("listenAt", f"127.0.0.1:{free_port()}")
         self.click("Train on phones.*")
         self.click("Fill seats")

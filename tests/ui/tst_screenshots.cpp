@@ -215,8 +215,8 @@ void tst_screenshots::everyPanel() {
     ComparedRun{}.keepIn(kept);
     EngineProcess engine({QStringLiteral("/nowhere"), {}});
     RoomKeeper room(engine);
-    QAction keep, baseline;
-    for (const Panel& panel : panelTable(store, focus_, kept, names_, room, {keep, baseline, baseline})) {
+    QAction baseline;
+    for (const Panel& panel : panelTable(store, focus_, kept, names_, room, {baseline, baseline})) {
         const std::unique_ptr<QWidget> widget(panel.widget);
         setTheme(*panel.widget, colours);
         save(*widget, QStringLiteral("panel_") + QLatin1String(panel.name),
@@ -322,8 +322,8 @@ void tst_screenshots::serving() {
     panelOf(store, kept, "serving");
     panelOf(burst, noneKept, "serving_live");
     panelOf(none, noneKept, "serving_empty");
-    QAction keep, reference;
-    ComparisonPanel compared(kept, keep, reference);
+    QAction reference;
+    ComparisonPanel compared(kept, reference);
     setTheme(compared, colours);
     save(compared, QStringLiteral("compare_serving"), {1366, 225});
 }
@@ -371,9 +371,9 @@ void tst_screenshots::comparisons() {
         plot.setLogarithmic(true);
         plot.setAlong(Along::Bytes);
     });
-    QAction keep(QStringLiteral("Keep this run")), baseline(QStringLiteral("Run the baseline"));
+    QAction baseline(QStringLiteral("Run the baseline"));
     const auto compare = [&](KeptRuns& runs, const QString& name, QSize size) {
-        ComparisonPanel panel(runs, keep, baseline);
+        ComparisonPanel panel(runs, baseline);
         setTheme(panel, colours);
         save(panel, name, size);
     };

@@ -30,7 +30,7 @@ class Slides(unittest.TestCase):
         run("rondo-cli", "run", settings, "--record", self.recording, *(f"--set={change}" for change in ("stop.steps=6", *changes)))
         run("rondo", self.recording, "--export-animation", self.pdf, *options)
         self.pictures = self.text(0, 458)
-        return self.text(460, 80)
+        return self.text(460, 62)
 
     def test_a_ring_with_a_slow_link_has_all_its_rounds_and_one_title(self):
         said = self.narration("first-run", "workers=5", 'cluster.overrides=[{"worker": 2, "gbit_per_s": 0.1}]')
@@ -105,10 +105,26 @@ class Slides(unittest.TestCase):
         self.assertIn(answer["question"], pages[0])
         # Each kept value takes four bytes, and so does its index.
         dense, sparse = 4 * report["parameters"] / 1000, 8 * round(report["parameters"] / 100) / 1000
-        self.assertIn(f"top-k keeps the largest 1% of the values, which turns {dense:.3g} kB into {sparse:.3g} kB", pages[3])
+        self.assertIn(f"top-k keeps the largest 1% of the values, which turns {dense:.3g} kB into {sparse:.3g} kB", " ".join(pages[1:4]))
         self.assertIn("What is sent of a gradient", pages[-2])
         for alternative in answer["alternatives"]:
             self.assertIn(f"{alternative['values'][0]:.0%}", pages[-1])
+
+    def test_a_demo_narrates_both_alternatives_and_calls_its_times_simulated(self):
+        demo = {"question": "Which is faster?", "measure": ["step_seconds"],
+                "controls": [{"path": "algorithm.kind", "values": ["parameter_server", "all_reduce"]}]}
+        settings = self.folder / "demo.json"
+        settings.write_text(json.dumps({"run_on": "simulated", "workers": 4, "algorithm": {"kind": "parameter_server"},
+                                        "data": {"kind": "moons"}, "stop": {"steps": 4}, "demo": demo}))
+        run("rondo-cli", "run", settings, "--record", self.recording)
+        run("rondo", self.recording, "--export-animation", self.pdf)
+        pages = self.text(0, 1000)[1:]
+        sides = [("Parameter server" in page, "Ring all-reduce" in page) for page in pages[:-1]]
+        self.assertEqual(list(dict.fromkeys(sides)), [(True, False), (False, True), (True, True)])
+        self.assertLessEqual(len(sides), 10)
+        for page in pages:
+            self.assertIn("simulated", page)
+            self.assertNotIn("measured", page)
 
     @exhaustive_only
     def test_a_round_aggregates_only_at_its_end(self):

@@ -6,6 +6,7 @@
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/sources/engine_process.h"
 #include "ui/tr.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/sweep_trainer.h"
 
 namespace rondo::ui {
@@ -13,7 +14,7 @@ namespace rondo::ui {
 namespace {
 
 /// Waits for the run. `problem` gets the reason if it gives no result.
-std::optional<RunOutcome> runAlternative(const RunSpec& spec, QString& problem) {
+std::optional<RunOutcome> runAlternative(const RunSpec& spec, const QString& recording, QString& problem) {
     std::optional<RunOutcome> result;
     QEventLoop running;
     SweepTrainer trainer(EngineProcess::besideThisProgram().file, nullptr);
@@ -25,14 +26,14 @@ std::optional<RunOutcome> runAlternative(const RunSpec& spec, QString& problem) 
         problem = why;
         running.quit();
     });
-    trainer.start(spec);
+    trainer.start(spec, recording);
     if (trainer.running()) running.exec();
     return result;
 }
 
 }  // namespace
 
-SlideDemo recordedDemo(const RunStore& store, QString& warning) {
+SlideDemo recordedDemo(const RunStore& store, const QDir& folder, QString& warning) {
     const RunSpec& spec = store.spec();
     SlideDemo demo{presetOfDemo(valueAt(readJson(store.started()->spec).value, "demo"), spec), {}};
     const ExampleQuestion& question = demo.preset.question;
@@ -49,6 +50,9 @@ SlideDemo recordedDemo(const RunStore& store, QString& warning) {
     const bool isUsable =
         store.result() && store.state() == RunState::Finished && settingsAsRun(store) == spec;
     const ExampleControl& control = question.controls.front();
+    const auto recordingOf = [&](std::size_t index) {
+        return folder.filePath(QStringLiteral("%1.rondo").arg(index));
+    };
     AnswerGrid grid{{{}}};
     for (const boost::json::value& value : control.values) {
         const auto alternative = question.with(spec, control, value);
@@ -57,11 +61,13 @@ SlideDemo recordedDemo(const RunStore& store, QString& warning) {
         if (isRecorded) grid.chosen = grid.columns.front().size();
         QString problem;
         const auto outcome =
-            isRecorded ? RunOutcome::of(*store.result()) : runAlternative(*alternative, problem);
+            isRecorded ? RunOutcome::of(*store.result())
+                       : runAlternative(*alternative, recordingOf(grid.columns.front().size()), problem);
         if (!outcome) return withoutAnswer(problem);
         grid.columns.front().push_back({outcome});
     }
     demo.answer = figureOfDemo(demo.preset, grid);
+    if (const auto other = contrastIn(grid, question)) demo.contrast = recordingOf(*other);
     return demo;
 }
 

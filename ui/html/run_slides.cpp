@@ -1,7 +1,9 @@
 #include "ui/html/run_slides.h"
 
 #include <QAction>
+#include <QEventLoop>
 #include <QLayout>
+#include <QTemporaryDir>
 #include <cmath>
 
 #include "ui/html/packed_page.h"
@@ -11,8 +13,10 @@
 #include "ui/pages/lab/question_slide.h"
 #include "ui/pages/lab/view_picture.h"
 #include "ui/run/settings/class_names.h"
+#include "ui/tr.h"
 #include "ui/views/classroom/room_keeper.h"
 #include "ui/views/comparison/answer_view.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/narration/narration.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
@@ -35,7 +39,10 @@ class SlideDeck {
           onTimeline_(isNarratedOnTimeline(store.spec(), QLatin1String(picture ? picture->name : ""))),
           stops_(std::move(stops)),
           network_(store, focus_),
-          timeline_(store, focus_) {
+          timeline_(store, focus_),
+          contrast_(store),
+          isSimulated_(store.virtualTime()) {
+        if (!demo.contrast.isEmpty()) addContrast(hideAttackers);
         if (demo.preset.isDemo()) stops_ = storyOfDemo(demo.preset, std::move(stops_));
         std::erase_if(stops_, [&](const NarratedStop& stop) {
             return (stop.shows == Shows::Answer && demo.answer.series.empty()) ||
@@ -84,7 +91,7 @@ class SlideDeck {
     using Shows = NarratedStop::Shows;
     static constexpr QSize kSlide{1024, 576};
     static constexpr QRect kTitle{32, 14, 600, 44}, kPicture{20, 24, 984, 462}, kBelowTitle{20, 62, 984, 422},
-        kSentence{32, 492, 960, 70};
+        kContrast{20, 22, 984, 464}, kSentence{32, 489, 960, 70}, kFootnote{32, 560, 960, 15};
 
     void prepare(QWidget& view, const QRect& place) const {
         showOffscreen(view, place.size());
@@ -93,13 +100,38 @@ class SlideDeck {
         setTheme(view, theme_);
     }
 
+    void addContrast(bool hideAttackers) {
+        prepare(contrast_, kContrast);
+        QEventLoop reading;
+        QObject::connect(&contrast_, &ContrastSlides::loaded, &reading, &QEventLoop::quit);
+        contrast_.load(demo_.contrast);
+        if (contrast_.isLoading()) reading.exec();
+        stops_ = contrast_.story(std::move(stops_), demo_.preset.question,
+                                 QLatin1String(picture_ ? picture_->name : ""), hideAttackers);
+    }
+
     void paint(QPainter& painter, const NarratedStop& stop) {
         painter.fillRect(QRect({}, kSlide), theme_.panel);
         focus_.setPlayhead(stop.isOfStep() ? std::optional(Playhead{stop.seconds, Playhead::Mode::Held})
                                            : std::nullopt);
         if (stop.shows == Shows::Question) return paintQuestion(painter);
-        if (stop.shows == Shows::Answer) return paintAnswer(painter);
-        if (stop.shows == Shows::Picture) return paintOwnPicture(painter);
+        if (stop.shows == Shows::Answer) paintAnswer(painter);
+        if (stop.shows == Shows::Picture) paintOwnPicture(painter);
+        if (stop.isOfStep()) paintStep(painter, stop);
+        if (stop.isOfContrast()) {
+            contrast_.present(stop);
+            contrast_.render(&painter, kContrast.topLeft(), {}, QWidget::DrawChildren);
+            paintSentence(painter, stop.text);
+        }
+        if (!isSimulated_) return;
+        painter.setPen(theme_.mutedText);
+        QFont font = captionFont(theme_);
+        font.setPixelSize(kFootnote.height() - 3);
+        painter.setFont(font);
+        painter.drawText(kFootnote, Qt::AlignRight | Qt::AlignVCenter, tr("All times are simulated"));
+    }
+
+    void paintStep(QPainter& painter, const NarratedStop& stop) {
         if (onTimeline_) {
             timeline_.narrate(window_, stop.shows == Shows::Bubble);
             timeline_.render(&painter, kBelowTitle.topLeft(), {}, {});
@@ -108,8 +140,9 @@ class SlideDeck {
         }
         painter.setPen(theme_.text);
         painter.setFont(fontOf(theme_, TextStyle::Heading));
-        painter.drawText(kTitle, Qt::AlignVCenter,
-                         firstFitting(network_.diagram().title(), painter.font(), kTitle.width()));
+        QStringList titles = network_.diagram().title();
+        if (const QString title = contrast_.firstTitle(); !title.isEmpty()) titles.prepend(title);
+        painter.drawText(kTitle, Qt::AlignVCenter, firstFitting(titles, painter.font(), kTitle.width()));
         paintSentence(painter, stop.text);
     }
 
@@ -179,6 +212,8 @@ class SlideDeck {
     Focus focus_;
     TopologyView network_;
     TimelineView timeline_;
+    ContrastSlides contrast_;
+    const bool isSimulated_;
 };
 
 /// One of the Lab's panels, for a recording that is not in a window.
@@ -186,7 +221,7 @@ class DetachedPanel {
   public:
     DetachedPanel(const QString& name, const QStringList& plots, const RunStore& store) {
         if (name.isEmpty()) return;
-        panel_ = panelNamed(name.toStdString(), store, focus_, kept_, names_, room_, {none_, none_, none_});
+        panel_ = panelNamed(name.toStdString(), store, focus_, kept_, names_, room_, {none_, none_});
         if (!panel_) return;
         widget_.reset(panel_->widget);
         if (panel_->setPlots && !plots.isEmpty()) panel_->setPlots(plots);
@@ -220,7 +255,8 @@ RunSlides runSlides(const QString& recording, const RunPageOptions& options, boo
                                                             std::to_string(step->step + 1) +
                                                             " are missing; choose another with --step"});
     SlideDemo demo;
-    if (!asGif) demo = lab ? lab->demo : recordedDemo(store, missing);
+    const QTemporaryDir alternatives;
+    if (!asGif) demo = lab ? lab->demo : recordedDemo(store, alternatives.path(), missing);
     const DetachedPanel detached(lab ? QString() : demo.preset.picture, demo.preset.plots, store);
     SlideDeck deck(store, *step, std::move(stops), options.hideAttackers, demo,
                    lab ? lab->picture : detached.get());

@@ -14,6 +14,7 @@
 #include "ui/kit/save_file.h"
 #include "ui/kit/themed.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/lab/example_answers.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/panels/message_bar.h"
 
@@ -119,12 +120,27 @@ void WebExports::exportSlides() {
                        {{tr("Slides"), QStringLiteral("pdf")}, {tr("Animation"), QStringLiteral("gif")}});
     if (file.isEmpty()) return;
     parts_.session.keepFolderOf(file);
-    if (const auto lab = parts_.labSlides(); lab && file.endsWith(u".pdf", Qt::CaseInsensitive))
-        return drawSlides(*lab, options, file);
+    if (const auto lab = parts_.labSlides(); lab && file.endsWith(u".pdf", Qt::CaseInsensitive)) {
+        if (lab->demo.preset.isDemo() && !awaitAlternatives()) return;
+        return drawSlides(parts_.labSlides().value_or(*lab), options, file);
+    }
     QStringList arguments{QFileInfo(parts_.controller.recordingFile()).absoluteFilePath()};
     if (options.hideAttackers) arguments << QStringLiteral("--hide-attackers");
     if (options.step) arguments << QStringLiteral("--step") << QString::number(*options.step);
     start(tr("Exporting the step"), arguments << QStringLiteral("--export-animation") << file, file);
+}
+
+bool WebExports::awaitAlternatives() {
+    if (!parts_.answers.isRunning()) parts_.answers.runForPresentation();
+    if (!parts_.answers.isRunning()) return true;
+    QProgressDialog waiting(tr("The slides are exported once all alternatives have run…"), tr("Cancel"), 0, 0,
+                            &parts_.window);
+    waiting.setWindowTitle(tr("Export step as slides"));
+    waiting.findChild<QProgressBar*>()->setTextVisible(false);
+    connect(&parts_.answers, &ExampleAnswers::changed, &waiting, [&] {
+        if (!parts_.answers.isRunning()) waiting.accept();
+    });
+    return waiting.exec() == QDialog::Accepted;
 }
 
 void WebExports::drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file) {

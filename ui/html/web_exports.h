@@ -14,6 +14,7 @@ class QProgressDialog;
 
 namespace rondo::ui {
 
+class ExampleAnswers;
 class MessageBar;
 
 /// The menu entries that export a run or a course as web pages, or a step as slides. They run `rondo` as a
@@ -30,6 +31,7 @@ class WebExports final : public QObject {
         QString program;  ///< rondo
         /// Empty unless the slides depend on what the Lab shows. They are then drawn in this process.
         std::function<std::optional<LabSlides>()> labSlides;
+        ExampleAnswers& answers;
     };
     explicit WebExports(const Parts& parts);
     void addRunEntry(QMenu& menu);
@@ -38,6 +40,8 @@ class WebExports final : public QObject {
   private:
     void exportRun();
     void exportSlides();
+    /// False if the user has cancelled the wait.
+    bool awaitAlternatives();
     void drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file);
     void offerPage();
     std::optional<QStringList> askForRunOptions();

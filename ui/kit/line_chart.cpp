@@ -41,7 +41,7 @@ RunStyle LineChart::styleOf(const ChartSeries& series) const {
     if (series.slot) return RunStyle::of(*series.slot, theme());
     const auto index = static_cast<int>(&series - spec_.series.data());
     if (index == 0 && !series.theory) return RunStyle::current(theme());
-    RunStyle style = RunStyle::of(std::max(0, index - 1), theme());
+    RunStyle style = RunStyle::of(std::max(1, index), theme());
     style.colour = theme().mutedText;  // colours stand for runs
     return style;
 }

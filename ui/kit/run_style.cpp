@@ -25,13 +25,13 @@ RunStyle RunStyle::previous(const Theme& theme) {
 }
 
 RunStyle RunStyle::of(int slot, const Theme& theme) {
-    if (slot < 0) return slot == kPreviousSlot ? previous(theme) : current(theme);
+    if (slot <= 0) return {theme.accent, {}, theme.lineWidth + 0.3};
     static const std::array<QVector<qreal>, kLines> dashes{
         QVector<qreal>{4.5, 1.5}, {1.2, 1.2}, {5, 1.5, 1.2, 1.5}, {7, 2.5}, {2.5, 1.5},
         {4, 1.2, 1, 1.2, 1, 1.2}};
-    const auto colour = static_cast<std::size_t>(slot % kColours);
+    const auto colour = static_cast<std::size_t>(colourOf(slot) - 1);
     return {QColor::fromRgb(theme.isDark ? kOnDark[colour] : kOnLight[colour]),
-            dashes[static_cast<std::size_t>(slot % kLines)], theme.lineWidth + 0.3};
+            dashes[static_cast<std::size_t>((slot - 1) % kLines)], theme.lineWidth + 0.3};
 }
 
 QPen RunStyle::pen() const {

@@ -23,7 +23,7 @@ SpeedButton::SpeedButton(QWidget* parent) : QToolButton(parent) {
         choice->setCheckable(true);
         choice->setData(factor);
     };
-    add(tr("Max speed"), 0);
+    add(speedText(0), 0);
     for (const double factor : kMenuSpeeds) add(speedText(factor), factor);
     menu()->addActions(choices_.actions());
     connect(&choices_, &QActionGroup::triggered, this,
@@ -47,14 +47,14 @@ void SpeedButton::setAvailable(bool on, const QString& tip) {
 }
 
 QString SpeedButton::speedText(double factor) {
-    if (factor <= 0) return tr("Max");
+    if (factor <= 0) return tr("Max speed");
     if (factor > 0.995) return QStringLiteral("1×");
     return QStringLiteral("1/%1×").arg(std::lround(1 / factor));
 }
 
 QSize SpeedButton::sizeHint() const {
     const auto widthOf = [this](const QString& words) { return fontMetrics().horizontalAdvance(words); };
-    return QToolButton::sizeHint() + QSize(widthOf(speedText(kMenuSpeeds.back())) - widthOf(text()), 0);
+    return QToolButton::sizeHint() + QSize(widthOf(speedText(0)) - widthOf(text()), 0);
 }
 
 void SpeedButton::refresh() {

@@ -14,9 +14,9 @@ class SpeedButton final : public QToolButton {
     double speed() const { return speed_; }
     /// Chooses the nearest speed in the menu.
     void setSpeed(double factor);
-    /// A disabled button shows "Max", the speed that applies then, and remembers the chosen speed.
+    /// A disabled button shows "Max speed", the speed that applies then, and remembers the chosen speed.
     void setAvailable(bool on, const QString& tip);
-    static QString speedText(double factor);  ///< "1/100×", "1×" or "Max"
+    static QString speedText(double factor);  ///< "1/100×", "1×" or "Max speed"
     /// Wide enough for every speed.
     QSize sizeHint() const override;
 

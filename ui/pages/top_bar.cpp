@@ -67,7 +67,7 @@ TopBar::TopBar(const Actions& actions, QWidget* parent)
     places_->setExpanding(false);
     places_->setUsesScrollButtons(false);
     for (const QString& name :
-         {tr("Home"), tr("Course"), tr("Lab"), tr("Planner"), tr("Cluster"), tr("Class"), tr("Runs")})
+         {tr("Home"), tr("Course"), tr("Lab"), tr("Planner"), tr("Jobs"), tr("Machines"), tr("Runs")})
         places_->addTab(name);
     connect(places_, &QTabBar::currentChanged, this,
             [this](int index) { Q_EMIT placeChosen(static_cast<Place>(index)); });

@@ -6,10 +6,10 @@
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
-#include "ui/pages/lab/step_pair_view.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/answer_view.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/inference/curious_panel.h"
 #include "ui/views/panels/comparison_panel.h"
@@ -76,7 +76,7 @@ void LabModes::connectAnswer() {
     };
     // Queued, because a refresh may itself change what is compared.
     connect(answers_, &ExampleAnswers::changed, this, onResults, Qt::QueuedConnection);
-    connect(&parts_.kept, &KeptRuns::listChanged, this, onResults, Qt::QueuedConnection);
+    connect(&parts_.kept, &KeptRuns::changed, this, onResults, Qt::QueuedConnection);
     connect(&parts_.lab, &LabPage::compactChanged, this, onResults, Qt::QueuedConnection);
     connect(&parts_.panels, &PanelTabs::featureChanged, this, &LabModes::refresh, Qt::QueuedConnection);
 
@@ -152,7 +152,7 @@ void LabModes::onReplaced() {
     if (parts_.starter.mayBegin() || controller.simulating()) parts_.messages.dismissAll();
     if (controller.busy() && controller.source() == RunController::Source::Live)
         parts_.leftover.leave(parts_.liveRunName());
-    beginExperiment(parts_.document.name());
+    beginExperiment(parts_.document.hasAutomaticName() ? tr("New experiment") : parts_.document.name());
     resetPanels();
     const Preset& demo = parts_.document.example();
     if (!demo.isDemo()) return;
@@ -178,16 +178,11 @@ void LabModes::showDemo(bool isReplaced) {
     if (isReplaced) runner_->reset();
 }
 
-/// The chart and Both runs have nothing to show of a run until it has ended. The chart stays for a run that a
-/// control has started, and makes room for the other cards meanwhile.
+/// The chart has nothing to show of a run until it has ended. It stays for a run that a control has
+/// started, and makes room for the other cards meanwhile.
 void LabModes::showLiveRun(bool byUser) {
     if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveAnswer();
     if (byUser) parts_.lab.unfoldTabsForRun();
-    LowerTabs& tabs = *parts_.panels.tabs();
-    const QWidget* pair = &parts_.panels.get<StepPairView>();
-    if (parts_.panels.featured().widget == pair) parts_.panels.feature({});
-    QWidget* timeline = &parts_.panels.get<TimelineView>();
-    if (tabs.currentWidget() == pair && tabs.indexOf(timeline) >= 0) tabs.bringToFront(timeline);
 }
 
 void LabModes::onOutsideShown() {
@@ -207,7 +202,7 @@ void LabModes::describeForm(LabLook& look) const {
     const bool showsAnswer = parts_.panels.featured().place == PanelPlace::Answer;
     look.cards.fillsStage = showsAnswer && !parts_.controller.busy();
     look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() || parts_.lab.isPresenting()
-                                                    : parts_.kept.listed().size() > 1;
+                                                    : parts_.kept.tickedCount() > 1;
     if (!demo.isDemo()) return;
     look.showsFormula = demo.formula || !parts_.lab.isCompact();
     // A user's demo rarely lists panels, and one about speed needs the timeline.
@@ -228,6 +223,7 @@ std::optional<LabSlides> LabModes::slides() const {
         return choseTimeline ? std::optional(LabSlides{{}, &featured}) : std::nullopt;
     LabSlides slides{{parts_.document.example(), {}}};
     if (answers_->hasChart()) slides.demo.answer = figureOfDemo(slides.demo.preset, answers_->grid());
+    slides.demo.contrast = answers_->contrast();
     for (const Panel& panel : parts_.panels.table())
         if (panelNameFor(slides.demo.preset.picture) == QLatin1String(panel.name)) slides.picture = &panel;
     if (choseTimeline && (!slides.picture || slides.picture->place == PanelPlace::Picture))
@@ -246,6 +242,8 @@ void LabModes::refresh() {
     parts_.panels.choose(look.tabs);
     parts_.panels.get<TopologyView>().setShowsFormula(look.showsFormula);
     parts_.lab.arrange(look.cards);
+    parts_.lab.contrast().load(parts_.lab.isPresenting() && parts_.lab.isCompact() ? answers_->contrast()
+                                                                                   : QString());
     parts_.transport.setOutside(look.transport);
     strip_->setLeavesAnswerToChart(parts_.panels.featured().place == PanelPlace::Answer);
     strip_->setStandsInForPicture(look.stripStandsInForPicture);

@@ -37,6 +37,7 @@
 #include "ui/run/sources/playback.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/inference/prediction_strip.h"
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/panels/message_bar.h"
@@ -108,9 +109,9 @@ void MainWindow::makeParts() {
     recording_ = new LastRecording(controller_, store_, session_, this);
     leftover_ = new LeftoverRun(controller_, *messages_, this);
     const Comparison::Actions& compare = comparison_->actions();
-    panels_ = new PanelTabs(
-        panelTable(store_, focus_, kept_, classes_, room_, {*compare.keep, *compare.baseline, *compare.knee}),
-        document_, store_, controller_, this);
+    panels_ =
+        new PanelTabs(panelTable(store_, focus_, kept_, classes_, room_, {*compare.baseline, *compare.knee}),
+                      document_, store_, controller_, this);
     lessons_ = std::make_unique<LessonGuide>(
         LessonGuide::Parts{*this, controller_, store_, focus_, glossary_, session_, *messages_, room_,
                            places_.engine.file, places_.resources, places_.recordings});
@@ -137,6 +138,7 @@ void MainWindow::makeFrame() {
          .samples = new PredictionStrip(store_, focus_, classes_),
          .panels = panels_,
          .scrubber = scrubber_,
+         .contrast = new ContrastSlides(store_),
          .makeNarration = [this] { return new NarrationBar(store_, focus_, *panels_, *lab_, document_); }},
         session_);
     auto* phones = new PhonesBar(room_, controller_, document_, this);

@@ -39,7 +39,7 @@ void MainWindow::makeMenus() {
     pictures_->fillMenu(*file);
     auto* web = new WebExports({*this, controller_, focus_, session_, *messages_,
                                 QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo")),
-                                [this] { return modes_->slides(); }});
+                                [this] { return modes_->slides(); }, modes_->answers()});
     web->addRunEntry(*file);
     addQuitEntry(*file, *this);
     auto* edit = new EditMenu(document_.undoStack(), this);

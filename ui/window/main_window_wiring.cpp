@@ -31,8 +31,6 @@
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/classroom/join_card.h"
 #include "ui/views/comparison/sweep_panel.h"
-#include "ui/views/inference/ask_panel.h"
-#include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/memory/memory_view.h"
 #include "ui/views/panels/client_panel.h"
@@ -91,10 +89,7 @@ void MainWindow::connectRuns() {
         panels_->get<ComparisonPanel>().showLatest();
         showStatus(tr("Kept %1 for comparison.").arg(name));
     });
-    connect(comparison_, &Comparison::started, this, [this](double target) {
-        panels_->show({QStringLiteral("compare")});
-        if (target > 0) panels_->get<ComparisonPanel>().setTarget(target);
-    });
+    connect(comparison_, &Comparison::started, this, [this] { panels_->show({QStringLiteral("compare")}); });
     connect(comparison_, &Comparison::loadStarted, this,
             [this] { panels_->show({QStringLiteral("serving")}); });
     connect(topologies_, &TopologyMenu::chosen, this, [this] {
@@ -126,6 +121,7 @@ void MainWindow::connectFiles() {
     connect(comparisonFiles_, &ComparisonFiles::opened, this,
             [this] { panels_->show({QStringLiteral("compare")}); });
     connect(recordedRuns_, &RecordedRuns::chosen, this, open);
+    connect(recordedRuns_, &RecordedRuns::renamed, &kept_, &KeptRuns::takeName);
     connect(recordedRuns_, &RecordedRuns::listWanted, this, [this] { showPlace(Place::Runs); });
     auto* runs =
         new ExperimentRuns({document_, controller_, kept_, modes_->answers(), session_, *messages_}, this);
@@ -233,7 +229,7 @@ void MainWindow::connectClass() {
         if (changes.reset || changes.has<MemberChanged>()) focus_.setMachines(latestMachines(store_));
     });
     connect(joined_, &JoinedClass::troubled, this, [this, showClass](const QString& text) {
-        if (place() != Place::Class) messages_->offer(text, tr("Show class"), showClass);
+        if (place() != Place::Class) messages_->offer(text, tr("Show machines"), showClass);
     });
     connect(joined_, &JoinedClass::recovered, messages_, &MessageBar::withdraw);
     connect(figures_, &StatusFigures::refreshed, joined_->watchCard(), &JoinCard::setLost);
@@ -304,10 +300,6 @@ void MainWindow::connectPanels() {
     connect(race, &RacePanel::trainingWanted, comparison_, &Comparison::runSchedules);
     connect(race, &RacePanel::enlargeWanted, lab_, [this, race](bool on) { lab_->makeRoomFor(*race, on); });
     for (const Panel& panel : panels_->table()) connectToModel(*panel.widget, controller_);
-    connect(&panels_->get<MistakesPanel>(), &MistakesPanel::sampleChosen, this, [this](int sample) {
-        panels_->show({QStringLiteral("ask")});
-        panels_->get<AskPanel>().put(sample);
-    });
     auto* measurement = new LayerMeasurement(places_.engine.file, document_, this);
     measurement->serve(form_->stages());
     connect(measurement, &LayerMeasurement::failed, this, showError);

@@ -244,7 +244,7 @@ void showShortcuts(QWidget& window) {
         {tr("K"), tr("Keep this run for comparison")},
         {tr("Compare: Space, F2, Del"), tr("Show or hide, rename or remove the selected runs")},
         {tr("Cluster: Space, N, R"), tr("Play or pause, go to the next event, or restart")},
-        {tr("Class: F2, Del"), tr("Rename or remove the selected machines")},
+        {tr("Machines: F2, Del"), tr("Rename or remove the selected machines")},
         {tr("Ctrl+1 to Ctrl+0"), tr("Show the timeline or another panel; View → Panels lists them all")},
         {tr("Ctrl+3, then arrow keys, End"),
          tr("Step the playhead by message, phase or step, or release it")},

@@ -253,7 +253,7 @@ class TestMainWindow final : public QObject {
         QCOMPARE(window->controller().speed(), 0.001);
         QTRY_VERIFY(!window->controller().busy());  // there is no training process
         QCOMPARE(window->controller().speed(), 0.0);
-        QCOMPARE(window->topBar().speedButton()->accessibleDescription(), QString("Max"));
+        QCOMPARE(window->topBar().speedButton()->accessibleDescription(), QString("Max speed"));
     }
 
     void speedWithoutEffect_showsMax() {
@@ -264,7 +264,7 @@ class TestMainWindow final : public QObject {
         QCOMPARE(button->accessibleDescription(), QString("1/1000×"));
         window->document().change("run_on", "threads", false);
         QVERIFY(!button->isEnabled());
-        QCOMPARE(button->accessibleDescription(), QString("Max"));
+        QCOMPARE(button->accessibleDescription(), QString("Max speed"));
         window->document().change("run_on", "virtual", false);
         QCOMPARE(button->accessibleDescription(), QString("1/1000×"));
     }

@@ -41,8 +41,9 @@ class TestWindowCompare final : public QObject {
         QVERIFY(window_->kept().entries().empty());
         open(ComparedRun{.begun = 1});
         QVERIFY(keep()->isEnabled());
+        QVERIFY(window_->kept().stored().empty());
         QTest::keyClick(window_.get(), Qt::Key_K);
-        QCOMPARE(window_->kept().entries().size(), std::size_t(1));
+        QCOMPARE(window_->kept().stored().size(), std::size_t(1));
         QVERIFY(!keep()->isEnabled());
         QVERIFY(keep()->toolTip().contains("already kept"));
         QCOMPARE(lowerTabs().count("Compare (1)"), 1);
@@ -80,7 +81,7 @@ class TestWindowCompare final : public QObject {
         open(ComparedRun{.begun = 1});
         QTest::keyClick(window_.get(), Qt::Key_K);
         open(ComparedRun{.name = "Other", .steps = 20, .begun = 2});
-        QCOMPARE(legend(), QStringList({"this run", "Ring"}));
+        QCOMPARE(legend(), QStringList({"Other", "Ring"}));
     }
 
     void anotherFile_startsAFreshComparison_andLosesNothing() {

@@ -11,6 +11,7 @@
 #include <QToolButton>
 
 #include "tests/support/exhaustive.h"
+#include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/on_screen.h"
@@ -235,6 +236,7 @@ class TestWindowFrame final : public QObject {
 
     void tabsThatDontFit_areInTheMoreMenu() {
         window_->setTheme(Theme::projector());
+        window_->store().apply(test::RingRun{}.all());
         LowerTabs& tabs = *window_->panels().tabs();
         QCOMPARE(tabTitles().size(), 3);
         QAction* last = tabs.overflow().actions().constLast();

@@ -102,7 +102,7 @@ class TestWindowKeys final : public QObject {
             QTest::keyClicks(focus, "krnp");
         }
         QCOMPARE(window_->store().steps().size(), std::size_t(12));
-        QVERIFY(window_->kept().entries().empty());
+        QVERIFY(window_->kept().stored().empty());
         QVERIFY(!window_->controller().busy());
     }
 

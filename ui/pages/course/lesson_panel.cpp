@@ -75,7 +75,7 @@ std::vector<std::shared_ptr<const RunStore>> LessonPanel::earlierRuns(LessonPlay
 std::shared_ptr<const RunStore> LessonPanel::wantedStore() const {
     const StageRun& run = scene().runs.front();
     const std::string name = scene().view.option("name");
-    if (name != "ask" && name != "mistakes" && name != "curious") {
+    if (panelNameFor(QString::fromStdString(name)) != u"predictions" && name != "curious") {
         // A hidden run has a new empty store in every scene.
         const bool stillEmpty = run.state == StageRun::State::Missing && store_ && !store_->hasRun() &&
                                 store_.get() != &parts_.live;
@@ -112,7 +112,7 @@ void LessonPanel::replacePanel(std::shared_ptr<const RunStore> store) {
     // The topology with a scrubber shows a collective chunk by chunk.
     const std::string name = scene().view.option("name");
     panel_ = panelNamed(name == "chunks" ? "topology" : name, *store_, focus_, kept_, *names_, parts_.room,
-                        {unavailable_, unavailable_, unavailable_});
+                        {unavailable_, unavailable_});
     if (!panel_) return;
     if (panel_->setShowsPredictions) panel_->setShowsPredictions(false);
     if (panel_->setInvites) panel_->setInvites(false);

@@ -17,6 +17,7 @@ ThumbnailSubject genericClusterThumbnail() {
 /// Does not validate the settings, so it reads no data files and works where they are missing.
 std::optional<ThumbnailSubject> subjectOfExample(const Preset& example) {
     if (example.picture == kPlannerFeature) return ThumbnailSubject{kPlannerFeature};
+    if (example.picture == kMachinesFeature) return ThumbnailSubject{QStringLiteral("runs/two-racks")};
     if (auto named = thumbnailNamedAfter(example.file)) return named;
     if (example.topic == kClusterTopic) return genericClusterThumbnail();
     const auto json = loadJson(example.file.toStdString());
@@ -77,6 +78,16 @@ Preset plannerEntry() {
         .topic = QStringLiteral("large models"),
         .keywords = {"plan", "MFU", "Llama", "GPT", "A100", "H100", "Megatron", "config.json", "calculator"},
         .picture = kPlannerFeature};
+}
+
+Preset machinesEntry() {
+    return {.file = {},
+            .title = tr("Machines"),
+            .hint = tr("Host a class, start workers on other computers over SSH, or join a class."),
+            .subtitle = tr("Train with remote workers on other computers"),
+            .keywords = {"remote workers", "remote", "SSH", "host a class", "join a class", "lab PCs",
+                         "computers", "real cluster", "multi-node", "hostfile"},
+            .picture = kMachinesFeature};
 }
 
 std::vector<Preset> ownCodeExamples(const QString& resources) {

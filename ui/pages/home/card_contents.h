@@ -8,10 +8,13 @@ namespace rondo::ui {
 
 // What the cards of examples and lessons show. `resources` is the folder that holds pages/runs/.
 
-inline const QString kPlannerFeature = QStringLiteral("planner");
+inline const QString kPlannerFeature = QStringLiteral("planner"),
+                     kMachinesFeature = QStringLiteral("machines");
 
 /// The card of the Planner, which is listed and found like an example. It has no file.
 Preset plannerEntry();
+/// Lets the search find the Machines page.
+Preset machinesEntry();
 /// The scripts and the profiler trace.
 std::vector<Preset> ownCodeExamples(const QString& resources);
 Card::Content exampleContent(const Preset& preset);

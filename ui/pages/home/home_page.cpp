@@ -100,6 +100,8 @@ void HomePage::addExamples(QVBoxLayout& column) {
 void HomePage::choose(const Preset& preset) {
     if (preset.picture == kPlannerFeature)
         Q_EMIT plannerWanted();
+    else if (preset.picture == kMachinesFeature)
+        Q_EMIT classWanted();
     else
         Q_EMIT presetChosen(preset);
 }
@@ -130,7 +132,9 @@ void HomePage::setRecent(const QStringList& files) {
 }
 
 void HomePage::makeResults() {
-    results_ = new SearchResults(resources_, presets_, course_, widget());
+    std::vector<Preset> searched = presets_;
+    searched.push_back(machinesEntry());
+    results_ = new SearchResults(resources_, searched, course_, widget());
     applyTheme(*results_);
     connect(results_, &SearchResults::presetChosen, this, &HomePage::choose);
     connect(results_, &SearchResults::lessonChosen, this, &HomePage::lessonChosen);

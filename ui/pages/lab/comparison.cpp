@@ -29,7 +29,7 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
     connect(actions_.keep, &QAction::triggered, &series_, &RunSeries::keep);
     connect(actions_.baseline, &QAction::triggered, this, [this] {
         if (!starter_.mayBegin()) return;
-        if (series_.runBaselineOf(compared())) Q_EMIT started(0);
+        if (series_.runBaselineOf(compared())) Q_EMIT started();
     });
     connect(actions_.knee, &QAction::triggered, this, &Comparison::runUnderLoad);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
@@ -40,7 +40,7 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
     connect(&series_, &RunSeries::ended, this, &Comparison::onSeriesEnded);
     connect(&series_, &RunSeries::advanced, this, &Comparison::showInForm);
     connect(&series_, &RunSeries::kept, this, [this] {
-        if (series_.underWay()) results_.push_back(kept_.entries().back());
+        if (series_.underWay()) results_.push_back(*kept_.entryOf(store_));
     });
     refresh();
 }
@@ -72,9 +72,8 @@ void Comparison::runSchedules(std::vector<RunSpec> runs) {
 bool Comparison::runVariants(std::vector<RunSpec> specs) {
     inForm_ = document_.validSpec();
     formFollows_ = specs.size() <= kept_.room();
-    const double target = specs.front().stop.accuracy.value_or(0);
     if (!series_.run(std::move(specs))) return false;
-    Q_EMIT started(target);
+    Q_EMIT started();
     return true;
 }
 
@@ -95,9 +94,8 @@ void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
         return starter_.run();
     }
     series_.keep();
-    const auto present = std::ranges::find_if(
-        kept_.entries(), [this](const KeptRuns::Entry& entry) { return entry.run->isIn(store_); });
-    if (present == kept_.entries().end()) return;
+    const KeptRuns::Entry* present = kept_.entryOf(store_);
+    if (!present || !present->isKept) return;
     std::vector<KeptRuns::Entry> before{*present};
     RunSpec spec = remedy.spec;
     spec.name = remedy.title;
@@ -144,11 +142,12 @@ void Comparison::runUnderLoad() {
 
 void Comparison::refresh() {
     const auto& [keep, baseline, knee] = actions_;
-    keep->setEnabled(store_.over() && !kept_.has(store_) && KeptRun::canBeKept(store_));
-    keep->setToolTip(kept_.has(store_) ? tr("This run is already kept")
-                     : keep->isEnabled()
-                         ? tr("Keeps this run's curves in the plots and its results in the Compare tab (K)")
-                         : tr("You can keep a run once it has ended (K)"));
+    const KeptRuns::Entry* shown = kept_.entryOf(store_);
+    const bool isKept = shown && shown->isKept;
+    keep->setEnabled(store_.over() && !isKept && KeptRun::canBeKept(store_));
+    keep->setToolTip(keep->isEnabled() ? tr("Keeps this run ticked in the Compare tab (K)")
+                                       : tr("You can keep a run once it has ended (K)"));
+    if (isKept) keep->setToolTip(tr("This run is already kept"));
     baseline->setEnabled(starter_.mayBegin() && hasBaseline(compared().spec()));
     const bool serving = serves(document_.validSpec());
     knee->setEnabled(serving && starter_.mayBegin() && !series_.underWay());

@@ -33,8 +33,8 @@ class Comparison final : public QObject {
     void refresh();
 
   Q_SIGNALS:
-    /// Runs for a comparison have been started. `target`: the accuracy at which all of them stop; 0: none.
-    void started(double target);
+    /// Runs for a comparison have been started.
+    void started();
     /// Runs of a model that answers requests have been started, under a growing load.
     void loadStarted();
     /// Two kept runs with these IDs are ready to be shown side by side.

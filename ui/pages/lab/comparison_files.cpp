@@ -23,12 +23,12 @@ ComparisonFiles::ComparisonFiles(QWidget& window, KeptRuns& kept, Session& sessi
       stored_(kept, stored, session.keeps(), nullptr),
       save_(new QAction(tr("Save &comparison as…"), this)) {
     const auto refresh = [this] {
-        save_->setEnabled(!kept_.listed().empty());
-        save_->setToolTip(kept_.listed().empty() ? tr("No runs are kept for comparison yet (K)")
-                                                 : tr("Saves the runs in the Compare tab as one file"));
+        save_->setEnabled(!kept_.entries().empty());
+        save_->setToolTip(kept_.entries().empty() ? tr("The Compare tab has no runs yet")
+                                                  : tr("Saves the runs in the Compare tab as one file"));
     };
     connect(save_, &QAction::triggered, this, &ComparisonFiles::saveAs);
-    connect(&kept_, &KeptRuns::listChanged, this, refresh);
+    connect(&kept_, &KeptRuns::changed, this, refresh);
     connect(&stored_, &KeptFile::failed, this,
             [this](const QString& why) { messages_.show(Severity::Warning, why); });
     refresh();
@@ -68,9 +68,7 @@ void ComparisonFiles::saveAs() {
     const QString file =
         askWhereToSave(&window_, tr("Save comparison"), proposed, {{tr("Comparisons"), kComparisonSuffix}});
     if (file.isEmpty()) return;
-    KeptRuns saved;
-    saved.add(kept_.listed());  // which gives the runs that are only listed their slots
-    const Problems problems = writeComparison(file, saved.entries());
+    const Problems problems = writeComparison(file, kept_.entries());
     if (!problems.empty()) return messages_.show(Severity::Error, QString::fromStdString(textOf(problems)));
     session_.keepFolderOf(file);
     showToast(*this, tr("Saved: %1").arg(QFileInfo(file).fileName()));

@@ -9,6 +9,7 @@
 #include "ui/run/settings/question_page.h"
 #include "ui/run/settings/run_name.h"
 #include "ui/run/store/run_forks.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/sweep_trainer.h"
 
 namespace rondo::ui {
@@ -212,6 +213,14 @@ AnswerGrid ExampleAnswers::grid() const {
     for (std::size_t i = 0; i < present.size(); ++i)
         if (present[i] && isSameRun(*present[i], parts_.document.validSpec())) grid.chosen = i;
     return grid;
+}
+
+QString ExampleAnswers::contrast() const {
+    const auto shown = shownSpec();
+    if (!shown || isDisturbed() || !isSameRun(*shown, parts_.document.validSpec())) return {};
+    const auto other = contrastIn(grid(), question());
+    const Result* result = other ? resultOf(parts_.page.alternatives()[*other].value_or(*shown)) : nullptr;
+    return result ? result->recording : QString();
 }
 
 std::vector<RunSpec> ExampleAnswers::missingRuns() const {

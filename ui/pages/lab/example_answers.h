@@ -60,6 +60,8 @@ class ExampleAnswers final : public QObject {
     /// True once there are two results for the large chart.
     bool hasChart() const;
     AnswerGrid grid() const;
+    /// The recording of the alternative that slides contrast with the present one; empty if there is none.
+    QString contrast() const;
     bool comparesRuns() const { return compares_; }
     /// The settings of the run on the screen; empty if there is none.
     std::optional<RunSpec> shownSpec() const;

@@ -1,6 +1,7 @@
 #include "ui/pages/lab/experiment_runs.h"
 
 #include <QCryptographicHash>
+#include <QDir>
 #include <QFileInfo>
 #include <utility>
 
@@ -61,14 +62,15 @@ ExperimentRuns::ExperimentRuns(const Parts& parts, QObject* parent) : QObject(pa
     connect(&parts_.document, &SettingsDocument::titleChanged, this, &ExperimentRuns::save);
     // KeptRuns has connected to the store earlier, so it has the run by then.
     connect(&parts_.controller.store(), &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.state && parts_.controller.source() == RunController::Source::Live)
-            note(parts_.controller.store());
+        if (changes.state || changes.reset) onShownRun();
     });
     connect(&parts_.kept, &KeptRuns::dropped, this, [this](qint64 begun) {
         runs_.removeIf([begun](const QString& mark) { return startOfMark(mark) == begun; });
         save();
     });
     connect(&parts_.answers, &ExampleAnswers::addedInBackground, this, [this](const QString& recording) {
+        if (const auto ends = readEnds(recording.toStdString()); ends && ends->started)
+            parts_.controller.recordings().noteExperiment(ends->started->unixMilliseconds, experimentName());
         read({recording}, [this](const QString&, const RunStore& store) {
             if (auto run = KeptRun::of(store)) parts_.kept.record(std::move(*run));
             note(store);
@@ -76,9 +78,37 @@ ExperimentRuns::ExperimentRuns(const Parts& parts, QObject* parent) : QObject(pa
     });
 }
 
+QString ExperimentRuns::experimentName() const {
+    return parts_.kept.experiment().isEmpty() ? parts_.document.loadedName() : parts_.kept.experiment();
+}
+
+void ExperimentRuns::onShownRun() {
+    const RunController& controller = parts_.controller;
+    const RunStore& store = controller.store();
+    if (!store.hasRun()) return;
+    const qint64 begun = store.started()->unixMilliseconds;
+    const bool isNew = std::exchange(shownBegun_, begun) != begun;
+    if (controller.source() == RunController::Source::Replay && isNew)
+        takeFileName(controller.recordingFile(), store);
+    if (controller.source() != RunController::Source::Live) return;
+    // Only a lesson's runs have no entry.
+    if (isNew)
+        controller.recordings().noteExperiment(begun,
+                                               parts_.kept.entryOf(store) ? experimentName() : tr("Course"));
+    note(store);
+}
+
+/// A name that the user has given to the recording in Runs replaces the automatic one.
+void ExperimentRuns::takeFileName(const QString& file, const RunStore& store) {
+    const QString own = QString::fromStdString(store.spec().name), name = RecordingsFolder::nameOf(file, own);
+    const KeptRuns::Entry* entry = parts_.kept.entryOf(store);
+    const bool isInRuns = QFileInfo(file).dir() == QDir(parts_.controller.recordings().path());
+    if (entry && entry->automaticName && isInRuns && name != own)
+        parts_.kept.takeName(entry->run->begun, name);
+}
+
 void ExperimentRuns::note(const RunStore& store) {
-    const auto isIt = [&store](const auto& run) { return run->isIn(store); };
-    if (isOutside(store.spec()) || std::ranges::none_of(parts_.kept.history(), isIt)) return;
+    if (!store.over() || !parts_.kept.entryOf(store) || isOutside(store.spec())) return;
     if (!runs_.contains(runMarkOf(store))) runs_ << runMarkOf(store);
     if (std::cmp_greater(runs_.size(), KeptRuns::kMost)) runs_.removeFirst();
     save();
@@ -119,6 +149,7 @@ void ExperimentRuns::takeEarlier(const QString& file, const RunStore& store) {
     auto run = KeptRun::of(store);
     if (!run) return;
     parts_.kept.record(std::move(*run));
+    takeFileName(file, store);
     const RunSpec& spec = store.spec();
     const bool isRepeatable =
         runs_.contains(runMarkOf(store)) && spec.runOn == RunOn::Virtual && !isFromFiles(spec.data) &&
@@ -141,14 +172,9 @@ void ExperimentRuns::compare(const QStringList& files) {
             return parts_.messages.show(
                 Severity::Warning,
                 tr("%1 has no completed step to compare.").arg(QFileInfo(file).fileName()));
-        const QString own = QString::fromStdString(store.spec().name),
-                      name = RecordingsFolder::nameOf(file, own);
-        const bool isNew = kept.keep(store) == KeptRuns::Answer::Kept;
-        for (const KeptRuns::Entry& entry : kept.entries()) {
-            if (!entry.run->isIn(store)) continue;
-            kept.setShown(entry.id, true);
-            if (isNew && name != own) kept.rename(entry.id, name);
-        }
+        kept.keep(store);
+        if (const KeptRuns::Entry* entry = kept.entryOf(store)) kept.setShown(entry->id, true);
+        takeFileName(file, store);
     });
 }
 

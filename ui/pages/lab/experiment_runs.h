@@ -29,7 +29,7 @@ class ExperimentRuns final : public QObject {
         MessageBar& messages;
     };
     ExperimentRuns(const Parts& parts, QObject* parent);
-    /// Keeps the runs of these recordings, and draws no other kept run.
+    /// Keeps the runs of these recordings, and leaves no other run ticked.
     void compare(const QStringList& files);
     bool isReading() const { return search_.pending() || !queue_.empty(); }
 
@@ -41,12 +41,16 @@ class ExperimentRuns final : public QObject {
     void readNext();
     void reopen();
     void takeEarlier(const QString& file, const RunStore& store);
+    QString experimentName() const;
+    void onShownRun();
+    void takeFileName(const QString& file, const RunStore& store);
     void note(const RunStore& store);
     void save();
 
     const Parts parts_;
     QStringList runs_;  ///< each is a start time and the version of Rondo that made the run
     std::vector<std::pair<QString, Take>> queue_;
+    std::optional<qint64> shownBegun_;
     SideJob search_, reader_;
 };
 

@@ -15,6 +15,7 @@
 #include "ui/pages/lab/view_switch.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setup_form.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/scrubber.h"
 
@@ -105,8 +106,11 @@ void LabPage::makeCards() {
     stage_->addWidget(strip_);
     stage_->addWidget(rows_, 1);
     questionCard_ = cardAround("questionCard", questionSlide_ = new QuestionSlide);
-    questionCard_->hide();
-    stage_->addWidget(questionCard_, 1);
+    contrastCard_ = cardAround("contrastCard", parts_.contrast);
+    for (QWidget* card : {questionCard_, contrastCard_}) {
+        card->hide();
+        stage_->addWidget(card, 1);
+    }
     stage_->addWidget(unfold_, 0, Qt::AlignLeft);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
@@ -303,9 +307,12 @@ void LabPage::showCards() {
     updateCompactness();
     fillCards(curvesInCentre);
     const bool asks = slide_ == NarratedStop::Shows::Question && !arranged_.cover;
+    const bool contrasts =
+        slide_ && NarratedStop{.text = {}, .shows = *slide_}.isOfContrast() && !arranged_.cover;
     questionCard_->setVisible(asks);
+    contrastCard_->setVisible(contrasts);
     strip_->setVisible(!arranged_.cover && !(slide_ && presents_));
-    rows_->setVisible(!arranged_.cover && !asks);
+    rows_->setVisible(!arranged_.cover && !asks && !contrasts);
     const bool keepsForm = arranged_.cover ? arranged_.staysBesideCover
                                            : !enlarged_ || (presents_ && parts_.form->hasQuestion());
     formCard_->setVisible(keepsForm && !asks && leftCardWidth() > 0);

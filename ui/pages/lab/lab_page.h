@@ -17,6 +17,7 @@ class QVBoxLayout;
 
 namespace rondo::ui {
 
+class ContrastSlides;
 class MetricsCard;
 class QuestionSlide;
 class Scrubber;
@@ -38,6 +39,7 @@ class LabPage final : public Themed<QWidget> {
         QWidget* samples;  ///< some images with their predicted classes
         PanelTabs* panels;
         Scrubber* scrubber;
+        ContrastSlides* contrast;
         std::function<QWidget*()> makeNarration;  ///< for a picture that fills the Lab
     };
     LabPage(const Parts& parts, Session& session);
@@ -68,6 +70,7 @@ class LabPage final : public Themed<QWidget> {
     bool isPresenting() const { return presents_; }
     /// The question fills the Lab, and the slides between it and the answer do not give that away.
     void showSlide(std::optional<NarratedStop::Shows> slide, const Preset& demo);
+    ContrastSlides& contrast() const { return *parts_.contrast; }
     /// What the Lab's mode changes about the cards. The page adopts both widgets.
     struct Arrangement {
         QWidget* cover = nullptr;  ///< stands in for all cards
@@ -135,7 +138,7 @@ class LabPage final : public Themed<QWidget> {
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *samplesCard_ = nullptr, *bottomCard_ = nullptr;
-    QWidget *narrationCard_ = nullptr, *questionCard_ = nullptr;
+    QWidget *narrationCard_ = nullptr, *questionCard_ = nullptr, *contrastCard_ = nullptr;
     QuestionSlide* questionSlide_ = nullptr;
     std::optional<NarratedStop::Shows> slide_;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;

@@ -78,9 +78,13 @@ void LowerTabs::fit() {
     QList<QWidget*> shown = offered_;
     if (shown.indexOf(currentWidget()) < 0) shown.prepend(currentWidget());
     const auto dropLast = [&] { shown.removeAt(shown.size() - (shown.last() == currentWidget() ? 2 : 1)); };
-    while (shown.size() > maxTabs_) dropLast();
+    // A menu with one entry would hide a tab to save no room.
+    const qsizetype all = shown.size();
     showTabsOf(shown);
-    while (shown.size() > 1 && tabBar()->sizeHint().width() > room) {
+    const bool allFit =
+        all <= maxTabs_ + 1 && tabBar()->sizeHint().width() <= room + more_->sizeHint().width();
+    while (!allFit && shown.size() > 1 &&
+           (shown.size() > std::min<qsizetype>(maxTabs_, all - 2) || tabBar()->sizeHint().width() > room)) {
         dropLast();
         showTabsOf(shown);
     }

@@ -5,6 +5,7 @@
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/curious_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
+#include "ui/views/inference/predictions_view.h"
 
 namespace rondo::ui {
 
@@ -33,13 +34,16 @@ void connectToModel(QWidget& panel, RunController& controller) {
         QObject::connect(&controller.engine(), &EngineProcess::ended, &panel, tell);
         tell();
     };
-    if (auto* ask = qobject_cast<AskPanel*>(&panel)) {
+    if (const auto* predictions = qobject_cast<PredictionsView*>(&panel)) {
+        AskPanel* ask = &predictions->ownInput();
+        MistakesPanel* mistakes = &predictions->testSet();
         QObject::connect(ask, &AskPanel::asked, &controller, &RunController::ask);
         QObject::connect(ask, &AskPanel::samplesWanted, &controller, &RunController::examine);
-        follow([ask, &controller] { ask->setAbsence(whyNoModel(controller)); });
-    } else if (auto* mistakes = qobject_cast<MistakesPanel*>(&panel)) {
         QObject::connect(mistakes, &MistakesPanel::lookWanted, &controller, &RunController::examine);
-        follow([mistakes, &controller] { mistakes->setAbsence(whyNoModel(controller)); });
+        follow([ask, mistakes, &controller] {
+            ask->setAbsence(whyNoModel(controller));
+            mistakes->setAbsence(whyNoModel(controller));
+        });
     } else if (auto* curious = qobject_cast<CuriousPanel*>(&panel)) {
         QObject::connect(curious, &CuriousPanel::asked, &controller, &RunController::reconstruct);
         QObject::connect(&controller.engine(), &EngineProcess::ended, curious, &CuriousPanel::endSearch);

@@ -12,6 +12,7 @@
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/run/settings/settings_document.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
@@ -56,7 +57,8 @@ NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panel
     connect(&panels.get<TopologyView>(), &TopologyView::layoutChanged, this, &NarrationBar::refresh);
     connect(&focus, &Focus::instantChanged, this, &NarrationBar::refresh);
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset && (!shown_ || stops_[*shown_].isOfStep())) show({});
+        if (changes.reset && (!shown_ || stops_[*shown_].isOfStep() || stops_[*shown_].isOfContrast()))
+            show({});
         refresh();
     });
 }
@@ -126,7 +128,10 @@ void NarrationBar::findStops() {
         stepName_ = stepTitle(store_.spec(), step->step);
         window_ = narratedWindow(store_, *step, stops_);
     }
-    if (lab_.isPresenting() && lab_.isCompact()) stops_ = storyOfDemo(document_.example(), std::move(stops_));
+    if (!lab_.isPresenting() || !lab_.isCompact()) return;
+    const Preset& demo = document_.example();
+    stops_ = storyOfDemo(
+        demo, lab_.contrast().story(std::move(stops_), demo.question, chosenPicture(), focus_.liarsHidden()));
 }
 
 void NarrationBar::step(bool forwards) {
@@ -138,7 +143,8 @@ void NarrationBar::step(bool forwards) {
             return stop.shows == Shows::Question || (stop.isOfStep() && stop.seconds <= from);
         });
         if (!forwards) --next;
-    } else if (const Shows shows = stops_[*shown_].shows; !stops_[*shown_].isOfStep()) {
+    } else if (const Shows shows = stops_[*shown_].shows;
+               !stops_[*shown_].isOfStep() && !stops_[*shown_].isOfContrast()) {
         findStops();  // the run may have changed behind this slide
         next = std::ranges::find(stops_, shows, &NarratedStop::shows) - stops_.begin() + (forwards ? 1 : -1);
     }
@@ -151,14 +157,19 @@ void NarrationBar::step(bool forwards) {
     focus_.setPlayhead({});
 }
 
+QString NarrationBar::chosenPicture() const {
+    const QString picture = picture_.value_or(QLatin1String(panels_.featured().name));
+    return picture == u"answer" ? document_.example().picture : picture;
+}
+
 QString NarrationBar::pictureFor(const NarratedStop& stop) const {
     if (stop.shows == Shows::Answer) return QStringLiteral("answer");
     if (stop.shows == Shows::Picture) return document_.example().picture;
     // A network that the user has enlarged stays, also for a pipeline.
     const bool staysOnNetwork = !lab_.isPresenting() && picture_ == u"topology";
-    const QString chosen = picture_ == u"answer" ? document_.example().picture : picture_.value_or(QString());
-    return !staysOnNetwork && isNarratedOnTimeline(store_.spec(), chosen) ? QStringLiteral("timeline")
-                                                                          : QString();
+    return !staysOnNetwork && isNarratedOnTimeline(store_.spec(), chosenPicture())
+               ? QStringLiteral("timeline")
+               : QString();
 }
 
 void NarrationBar::show(std::optional<std::size_t> stop) {
@@ -167,7 +178,10 @@ void NarrationBar::show(std::optional<std::size_t> stop) {
     const bool isOfStep = next && next->isOfStep();
     if (next && !picture_) picture_ = QLatin1String(panels_.featured().name);
     lab_.showSlide(next ? std::optional(next->shows) : std::nullopt, document_.example());
-    if (next && next->shows != Shows::Question) panels_.feature(pictureFor(*next));
+    if (next && next->isOfContrast())
+        lab_.contrast().present(*next);
+    else if (next && next->shows != Shows::Question)
+        panels_.feature(pictureFor(*next));
     if (!next && picture_) panels_.feature(*std::exchange(picture_, std::nullopt));
     if (next) focus_.setCursor({});
     if (next)
@@ -193,7 +207,7 @@ void NarrationBar::refresh() {
     const bool hasResult = showsRun || !needsRun(document_);
     if (stop && stop->shows == Shows::Picture && hasResult) text = tr("Press Page Down for the answer");
     if (stop && stop->shows == Shows::Answer && hasResult) text = tr("Change a control to ask again");
-    const bool narrates = stop && stop->isOfStep();
+    const bool narrates = stop && (stop->isOfStep() || stop->isOfContrast());
     if (narrates) text = stop->text;
     restyle(*sentence_, "muted", !narrates);
     const bool fits =
@@ -201,8 +215,8 @@ void NarrationBar::refresh() {
     restyle(*sentence_, "textStyle", fits ? "heading" : "title");
     sentence_->setText(text);
     const QString place = stop ? tr("%1 / %2").arg(*shown_ + 1).arg(stops_.size()) : QString();
-    place_->setText(stop && stop->isOfStep() ? tr("%1 · %2").arg(stepName_, place)
-                                             : tr("Esc returns to the Lab"));
+    const QString where = stop && stop->isOfStep() ? tr("%1 · %2").arg(stepName_, place) : place;
+    place_->setText(narrates ? where : tr("Esc returns to the Lab"));
 }
 
 }  // namespace rondo::ui

@@ -17,7 +17,7 @@ class SettingsDocument;
 
 /// The line of narration below a picture that fills the Lab, with the playhead's stepper. While it is
 /// visible, Page Down and Page Up go from stop to stop. In a presentation the arrow keys and Space do too,
-/// and a demo's question and answer come before and after the stops. Thread: GUI only.
+/// and a demo's question, second alternative and answer come before and after the stops. Thread: GUI only.
 class NarrationBar final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -40,6 +40,8 @@ class NarrationBar final : public Themed<QWidget> {
     std::optional<double> heldSeconds() const;
     void findStops();
     void show(std::optional<std::size_t> stop);
+    /// The panel that the user had featured, or else the demo's own.
+    QString chosenPicture() const;
     QString pictureFor(const NarratedStop& stop) const;
     void refresh();
 

@@ -7,7 +7,6 @@
 #include "ui/pages/course/views/client/updates_view.h"
 #include "ui/pages/course/views/client/worker_paths_view.h"
 #include "ui/pages/lab/run_picture.h"
-#include "ui/pages/lab/step_pair_view.h"
 #include "ui/pages/planner/step_parts_view.h"
 #include "ui/tr.h"
 #include "ui/views/charts/boundary_view.h"
@@ -18,9 +17,8 @@
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/curves/curve_plot.h"
-#include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/curious_panel.h"
-#include "ui/views/inference/mistakes_panel.h"
+#include "ui/views/inference/predictions_view.h"
 #include "ui/views/memory/memory_view.h"
 #include "ui/views/outside/breakdown_view.h"
 #include "ui/views/outside/output_view.h"
@@ -80,15 +78,12 @@ bool namesPlot(const QString& name) {
 std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focus& focus, KeptRuns& kept,
                               ClassNames& names, RoomKeeper& room, const PanelActions& actions) {
     using enum PanelPlace;
-    const auto curves = [&store, &kept, actions](Focus& of) {
+    const auto curves = [&store, &kept](Focus& of) {
         auto* made = new CurvePlot(store, of);
         made->setKept(kept);
-        made->setKeepAction(actions.keep);
         return made;
     };
-    const auto compare = [&kept, actions](Focus&) {
-        return new ComparisonPanel(kept, actions.keep, actions.reference);
-    };
+    const auto compare = [&kept, actions](Focus&) { return new ComparisonPanel(kept, actions.reference); };
     const auto serving = [&store, &kept, actions](Focus&) {
         return new ServingPanel(store, kept, actions.knee);
     };
@@ -122,8 +117,7 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("results", tr("Results"), Lower, ofRun<ResultsView>(store));
     add("memory", tr("Memory"), Lower, withPrevious(kept, ofRun<MemoryView>(store)));
     add("data", tr("Data"), Lower, withPrevious(kept, ofRun<BoundaryView>(store, names)), hasWeights);
-    add("ask", tr("Ask"), Lower, ofRun<AskPanel>(store, names), hasWeights);
-    add("mistakes", tr("Mistakes"), Lower, ofRun<MistakesPanel>(store, names), hasWeights);
+    add("predictions", tr("Predictions"), Lower, ofRun<PredictionsView>(store, names), hasWeights);
     add("curious", tr("Gradient inversion"), Lower, ofRun<CuriousPanel>(store));
     add("updateVectors", tr("Update vectors"), Lower,
         pictureOf<UpdatesView>(store, kept, tr("The updates of round 1")),
@@ -136,14 +130,11 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
         pictureOf<SentValuesView>(store, kept, tr("What is sent of a gradient")), CompressionPanel::concerns);
     add("trigger", tr("Trigger"), Lower, pictureOf<TriggerView>(store, kept, tr("What the trigger does")),
         [](const RunSpec& spec) { return std::holds_alternative<BackdoorAttack>(spec.attack); });
-    add("stepPair", tr("Both runs"), Lower,
-        [&store, &kept](Focus& of) { return new StepPairView(store, kept, of); });
     add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
     add("answer", tr("Chart"), Answer, [](Focus&) { return new AnswerView; });
-    add("class", tr("Class"), Class, classes);
-    const QStringList ofRuns{"consensus",    "staleness",  "updates", "results",
-                             "ask",          "mistakes",   "curious", "updateVectors",
-                             "workerModels", "sentValues", "trigger", "stepPair"};
+    add("class", tr("Machines"), Class, classes);
+    const QStringList ofRuns{"consensus", "staleness",     "updates",      "results",    "predictions",
+                             "curious",   "updateVectors", "workerModels", "sentValues", "trigger"};
     const QStringList ofSettings{"topology", "stepParts", "timeline", "schedules", "compare", "memory",
                                  "data",     "curious",   "sweep",    "class",     "answer"};
     const QStringList ofOutside{"topology", "curves",  "timeline", "operations",
@@ -160,11 +151,14 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
 
 QString panelNameFor(const QString& name) {
     if (namesPlot(name)) return QStringLiteral("curves");
+    if (name == u"stepPair") return QStringLiteral("timeline");  // a released name
+    if (!PredictionsView::sectionTitle(name).isEmpty()) return QStringLiteral("predictions");
     return ResultsView::sectionTitle(name).isEmpty() ? name : QStringLiteral("results");
 }
 
 QString panelSectionTitle(const QString& name) {
-    return namesPlot(name) ? infoOf(*quantityNamed(name)).titles.first() : ResultsView::sectionTitle(name);
+    if (namesPlot(name)) return infoOf(*quantityNamed(name)).titles.first();
+    return ResultsView::sectionTitle(name) + PredictionsView::sectionTitle(name);
 }
 
 std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kept, ClassNames& names,

@@ -117,7 +117,7 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
 
 /// Actions of the window that panels offer: those of Comparison.
 struct PanelActions {
-    QAction &keep, &reference, &knee;
+    QAction &reference, &knee;
 };
 
 /// All panels, in the order of their tabs. `names`: of the classes of the run's data.

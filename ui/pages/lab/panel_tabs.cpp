@@ -17,12 +17,12 @@ constexpr int kMaxLowerTabs = 7, kMaxCompactTabs = 3;
 
 /// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then the same digits with Shift. Users rely on this order.
 /// Ctrl+3 belongs to the scrubber.
-constexpr std::array kPanelShortcuts{"timeline",   "compare",    "",        "compression",   "staleness",
-                                     "consensus",  "schedules",  "class",   "clients",       "ask",
-                                     "mistakes",   "serving",    "updates", "curious",       "bandwidth",
-                                     "stepTime",   "why",        "results", "data",          "memory",
-                                     "sweep",      "operations", "output",  "updateVectors", "workerModels",
-                                     "sentValues", "trigger",    "stepPair"};
+constexpr std::array kPanelShortcuts{
+    "timeline",     "compare",    "",          "compression", "staleness", "consensus",
+    "schedules",    "class",      "clients",   "ask",         "mistakes",  "serving",
+    "updates",      "curious",    "bandwidth", "stepTime",    "why",       "results",
+    "data",         "memory",     "sweep",     "operations",  "output",    "updateVectors",
+    "workerModels", "sentValues", "trigger",   "predictions"};
 
 /// The first of the panels that has a tab, apart from `except`.
 QWidget* firstTabAmong(const std::vector<const Panel*>& panels, const LowerTabs& tabs,
@@ -181,7 +181,7 @@ void PanelTabs::forwardState() {
 bool PanelTabs::concernsRun(const Panel& panel) const {
     if (panel.place == PanelPlace::Answer) return choice_.offersAnswer;
     if (choice_.only) return choice_.only->contains(QLatin1String(panel.name));
-    return !panel.concerns || (compact_ && choice_.feature == QLatin1String(panel.name)) ||
+    return !panel.concerns || (compact_ && panelNameFor(choice_.feature) == QLatin1String(panel.name)) ||
            panel.concerns(document_.validSpec()) || (store_.hasRun() && panel.concerns(store_.spec()));
 }
 
@@ -255,6 +255,9 @@ void PanelTabs::setFeatured(const Panel& panel) {
 
 void PanelTabs::feature(const QString& name) {
     const Panel* panel = find(name);
+    if (panel && panel->showSection && !panelSectionTitle(name).isEmpty() &&
+        name != QLatin1String(panel->name))
+        panel->showSection(name);
     setFeatured(panel && panel->place != PanelPlace::Class ? *panel : table_.front());
     chooseTabs();
 }

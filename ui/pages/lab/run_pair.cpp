@@ -66,7 +66,7 @@ void RunPair::show(const ComparedRecording& a, const ComparedRecording& b) {
 }
 
 void RunPair::showKept(int a, int b) {
-    const auto& entries = kept_.listed();
+    const auto& entries = kept_.entries();
     const auto first = std::ranges::find(entries, a, &KeptRuns::Entry::id),
                second = std::ranges::find(entries, b, &KeptRuns::Entry::id);
     if (first == entries.end() || second == entries.end()) return;

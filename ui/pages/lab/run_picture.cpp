@@ -33,7 +33,7 @@ RunPicture::RunPicture(StageView* view, QString title, const RunStore& store, co
     : view_(view), title_(std::move(title)), store_(store), kept_(kept), focus_(focus) {
     setAccessibleName(title_);
     gaplessBox(QBoxLayout::TopToBottom, this, 0)->addWidget(view_);
-    connect(&kept, &KeptRuns::listChanged, this, &RunPicture::refresh);
+    connect(&kept, &KeptRuns::changed, this, &RunPicture::refresh);
     connect(&focus, &Focus::liarsHiddenChanged, this, &RunPicture::refresh);
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || (focus_.liarsHidden() && changes.has<Evaluated>())) refresh();
@@ -60,7 +60,7 @@ void RunPicture::refresh() {
     };
     QString label;
     if (const auto previous = kept_.previous(store_); previous && previous->excerpt->hasRun()) {
-        const QStringList names = kept_.previousNames(store_, hides);
+        const QStringList names = kept_.previousNames(store_);
         const QString name = names.size() > 2 ? names[1] : names.last();
         add(previous->excerpt, name.left(1).toUpper() + name.mid(1));
         if (store_.hasRun())

@@ -11,10 +11,8 @@ namespace rondo::ui {
 RunSeries::RunSeries(RunStarter& starter, const RunController& controller, const RunStore& store,
                      KeptRuns& kept, MessageBar& messages, QObject* parent)
     : QObject(parent), starter_(starter), store_(store), kept_(kept), messages_(messages) {
-    connect(&starter_, &RunStarter::starting, this, [this](bool forComparison) {
-        keepsLatest_ = forComparison;
-        kept_.expectRun(forComparison);
-    });
+    connect(&starter_, &RunStarter::starting, this,
+            [this](bool forComparison) { keepsLatest_ = forComparison; });
     kept_.follow(store_);
     connect(&controller, &RunController::runEnded, this, &RunSeries::onRunEnded);
 }
@@ -22,7 +20,7 @@ RunSeries::RunSeries(RunStarter& starter, const RunController& controller, const
 void RunSeries::keep() {
     switch (kept_.keep(store_)) {
         case KeptRuns::Answer::Kept:
-            Q_EMIT kept(kept_.entries().back().name);
+            Q_EMIT kept(kept_.entryOf(store_)->name);
             break;
         case KeptRuns::Answer::Full:
             messages_.show(
@@ -65,7 +63,6 @@ bool RunSeries::run(std::vector<RunSpec> runs) {
 
 void RunSeries::cancel() {
     keepsLatest_ = false;
-    kept_.expectRun(false);
     if (!std::exchange(runs_, {}).empty()) Q_EMIT ended();
 }
 
@@ -81,7 +78,6 @@ void RunSeries::runNext() {
 }
 
 void RunSeries::onRunEnded() {
-    kept_.expectRun(false);
     if (std::exchange(keepsLatest_, false) && store_.state() != RunState::Failed) keep();
     if (runs_.empty()) return;
     if (store_.state() == RunState::Finished && next_ < runs_.size()) {

@@ -30,13 +30,13 @@ VerdictStrip::VerdictStrip(const Parts& parts)
       parts_(parts),
       sideBySide_(tr("Side by side")),
       button_(new RemedyButton(parts.store, sideBySide_)) {
-    sideBySide_.setToolTip(tr("Shows this run beside the previous one"));
+    sideBySide_.setToolTip(tr("Shows the two compared runs on one clock"));
     parts_.line.setButton(*button_);
     connect(&sideBySide_, &QAction::triggered, this, &VerdictStrip::showSideBySide);
     connect(button_, &RemedyButton::chosen, &parts_.comparison, &Comparison::runRemedy);
     connect(button_, &RemedyButton::simulationWanted, &parts_.comparison, &Comparison::simulateClass);
     connect(&parts_.comparison, &Comparison::pairFinished, &parts_.pair, &RunPair::showKept);
-    connect(&parts_.kept, &KeptRuns::listChanged, this, &VerdictStrip::compareRuns);
+    connect(&parts_.kept, &KeptRuns::changed, this, &VerdictStrip::compareRuns);
     connect(&parts_.answers, &ExampleAnswers::changed, this, &VerdictStrip::compareRuns);
     const auto hideAttack = [this] {
         parts_.kept.setHidesAttack(parts_.focus.liarsHidden());
@@ -70,7 +70,7 @@ void VerdictStrip::showSideBySide() {
                                                      parts_.focus.liarsHidden(), parts_.kept.question())};
         };
         parts_.pair.show(recordingOf(*before, *now), recordingOf(*now, *before));
-    } else if (const auto runs = parts_.kept.latestPair()) {
+    } else if (const auto runs = parts_.kept.tickedPair()) {
         parts_.pair.showKept(runs->first.id, runs->second.id);
     }
 }
@@ -101,7 +101,7 @@ QStringList VerdictStrip::outdatedWordings(FormAgreement agreement) const {
 void VerdictStrip::compareRuns() {
     const bool isCompact = parts_.lab.isCompact();
     const auto runs =
-        isCompact || parts_.store.state() == RunState::Failed ? std::nullopt : parts_.kept.latestPair();
+        isCompact || parts_.store.state() == RunState::Failed ? std::nullopt : parts_.kept.tickedPair();
     // A failed run has no metrics to compare with.
     outcome_ = runs && runs->first.run->ending.state != RunState::Failed
                    ? ChangeOutcome::of(*runs->second.run, *runs->first.run, parts_.kept.question(),

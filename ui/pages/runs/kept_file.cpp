@@ -64,8 +64,9 @@ bool KeptFile::mayStore() {
 }
 
 void KeptFile::onChanged() {
-    if (restoring_ || !mayStore()) return;
-    latest_ = kept_.stored();  // the runs themselves are shared
+    // The runs themselves are shared.
+    const std::vector<KeptRuns::Entry> before = std::exchange(latest_, kept_.stored());
+    if (before == latest_ || restoring_ || !mayStore()) return;
     waiting_ = true;
     if (!writer_.busy()) write();
 }

@@ -69,6 +69,8 @@ RunList& RecordedRuns::list() {
     });
     connect(&list_->model(), &RunListModel::renamed, this, [this](const QString& from, const QString& to) {
         if (session_.recording() == from) session_.keepRecording(to);
+        if (const RecordedRun* run = list_->model().find(to); run && run->spec)
+            Q_EMIT renamed(run->begun, list_->model().nameOf(*run));
     });
     return *list_;
 }

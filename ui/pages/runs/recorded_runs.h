@@ -34,6 +34,8 @@ class RecordedRuns final : public QObject {
     void checkSpace();
 
   Q_SIGNALS:
+    /// The user has named the run that began at this time.
+    void renamed(qint64 begun, const QString& name);
     void listWanted();
     void chosen(const QString& file);
     void comparisonWanted(const QStringList& files);  ///< two or more, oldest first

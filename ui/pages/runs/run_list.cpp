@@ -1,6 +1,7 @@
 #include "ui/pages/runs/run_list.h"
 
 #include <QDesktopServices>
+#include <QGuiApplication>
 #include <QHBoxLayout>
 #include <QHeaderView>
 #include <QKeyEvent>
@@ -57,7 +58,7 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
       controller_(controller),
       kept_(kept),
       model_(new RunListModel(this)),
-      filter_(new RunFilter(this)),
+      filter_(new RunFilter(*model_, *this)),
       search_(new QLineEdit(this)),
       table_(new QTableView(this)),
       summary_(plainLabel(this)),
@@ -75,9 +76,8 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
       folder_(runButton(this, tr("Show in &folder"), tr("Opens the folder of recordings"))),
       room_(runButton(this, tr("&Free up space…"), tr("Offers to delete the oldest runs above the limit"))) {
     setObjectName(QStringLiteral("runList"));
-    filter_->setSourceModel(model_);
     prepareTable();
-    search_->setPlaceholderText(tr("Search by name, date, setting or strategy"));
+    search_->setPlaceholderText(tr("Search by name, experiment, date, setting or strategy"));
     search_->setAccessibleName(tr("Search"));
     search_->setClearButtonEnabled(true);
     search_->installEventFilter(this);
@@ -122,7 +122,13 @@ void RunList::prepareTable() {
 
 void RunList::connectParts() {
     connect(search_, &QLineEdit::textChanged, this, &RunList::search);
-    connect(table_, &QTableView::doubleClicked, this, &RunList::openCurrent);
+    connect(table_, &QTableView::doubleClicked, this, [this](const QModelIndex& index) {
+        if (!model_->experimentAt(filter_->mapToSource(index).row())) openCurrent();
+    });
+    connect(table_, &QTableView::clicked, this, [this](const QModelIndex& index) {
+        if (QGuiApplication::keyboardModifiers() == Qt::NoModifier)
+            model_->toggle(filter_->mapToSource(index).row());
+    });
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this, &RunList::refreshButtons);
     connect(open_, &QPushButton::clicked, this, &RunList::openCurrent);
     connect(compare_, &QPushButton::clicked, this, [this] {
@@ -199,11 +205,13 @@ void RunList::showEvent(QShowEvent* /*event*/) {
 void RunList::refresh() {
     const QString current = table_->currentIndex().data(RunListModel::kFileRole).toString();
     model_->setLive(controller_.recording() ? controller_.recordingFile() : QString());
-    model_->show(controller_.recordings().newestFirst());
-    int row = 0;  // the one that was current, else the first
-    for (int i = 0; i < filter_->rowCount(); ++i)
-        if (filter_->index(i, 0).data(RunListModel::kFileRole).toString() == current) row = i;
-    if (filter_->rowCount() > 0) table_->setCurrentIndex(filter_->index(row, 0));
+    model_->show(controller_.recordings().newestFirst(), controller_.recordings().experiments());
+    std::optional<int> row;  // the run that was current, else the first
+    for (int i = 0; i < filter_->rowCount(); ++i) {
+        const QString file = filter_->index(i, 0).data(RunListModel::kFileRole).toString();
+        if (!file.isEmpty() && (!row || file == current)) row = i;
+    }
+    if (filter_->rowCount() > 0) table_->setCurrentIndex(filter_->index(row.value_or(0), 0));
     refreshButtons();
     refreshSpace();
 }
@@ -256,11 +264,14 @@ bool RunList::isOwnLive(const QString& file) const {
 QStringList RunList::selected() const {
     QStringList files;
     for (const QModelIndex& row : table_->selectionModel()->selectedRows())
-        files << row.data(RunListModel::kFileRole).toString();
+        files << model_->filesAt(filter_->mapToSource(row).row());
+    files.removeDuplicates();
     return files;
 }
 
 void RunList::openCurrent() {
+    if (const int row = filter_->mapToSource(table_->currentIndex()).row(); model_->experimentAt(row))
+        return model_->toggle(row);
     const QStringList files = selected();
     if (files.size() != 1 || isOwnLive(files.front())) return;
     Q_EMIT chosen(files.front());
@@ -341,7 +352,7 @@ void RunList::offerRoom() {
 void RunList::askForRoom() {
     const auto stays = [this](const RecordedRun& run) {
         return run.file == controller_.recordingFile() || model_->isLive(run) ||
-               (run.spec && kept_.has(run.begun, *run.spec));
+               (run.spec && kept_.keeps(run.begun, *run.spec));
     };
     QStringList files;
     qint64 bytes = 0;

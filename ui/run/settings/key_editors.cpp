@@ -240,7 +240,7 @@ std::vector<OptionSegment> segmentsOf(const FormRow& row) {
     if (row.path == "run_on")
         return {{tr("Simulated"), {"simulated"}},
                 {tr("This PC"), {std::string(kThisPc), "processes", "threads", "gloo"}},
-                {tr("Class"), {"class"}}};
+                {tr("Machines"), {"class"}}};
     if (row.path == "split.kind")
         return {{tr("IID"), {"iid"}},
                 {tr("Non-IID"), {"non_iid", "shards", "dirichlet", "labels", "writers", "column"}}};

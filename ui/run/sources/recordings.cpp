@@ -65,6 +65,7 @@ class Gathered {
 
 namespace {
 
+const QString kExperimentsFile = QStringLiteral(".experiments");
 constexpr qsizetype kMostGivenWords = 60, kMostTypedWords = 70;  // a file name has 255 bytes
 
 /// In the name of a file, where each other character becomes "_".
@@ -102,6 +103,25 @@ qint64 RecordingsFolder::bytes() const {
     for (const QFileInfo& file : QDir(path_).entryInfoList({QStringLiteral("*.rondo")}, QDir::Files))
         sum += file.size();
     return sum;
+}
+
+void RecordingsFolder::noteExperiment(qint64 begun, const QString& experiment) const {
+    QFile file(QDir(path_).filePath(kExperimentsFile));
+    // Each line is appended in one write, so several windows can share the file.
+    if (!experiment.trimmed().isEmpty() && file.open(QIODevice::Append))
+        file.write(QByteArray::number(begun) + ' ' + experiment.simplified().toUtf8() + '\n');
+}
+
+QHash<qint64, QString> RecordingsFolder::experiments() const {
+    QHash<qint64, QString> experiments;
+    QFile file(QDir(path_).filePath(kExperimentsFile));
+    if (!file.open(QIODevice::ReadOnly)) return experiments;
+    while (!file.atEnd()) {
+        const QString line = QString::fromUtf8(file.readLine()).simplified();
+        if (const qint64 begun = line.section(u' ', 0, 0).toLongLong(); begun > 0)
+            experiments.insert(begun, line.section(u' ', 1));
+    }
+    return experiments;
 }
 
 QString RecordingsFolder::newFile(const QString& runName) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <QHash>
 #include <QObject>
 #include <QString>
 #include <QStringList>
@@ -23,6 +24,11 @@ class RecordingsFolder {
     QString newFile(const QString& runName) const;
     QStringList newestFirst() const;  ///< full paths, without files that are only reserved
     qint64 bytes() const;             ///< of all recordings
+    /// Notes which experiment the run that began at this time belongs to, in a text file beside the
+    /// recordings.
+    void noteExperiment(qint64 begun, const QString& experiment) const;
+    /// By the times at which their runs began.
+    QHash<qint64, QString> experiments() const;
 
     /// What a recording is called: `runName`, the name in its settings, unless its file has another one.
     static QString nameOf(const QString& file, const QString& runName = {});

@@ -58,7 +58,7 @@ void BoundaryView::setKept(const KeptRuns& kept) {
                                   differenceLabel(store_.spec(), run->spec, true, kept.question())};
         update();
     };
-    connect(&kept, &KeptRuns::listChanged, this, follow);
+    connect(&kept, &KeptRuns::changed, this, follow);
     follow();
 }
 

@@ -44,8 +44,8 @@ ConsensusView::ConsensusView(const RunStore& store, Focus& focus, QWidget* paren
 
 void ConsensusView::setKept(const KeptRuns& kept) {
     kept_ = &kept;
-    connect(&kept, &KeptRuns::listChanged, this, [this] {
-        previousNames_ = kept_->previousNames(store_, focus_.liarsHidden());
+    connect(&kept, &KeptRuns::changed, this, [this] {
+        previousNames_ = kept_->previousNames(store_);
         update();
     });
 }

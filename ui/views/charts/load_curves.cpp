@@ -69,7 +69,7 @@ std::vector<LoadCurve> loadCurves(const KeptRuns& kept) {
     std::string first;  ///< the name of a run of the first curve
     for (const KeptRuns::Entry& entry : kept.entries()) {
         const KeptRun& run = *entry.run;
-        auto point = entry.shown ? loadPoint(run.spec, run.serving) : std::nullopt;
+        auto point = entry.shown && entry.isKept ? loadPoint(run.spec, run.serving) : std::nullopt;
         if (!point) continue;
         if (run.predictedServing) point->theory = run.predictedServing->latencyMs.mean;
         const RunSpec spec = ofAnyLoad(run.spec);

@@ -64,8 +64,8 @@ void LoadView::setPreparing(bool on) {
 
 void LoadView::setKept(const KeptRuns& kept) {
     kept_ = &kept;
-    connect(&kept, &KeptRuns::listChanged, this, [this] {
-        previousNames_ = kept_->previousNames(store_, focus_.liarsHidden());
+    connect(&kept, &KeptRuns::changed, this, [this] {
+        previousNames_ = kept_->previousNames(store_);
         update();
     });
 }

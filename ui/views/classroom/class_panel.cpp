@@ -57,9 +57,8 @@ QLayout* hostingSteps() {
         {ClassPanel::tr("Let students join"),
          ClassPanel::tr("They scan the QR code to vote from a phone. Computers with Rondo can also join as "
                         "workers.")},
-        {ClassPanel::tr("Train together"),
-         ClassPanel::tr(
-             "In the Lab, choose Class under Cluster and press Run. Each computer trains as one worker.")}};
+        {ClassPanel::tr("Train together"), ClassPanel::tr("In the Lab, choose Machines under Cluster and "
+                                                          "press Run. Each computer trains as one worker.")}};
     auto* row = new QHBoxLayout;
     row->setSpacing(12);
     for (const auto& [title, text] : steps) {
@@ -81,7 +80,7 @@ ClassPanel::ClassPanel(RoomKeeper& keeper, QWidget* parent)
     : Themed(parent), keeper_(keeper), model_(new ClassModel(keeper, this)), pages_(new QStackedWidget) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
-    setAccessibleName(tr("Class"));
+    setAccessibleName(tr("Machines"));
     pages_->addWidget(makeClosedPage());
     pages_->addWidget(makeOpenPage());
     auto* column = new QVBoxLayout(this);

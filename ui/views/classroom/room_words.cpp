@@ -88,10 +88,11 @@ QString whyNoLab(const RoomStore& room, int workers) {
         return tr("The class is reopening. Try again when its machines have reconnected.");
     if (!room.open())
         return tr(
-            "This run needs a class, but none is open. Press Host on the Class page, let the machines join, "
+            "This run needs a class, but none is open. Press Host on the Machines page, let the machines "
+            "join, "
             "and press Run again.");
     if (room.ready() >= workers) return {};
-    return tr("This run needs %1, but %2 ready. Let more machines join from the Class page, or use fewer "
+    return tr("This run needs %1, but %2 ready. Let more machines join from the Machines page, or use fewer "
               "workers.")
         .arg(machines(workers), room.ready() == 0   ? tr("none is")
                                 : room.ready() == 1 ? tr("1 is")
@@ -101,7 +102,7 @@ QString whyNoLab(const RoomStore& room, int workers) {
 QString labWords(const RoomStore& room, int workers) {
     switch (room.state()) {
         case RoomStore::State::Closed:
-            return tr("No class is open. Press Host on the Class page.");
+            return tr("No class is open. Press Host on the Machines page.");
         case RoomStore::State::Opening:
         case RoomStore::State::Lost:
             return tr("The class is opening.");

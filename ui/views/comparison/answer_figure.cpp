@@ -5,7 +5,6 @@
 #include "engine/lessons/conclusions.h"
 #include "engine/settings/form.h"
 #include "engine/settings/setting_words.h"
-#include "ui/kit/run_style.h"
 #include "ui/run/settings/key_editors.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/outcome.h"
@@ -168,7 +167,9 @@ AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid) {
 
 AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack) {
     constexpr std::size_t kMaxBars = 16;
-    const std::span listed = std::span(kept.listed()).last(std::min(kept.listed().size(), kMaxBars));
+    std::vector<KeptRuns::Entry> ticked;
+    std::ranges::copy_if(kept.entries(), std::back_inserter(ticked), &KeptRuns::Entry::shown);
+    const std::span listed = std::span(ticked).last(std::min(ticked.size(), kMaxBars));
     std::vector<RunOutcome> runs;
     for (const KeptRuns::Entry& entry : listed) runs.push_back(entry.run->outcome());
     AnswerChart chart{runs.size() < 2 ? std::vector<Metric>() : measureAmong(runs), {}, {}, {}};
@@ -176,7 +177,7 @@ AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack) {
     for (const Metric metric : chart.measure)
         chart.titles << QString::fromStdString(measureTitle(metric, runs.back().spec));
     for (const KeptRuns::Entry& entry : listed) {
-        if (entry.slot == RunStyle::kCurrentSlot) chart.chosen = chart.entries.size();
+        if (kept.isOnScreen(entry)) chart.chosen = chart.entries.size();
         chart.entries.push_back({runs[chart.entries.size()]});
         chart.names << entry.name;
     }
@@ -189,7 +190,7 @@ AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack) {
     const auto [lowest, highest] =
         std::ranges::minmax_element(runs, {}, [metric](const RunOutcome& run) { return *run[metric]; });
     figure.wordings = ChangeOutcome::of(*highest, *lowest, {.measure = {metric}}, hideAttack).wordings;
-    if (listed.size() < kept.listed().size()) figure.entriesTitle = tr("The latest %1 runs").arg(kMaxBars);
+    if (listed.size() < ticked.size()) figure.entriesTitle = tr("The latest %1 runs").arg(kMaxBars);
     return figure;
 }
 

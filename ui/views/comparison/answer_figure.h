@@ -27,7 +27,7 @@ struct AnswerGrid {
 
 AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid);
 
-/// A bar for each run of the Compare tab.
+/// A bar for each ticked run of the Compare tab.
 AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack);
 
 }  // namespace rondo::ui

@@ -42,7 +42,7 @@ class AnswerPlots {
 
     RunStyle styleOf(std::size_t series) const {
         RunStyle style =
-            series == 0 ? RunStyle::current(theme_) : RunStyle::of(static_cast<int>(series - 1), theme_);
+            series == 0 ? RunStyle::current(theme_) : RunStyle::of(static_cast<int>(series), theme_);
         if (series <= RunStyle::kColours)
             style.dashes.clear();  // dashes stand for theory, until the colours run out
         return style;
@@ -57,6 +57,17 @@ class AnswerPlots {
         return false;
     }
 
+    QString origin() const {
+        const auto anyRun = [this](bool isSimulated) {
+            return anyEntry([isSimulated](const AnswerChart& chart, std::size_t entry, Metric) {
+                const auto& outcome = chart.entries[entry].outcome;
+                return outcome && (outcome->spec.runOn == RunOn::Virtual) == isSimulated;
+            });
+        };
+        if (!anyRun(true)) return tr("measured");
+        return anyRun(false) ? tr("simulated or measured") : tr("simulated");
+    }
+
     std::vector<RunLegend::Entry> legendEntries() const {
         std::vector<RunLegend::Entry> entries;
         if (figure_.hasLines && figure_.series.size() > 1) {
@@ -68,7 +79,8 @@ class AnswerPlots {
                 return chart.theory(entry, metric).has_value();
             })) {
             entries.push_back({{tr("Theory")}, theoryStyle()});
-            entries.push_back({{figure_.hasLines ? tr("Points are measured") : tr("Bars are measured")}, {}});
+            entries.push_back(
+                {{(figure_.hasLines ? tr("Points are %1") : tr("Bars are %1")).arg(origin())}, {}});
         }
         if (anyEntry([](const AnswerChart& chart, std::size_t entry, Metric metric) {
                 return chart.range(entry, metric).has_value();

@@ -25,7 +25,9 @@ double accuracyAt(const std::vector<CurvePoint>& curve, double seconds) {
     return std::lerp(last.value, next->value, (seconds - last.seconds) / (next->seconds - last.seconds));
 }
 
-QString speedHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
+}  // namespace
+
+QString speedHeadline(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question, bool hideAttack) {
     const auto speedup = b.speedupOver(a);
     if (!speedup) return tr("Both runs are shown on one clock.");
     const QString unit = clientsOf(a.spec) && clientsOf(b.spec) ? tr("round") : tr("step");
@@ -36,8 +38,8 @@ QString speedHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
                          : tr("A %1 takes about equally long in both runs.").arg(unit);
     const KeptRun &fast = *speedup > 1 ? b : a, &slow = *speedup > 1 ? a : b;
     const QString times = quantityLabel(ratio, Quantity::Times);
-    QString winner = differencePhrase(fast.settingsAsRun(), slow.settingsAsRun(), hideAttack),
-            loser = differencePhrase(slow.settingsAsRun(), fast.settingsAsRun(), hideAttack);
+    QString winner = differencePhrase(fast.settingsAsRun(), slow.settingsAsRun(), hideAttack, question),
+            loser = differencePhrase(slow.settingsAsRun(), fast.settingsAsRun(), hideAttack, question);
     // Two runs of a script may also differ in their code.
     if (winner.isEmpty() || loser.isEmpty() || isOutside(a.spec) || isOutside(b.spec)) {
         winner = &fast == &a ? tr("A") : tr("B");
@@ -50,8 +52,6 @@ QString speedHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
     return bySamples ? tr("%1 processes %2 as many samples per second as %3.").arg(winner, times, loser)
                      : tr("%1 is %2 faster per %3 than %4.").arg(winner, times, unit, loser);
 }
-
-}  // namespace
 
 QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
                           bool hideAttack) {
@@ -68,7 +68,7 @@ QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuest
                                                             measure.front() == Metric::SamplesPerSecond));
     const QStringList answer =
         isAboutSpeed ? QStringList() : ChangeOutcome::of(b, a, question, hideAttack).wordings;
-    return answer.isEmpty() ? QStringList{speedHeadline(a, b, hideAttack)} : answer;
+    return answer.isEmpty() ? QStringList{speedHeadline(a, b, {}, hideAttack)} : answer;
 }
 
 ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,

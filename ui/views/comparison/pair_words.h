@@ -9,8 +9,9 @@ namespace rondo::ui {
 
 // What differs between two runs, which are called A and B.
 
-/// The answer to the question, or else what the runs differ in most, longest wording first. A difference in
-/// speed reads "The ring is 2.6× faster per step than the parameter server."
+/// "The ring is 2.6× faster per step than the parameter server." The question has the words for the runs.
+QString speedHeadline(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question, bool hideAttack);
+/// The answer to the question, or else what the runs differ in most, longest wording first.
 QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
                           bool hideAttack);
 /// Test accuracy over time, with a series for each run. It has none unless both runs were evaluated.

@@ -109,8 +109,8 @@ void SideBySide::themeChanged() {
 void SideBySide::showAccuracy(ChartSpec chart) {
     const bool shown = !chart.series.empty();
     if (shown) {
-        chart.series[0].slot = columns_[0]->slot().value_or(RunStyle::kPreviousSlot);
-        chart.series[1].slot = columns_[1]->slot().value_or(RunStyle::kCurrentSlot);
+        chart.series[0].slot = columns_[0]->slot().value_or(0);
+        chart.series[1].slot = columns_[1]->slot().value_or(1);
         accuracy_->present(std::move(chart));
     }
     static_cast<QGridLayout*>(layout())->setColumnStretch(2, shown ? 5 : 0);

@@ -14,7 +14,7 @@ QString wholeCell(double value) {
 }
 
 /// Spreadsheets rely on the names and the order of the columns, so those of new metrics come last.
-NamedCells cellsOf(const QString& name, const KeptRun& run, double target) {
+NamedCells cellsOf(const QString& name, const KeptRun& run, std::optional<double> target) {
     using enum Metric;
     NamedCells cells{{"name", name},
                      {"algorithm", run.algorithm},
@@ -32,7 +32,7 @@ NamedCells cellsOf(const QString& name, const KeptRun& run, double target) {
         }
     };
     add({Steps, Seconds, Traffic, TestAccuracy, TrainLoss});
-    const auto reached = run.reached(target);
+    const auto reached = target ? run.reached(*target) : std::nullopt;
     cells.insert(cells.end(), {{"target_accuracy", cellOf(target)},
                                {"seconds_to_target", reached ? cellOf(reached->seconds) : QString()},
                                {"steps_to_target", reached ? cellOf(reached->step) : QString()},
@@ -46,10 +46,10 @@ NamedCells cellsOf(const QString& name, const KeptRun& run, double target) {
 
 }  // namespace
 
-Sheet sheetOf(const KeptRuns& kept, double target) {
+Sheet sheetOf(const KeptRuns& kept, std::optional<double> target) {
     Sheet sheet;
     for (const auto& [key, cell] : cellsOf({}, KeptRun{}, target)) sheet.header << QLatin1String(key);
-    for (const KeptRuns::Entry& entry : kept.listed()) {
+    for (const KeptRuns::Entry& entry : kept.entries()) {
         QStringList& row = sheet.rows.emplace_back();
         for (const auto& [key, cell] : cellsOf(entry.name, *entry.run, target)) row << cell;
     }

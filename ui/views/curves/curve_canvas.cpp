@@ -122,8 +122,7 @@ const RunSpec& CurveCanvas::shownSpec() const {
 
 void CurveCanvas::setKept(const KeptRuns& kept) {
     kept_ = &kept;
-    for (const auto signal : {&KeptRuns::changed, &KeptRuns::previousForgotten})
-        connect(&kept, signal, this, [this] { invalidate(true); });
+    connect(&kept, &KeptRuns::changed, this, [this] { invalidate(true); });
     invalidate(true);
 }
 

@@ -1,5 +1,6 @@
 // CurveCanvas: which plots it shows, and where.
 #include <QFontMetricsF>
+#include <QRegularExpression>
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -50,11 +51,11 @@ struct PlotSpacing {
     }
 };
 
-/// "1F1B pipeline" stands for "1F1B pipeline · 4 stages", unless another name begins the same way.
+/// "1F1B pipeline" stands for "1F1B pipeline, 4 stages", unless another name begins the same way.
 std::vector<RunLegend::Entry> withShortNames(std::vector<RunLegend::Entry> entries) {
+    static const QRegularExpression separator(QStringLiteral(" · |, "));
     QStringList beginnings;
-    for (const RunLegend::Entry& entry : entries)
-        beginnings << entry.names.first().section(QStringLiteral(" · "), 0, 0);
+    for (const RunLegend::Entry& entry : entries) beginnings << entry.names.first().section(separator, 0, 0);
     for (qsizetype i = 0; i < beginnings.size(); ++i)
         if (beginnings.count(beginnings[i]) == 1)
             entries[static_cast<std::size_t>(i)].names.first() = beginnings[i];
@@ -68,9 +69,7 @@ const CurveCanvas::Scene& CurveCanvas::scene() const {
     if (std::exchange(comparedAreStale_, false)) {
         scene_.current = {{tr("this run")}, RunStyle::current(theme())};
         scene_.compared.clear();
-        if (kept_)
-            scene_.compared = comparedRuns(*kept_, store_, settings_.options, theme(), focus_.liarsHidden(),
-                                           scene_.current);
+        if (kept_) scene_.compared = comparedRuns(*kept_, store_, settings_.options, theme(), scene_.current);
         std::erase_if(scene_.compared, [this](const PlottedRun& run) {
             return run[CurveQuantity::Progress].line.empty() == shownSpec().weights.modelled;
         });
@@ -83,7 +82,8 @@ const CurveCanvas::Scene& CurveCanvas::scene() const {
     options.quantities.reset();
     for (const CurveQuantity quantity : quantities)
         options.quantities.set(indexOf(quantity)).set(indexOf(infoOf(quantity).companion.value_or(quantity)));
-    scene_.current = PlottedRun::of(*curves_, options, scene_.current.names, scene_.current.style);
+    if (!scene_.current.names.isEmpty())
+        scene_.current = PlottedRun::of(*curves_, options, scene_.current.names, scene_.current.style);
 
     const int margin = theme().space(3);
     const QRectF space = layOutFooter(
@@ -98,7 +98,8 @@ const CurveCanvas::Scene& CurveCanvas::scene() const {
 }
 
 std::vector<const PlottedRun*> CurveCanvas::allRuns() const {
-    std::vector<const PlottedRun*> runs{&scene_.current};
+    std::vector<const PlottedRun*> runs;
+    if (!scene_.current.names.isEmpty()) runs.push_back(&scene_.current);
     for (const PlottedRun& run : scene_.compared) runs.push_back(&run);
     return runs;
 }

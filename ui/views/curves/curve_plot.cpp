@@ -81,25 +81,13 @@ void CurvePlot::setKept(const KeptRuns& kept) {
     apply();
 }
 
-QPushButton* CurvePlot::addLink(const QString& text, QAction& action) {
-    QPushButton* button = styledButton(text, ButtonStyle::Link, controls_);
-    controls_->layout()->addWidget(button);
-    connect(button, &QPushButton::clicked, &action, &QAction::trigger);
-    const auto follow = [button, &action] {
-        button->setEnabled(action.isEnabled());
-        button->setToolTip(action.toolTip());
-    };
-    connect(&action, &QAction::changed, button, follow);
-    follow();
-    return button;
-}
-
-void CurvePlot::setKeepAction(QAction& keep) {
-    addLink(tr("Keep run"), keep);
-}
-
 void CurvePlot::setBranchAction(QAction& branch) {
-    branch_ = addLink({}, branch);
+    branch_ = styledButton({}, ButtonStyle::Link, controls_);
+    controls_->layout()->addWidget(branch_);
+    connect(branch_, &QPushButton::clicked, &branch, &QAction::trigger);
+    const auto followTip = [this, &branch] { branch_->setToolTip(branch.toolTip()); };
+    connect(&branch, &QAction::changed, branch_, followTip);
+    followTip();
     branch_->setObjectName(QStringLiteral("branchLink"));
     branch_->setAccessibleName(tr("Branch from here"));
     branchAction_ = &branch;
@@ -112,6 +100,7 @@ void CurvePlot::setBranchAction(QAction& branch) {
 void CurvePlot::fitBranchLink() {
     if (!branch_) return;
     branch_->setVisible(branchAction_->isEnabled());
+    branch_->setEnabled(branchAction_->isEnabled());
     for (const QString& text : {tr("Branch from here"), tr("Branch")}) {
         branch_->setText(text);
         controls_->layout()->invalidate();
@@ -195,7 +184,6 @@ std::vector<const RunSpec*> CurvePlot::drawnRuns() const {
     std::vector<const RunSpec*> runs;
     if (store_.hasRun()) runs.push_back(&store_.spec());
     if (!kept_) return runs;
-    if (const auto previous = kept_->previous(store_)) runs.push_back(&previous->spec);
     for (const KeptRuns::Entry& entry : kept_->entries())
         if (entry.shown) runs.push_back(&entry.run->spec);
     return runs;

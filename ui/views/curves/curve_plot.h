@@ -29,8 +29,6 @@ class CurvePlot final : public Themed<QWidget> {
     CurvePlot(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     /// Also draws these runs and the previous one; `kept` must outlive the plot.
     void setKept(const KeptRuns& kept);
-    /// Offers the action as a button; it must outlive the plot.
-    void setKeepAction(QAction& keep);
     /// The same, and also at the time cursor.
     void setBranchAction(QAction& branch);
     void setPreview(const ResolvedRun& next);
@@ -66,7 +64,6 @@ class CurvePlot final : public Themed<QWidget> {
     void resizeEvent(QResizeEvent* event) override;
 
   private:
-    QPushButton* addLink(const QString& text, QAction& action);
     void fitBranchLink();
     void makeControls();
     bool isShapeOnly() const;

@@ -67,12 +67,13 @@ Sheet CurvePlot::sheet() const {
                 {}};
     for (const CurveQuantity quantity : kSheetQuantities)
         sheet.header << QLatin1String(infoOf(quantity).column);
-    if (store_.hasRun())
-        addCurveRows(sheet, QString::fromStdString(store_.spec().name), canvas_->curves(),
+    const KeptRuns::Entry* own = kept_ ? kept_->entryOf(store_) : nullptr;
+    if (store_.hasRun() && (!own || own->shown))
+        addCurveRows(sheet, own ? own->name : QString::fromStdString(store_.spec().name), canvas_->curves(),
                      exactCurvesOf(store_));
     if (!kept_) return sheet;
     for (const KeptRuns::Entry& entry : kept_->entries())
-        if (entry.shown)
+        if (entry.shown && &entry != own)
             addCurveRows(
                 sheet, entry.name, RunCurves(*entry.run),
                 {{CurveQuantity::Loss, entry.run->loss}, {CurveQuantity::Accuracy, entry.run->accuracy}});

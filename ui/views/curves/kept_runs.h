@@ -3,6 +3,7 @@
 #include <QObject>
 #include <QString>
 #include <QStringList>
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,6 +14,7 @@
 
 #include "engine/results/answer.h"
 #include "engine/results/example_question.h"
+#include "engine/results/run_names.h"
 #include "engine/spec/run_spec.h"
 #include "engine/training/branch/branch.h"
 #include "ui/run/store/run_store.h"
@@ -73,18 +75,19 @@ struct KeptRun {
     std::optional<CurvePoint> reached(double target) const;
 };
 
-/// The runs that are kept for comparison, in the order in which they were added. They belong to one
-/// experiment: an example or file with all edits made to it. The runs of earlier experiments are archived,
-/// and can be shown again. Thread: GUI only.
+/// The runs of one experiment, which is an example or file with all edits made to it. Each has a name, a
+/// colour, and a tick that decides whether it is plotted and compared. The run on the screen and the one
+/// before it are ticked automatically. A run that the user ticks is kept: it stays ticked, is stored, and is
+/// archived when another experiment begins. Thread: GUI only.
 class KeptRuns final : public QObject {
     Q_OBJECT
   public:
     static constexpr std::size_t kMost = 64;        ///< in one experiment
-    static constexpr std::size_t kMaxStored = 256;  ///< in all experiments together
+    static constexpr std::size_t kMaxStored = 256;  ///< kept in all experiments together
 
     struct Entry {
-        int id = 0;    ///< unique while it is kept
-        int slot = 0;  ///< selects its colour and line style: the lowest free number
+        int id = 0;    ///< unique while it is listed
+        int slot = 0;  ///< selects its colour and line style
         QString name;  ///< unique
         bool shown = true;
         bool apart = false;  ///< its group is drawn as separate runs
@@ -92,13 +95,18 @@ class KeptRuns final : public QObject {
         // Set in stored() and in files.
         int archive = kUnassigned;  ///< 0 for the current experiment, else the number of an earlier one
         QString experiment = {};    ///< its name
+        // Files do not store these.
+        bool isKept = true;
+        std::optional<QString> automaticName = {};  ///< empty if the user or a file has named the run
+
+        bool operator==(const Entry&) const = default;
     };
     static constexpr int kUnassigned = -1;  ///< from a file that has no experiments
     struct Experiment {
         QString name;
         std::vector<Entry> entries;  ///< at least one
     };
-    /// Runs that differ only in their seed: for each seed the latest one.
+    /// Kept runs that differ only in their seed: for each seed the latest one.
     struct Group {
         std::string key;
         QString name;
@@ -109,114 +117,121 @@ class KeptRuns final : public QObject {
 
     using QObject::QObject;
 
-    /// Names it like its settings; if that name is taken, adds what differs.
+    const std::vector<Entry>& entries() const { return entries_; }
+    const std::vector<Group>& groups() const { return groups_; }
+    std::ptrdiff_t tickedCount() const { return std::ranges::count_if(entries_, &Entry::shown); }
+    /// The entry of the store's run, which is not in entries() until it is over. Null if it has none.
+    const Entry* entryOf(const RunStore& store) const;
+    /// The slot of the store's run, even if it has no entry.
+    int slotOf(const RunStore& store) const;
+    bool isOnScreen(const Entry& entry) const { return followed_ && entry.run->isIn(*followed_); }
+    /// The two ticked runs that the headline compares, once the run on the screen is over: if possible the
+    /// previous run and that one, and otherwise the latest.
+    std::optional<std::pair<Entry, Entry>> tickedPair() const;
+
     Answer keep(const RunStore& store);
     /// Keeps runs of another comparison, with their names and styles as far as these are free. Those that are
     /// kept already are left out. Returns how many were new; none where there isn't room for all of them.
     std::optional<std::size_t> add(std::vector<Entry> runs);
-    /// True if the current experiment has this run.
-    bool has(const RunStore& store) const;
-    bool has(const KeptRun& run) const;
-    /// True if any experiment has this run.
-    bool has(qint64 begun, const RunSpec& spec) const;
+    /// True if any experiment keeps this run.
+    bool keeps(qint64 begun, const RunSpec& spec) const;
+    /// How many more runs can be kept.
+    std::size_t room() const;
     void remove(std::span<const int> ids);
     /// Undoes the latest remove().
     void putBack();
     bool canPutBack() const { return !removed_.empty(); }
+    /// Ticking or renaming a run keeps it, if there is room.
     void setShown(int id, bool shown);
     void rename(int id, const QString& name);
+    /// Names the run that began at this time, in any experiment, without keeping it.
+    void takeName(qint64 begun, const QString& name);
     void setAsOne(const std::string& key, bool asOne);
-    /// Whether the run that is starting will be kept. It is then drawn in its own style from the start.
-    void expectRun(bool expected) { expectsRun_ = expected; }
-    std::optional<int> expectedSlot() const { return expectsRun_ ? std::optional(freeSlot()) : std::nullopt; }
-    /// How many more runs can be kept.
-    std::size_t room() const;
 
-    /// Archives the kept runs and forgets the previous run. Call it when the settings are replaced.
+    /// Archives the kept runs and forgets the others. Call it when the settings are replaced.
     void startExperiment(const QString& name);
+    const QString& experiment() const { return experiment_; }
     /// Oldest first.
     const std::vector<Experiment>& earlier() const { return earlier_; }
-    /// Makes an earlier experiment's runs the current ones, which are archived in turn.
+    /// Lists an earlier experiment's runs instead of the kept ones, which are archived in turn.
     void showEarlier(std::size_t index);
-    /// The runs of all experiments, and the reverse. Runs without an experiment are archived together.
+    /// The kept runs of all experiments, and the reverse. Runs without an experiment are archived together.
     std::vector<Entry> stored() const;
     void restore(std::vector<Entry> runs);
 
-    /// Remembers each run of this store when it is over, for previous().
+    /// Lists each run of this store when it is over.
     void follow(const RunStore& store);
-    /// The latest completed run of this experiment other than the one in the store; null if there is none.
-    std::shared_ptr<const KeptRun> previous(const RunStore& store) const;
-
-    /// The latest kMost runs of this experiment that are over, oldest first.
-    const std::vector<std::shared_ptr<const KeptRun>>& history() const { return history_; }
-    /// Adds a run to it. Of two that repeat each other, the more complete or else the later one stays.
+    /// Lists a run that was not on the screen, without a tick.
     void record(KeptRun run);
+    /// Removes the runs that are not kept.
     void clearHistory();
-
-    /// The name of these settings among the runs of this experiment; empty if nothing sets them apart.
-    QString nameAmongRuns(const RunSpec& settingsAsRun) const;
-    /// The names of previous() for a legend, longest first.
-    QStringList previousNames(const RunStore& store, bool hideAttack) const;
+    /// The run before the one in the store, with its excerpt; null if there is none or it has no tick.
+    std::shared_ptr<const KeptRun> previous(const RunStore& store) const;
+    /// The names of previous() for a view that draws it in grey, longest first.
+    QStringList previousNames(const RunStore& store) const;
     /// The question of the example that is this experiment. Its controls have the words for the runs.
     const ExampleQuestion& question() const { return question_; }
     void setQuestion(const ExampleQuestion& question);
 
     /// Forgets the previous run and the one in the store, because the next belongs to another experiment.
     void forgetPrevious();
-    /// While it is off, runs are not remembered. A lesson's runs are not part of the Lab's experiment.
+    /// While it is off, runs are not listed. A lesson's runs are not part of the Lab's experiment.
     void setRemembers(bool on);
     /// The run in the store is being replaced before its end, so the one before it remains the previous run.
     void supersedeRun() { storeIsForeign_ = storeIsForeign_ || latest_; }
-    /// Whether the names in listed() must not give away the attack.
+    /// Whether automatic names must not give away the attack.
     void setHidesAttack(bool on);
-
-    const std::vector<Entry>& entries() const { return entries_; }
-    /// entries(), followed by the other runs of history(), of which only the previous and the current one are
-    /// drawn. Renaming, showing or hiding one of these keeps it.
-    const std::vector<Entry>& listed() const { return listed_; }
-    /// The entries of listed() for the previous run and for the current one, once that is over.
-    std::optional<std::pair<Entry, Entry>> latestPair() const;
-    const std::vector<Group>& groups() const { return groups_; }
 
   Q_SIGNALS:
     void changed();
-    void listChanged();  ///< listed(); also after changed()
     /// previous() has been forgotten. It also changes when the store is reset.
     void previousForgotten();
-    /// A run has left history(), other than by clearHistory().
+    /// A run has left the list, other than by clearHistory() or with its experiment.
     void dropped(qint64 begun);
 
   private:
-    void regroup();  ///< after each change of the entries
-    void relist();
-    void nameRuns();
-    void listHistory(const std::vector<Entry>& pair);
-    /// The run of history() that stands for this one, or else the run itself.
-    std::shared_ptr<const KeptRun> inHistory(const std::shared_ptr<const KeptRun>& run) const;
-    void drop(qint64 begun);
-    /// Keeps a run that is only listed, and returns its new ID. Any other ID is returned as it is.
-    int keepListed(int id);
+    /// Ends every change: it limits the list, names and groups the runs, and emits changed().
+    void update();
+    Entry* find(qint64 begun, const RunSpec& spec);
+    Entry newEntry(KeptRun run);
+    /// Lists kept runs from elsewhere.
+    void adopt(std::vector<Entry> runs);
     void archive();
-    void remember(const RunStore& store);
+    /// The lowest unused slot whose colour no ticked run has, if there is one.
     int freeSlot(int wanted = -1) const;
     QString freeName(const QString& wanted, int except = -1) const;
-    QString nameFor(const KeptRun& run) const;
 
-    std::vector<Entry> entries_, removed_, listed_;
-    const RunStore* followed_ = nullptr;
-    bool remembers_ = true, hidesAttack_ = false;
+    void onStoreChanged(const RunStore::Changes& changes);
+    void beginRun();
+    void endRun();
+    /// Gives `entry` the colour and name of `twin`, which is the same simulation.
+    static void takeLooks(Entry& entry, const Entry& twin);
+    void mergeRepeats();
+    /// The entry of this run, or else of one that has replaced it.
+    const Entry* entryFor(const KeptRun& run) const;
+    RunSpec settingsToName(const KeptRun& run) const;
+    void resetNames();
+    void nameRuns();
+
+    std::vector<Entry> entries_, removed_;
     std::vector<Group> groups_;
     int nextId_ = 1;
-    bool expectsRun_ = false;
     QString experiment_;
-    ExampleQuestion question_;
     std::vector<Experiment> earlier_;
+
+    const RunStore* followed_ = nullptr;
+    std::optional<Entry> underWay_;     ///< its run has only settings, faults and forks
+    std::optional<qint64> shownBegun_;  ///< of the latest run that the store has had
     std::shared_ptr<const KeptRun> latest_, beforeLatest_;
-    std::vector<std::shared_ptr<const KeptRun>> history_;
-    std::vector<RunSpec> named_;  ///< the runs of history() and of the store
-    std::vector<std::string> names_;
     bool storeIsForeign_ = false;  ///< the followed store's run began in an earlier experiment
+    bool remembers_ = true, hidesAttack_ = false;
+    ExampleQuestion question_;
+    std::string sharedName_;  ///< of the experiment's settings, so it sets no run apart
+    RunNames names_;
 };
+
+/// "Ring: mean of 3 seeds".
+QString nameOfSeeds(const KeptRuns::Entry& first, std::size_t seeds);
 
 /// True if the steps of two runs have different numbers of samples, so that their times don't compare.
 bool differInBatch(const RunOutcome& a, const RunOutcome& b);

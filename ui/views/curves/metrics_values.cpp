@@ -96,8 +96,7 @@ struct MetricChoice {
     HeadlineMetric made() const {
         if (measured) {
             const QString note = unit.isEmpty() && predicted ? tr("theory %1").arg(text(*predicted)) : unit;
-            return {
-                names, text(*measured), {note.isEmpty() ? tr("measured") : note, tr("measured")}, tip, true};
+            return {names, text(*measured), {note, QString()}, tip, true};
         }
         if (predicted) return {names, text(*predicted), {tr("predicted")}, tip};
         return {names,
@@ -215,7 +214,7 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
     } else if (metric.measured && theory.stepSeconds && choice.unit.isEmpty() && !spec.faults.empty()) {
         const QString predicted = durationText(*theory.stepSeconds);
         metric.notes = {tr("%1 without faults").arg(predicted), tr("no faults: %1").arg(predicted),
-                        tr("measured")};
+                        QString()};
     }
     if (const QString formula = communicationFormulaText(spec); !formula.isEmpty())
         metric.tip += QStringLiteral("\n\n") + formula;

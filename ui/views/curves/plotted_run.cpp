@@ -80,16 +80,16 @@ PlottedRun meanOfSeeds(const std::vector<PlottedRun>& seeds) {
     return group;
 }
 
-/// Drops the beginning that all names share: "seed 2" for "Ring · seed 2".
-void dropCommonPrefix(const std::vector<PlottedRun*>& runs) {
-    static const QRegularExpression separator(QStringLiteral(" · |: "));
+/// Gives a legend without room shorter names: "8 workers" for "Ring, 8 workers", if all runs begin alike.
+void addNamesWithoutPrefix(const std::vector<PlottedRun*>& runs) {
+    static const QRegularExpression separator(QStringLiteral(" · |: |, "));
     if (runs.size() < 2) return;
     const QString prefix = runs.front()->names.first().section(separator, 0, 0);
     for (const PlottedRun* run : runs)
         if (run->names.first().section(separator, 0, 0) != prefix) return;
     for (PlottedRun* run : runs) {
-        QString& name = run->names.first();
-        if (name != prefix) name = name.mid(prefix.size() + separator.match(name).capturedLength());
+        const QString name = run->names.first();
+        if (name != prefix) run->names << name.mid(prefix.size() + separator.match(name).capturedLength());
     }
 }
 
@@ -102,7 +102,7 @@ std::vector<PlottedRun> seedGroups(const KeptRuns& kept, const PlotOptions& opti
         std::vector<std::size_t> visible = group.members;
         std::erase_if(visible, [&](std::size_t member) { return !entries[member].shown; });
         if (!group.asOne || visible.size() < 2) continue;
-        const QString name = tr("%1: mean of %2 seeds").arg(entries[visible[0]].name).arg(visible.size());
+        const QString name = nameOfSeeds(entries[visible[0]], visible.size());
         const RunStyle style = RunStyle::of(entries[group.members.front()].slot, theme);
         std::vector<PlottedRun> seeds;
         for (const std::size_t member : visible) {
@@ -135,9 +135,8 @@ void dropPointsBefore(std::vector<CurveXY>& line, double x) {
 /// The runs that are drawn, as far as they are related. The first to have a step draws it.
 class DrawnFamilies {
   public:
-    DrawnFamilies(const RunStore& store, const PlotOptions& options) : options_(options) {
-        if (store.hasRun()) drawn_.push_back(lineageOf(store));
-    }
+    explicit DrawnFamilies(const PlotOptions& options) : options_(options) {}
+    void addDrawn(Lineage run) { drawn_.push_back(std::move(run)); }
     PlottedRun plot(const KeptRun& run, QStringList names, RunStyle style) {
         Lineage lineage = run.lineage();
         std::int64_t common = 0;
@@ -146,26 +145,11 @@ class DrawnFamilies {
         return PlottedRun::of(RunCurves(run), options_, std::move(names), std::move(style),
                               common > 0 ? std::optional(pointAfter(run, common)) : std::nullopt);
     }
-    /// Call it after the last plot(). A name that the user has chosen stays.
-    void label(PlottedRun& plotted, const Lineage& run, const QString& keptName, bool hideAttack) const {
-        if (!keptName.isEmpty() && !keptName.startsWith(QString::fromStdString(run.spec.name).simplified()))
-            return;
-        if (QStringList labels = familyLabels(run, drawn_, hideAttack); !labels.isEmpty())
-            plotted.names = std::move(labels);
-    }
 
   private:
     const PlotOptions& options_;
     std::vector<Lineage> drawn_;
 };
-
-/// The previous run, unless it is kept or has other data than the run in the store.
-std::shared_ptr<const KeptRun> ghostRun(const KeptRuns& kept, const RunStore& store) {
-    const auto previous = kept.previous(store);
-    const bool fits = previous && !kept.has(*previous) &&
-                      (!store.hasRun() || previous->spec.data.index() == store.spec().data.index());
-    return fits ? previous : nullptr;
-}
 
 }  // namespace
 
@@ -200,55 +184,26 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
 }
 
 std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store, const PlotOptions& options,
-                                     const Theme& theme, bool hideAttack, PlottedRun& current) {
+                                     const Theme& theme, PlottedRun& current) {
+    const KeptRuns::Entry* ofCurrent = kept.entryOf(store);
+    current.style = RunStyle::of(kept.slotOf(store), theme).onScreen(theme);
+    if (ofCurrent) current.names = ofCurrent->shown ? QStringList{ofCurrent->name} : QStringList();
+    DrawnFamilies families(options);
+    if (store.hasRun() && !current.names.isEmpty()) families.addDrawn(lineageOf(store));
+
     std::vector<bool> drawn(kept.entries().size(), false);
     std::vector<PlottedRun> runs = seedGroups(kept, options, theme, drawn);
-    DrawnFamilies families(store, options);
-    std::vector<const KeptRuns::Entry*> entries(runs.size());  // by run; null for a group
-    if (const auto slot = kept.expectedSlot()) current.style = RunStyle::of(*slot, theme);
-    const KeptRuns::Entry* ofCurrent = nullptr;
     for (std::size_t i = 0; i < kept.entries().size(); ++i) {
         const KeptRuns::Entry& entry = kept.entries()[i];
-        if (drawn[i] || !entry.shown) continue;
-        const RunStyle style = RunStyle::of(entry.slot, theme);
-        if (entry.run->isIn(store)) {
-            ofCurrent = &entry;
-            current.names = {entry.name};
-            current.style = style;
-        } else if (PlottedRun run = families.plot(*entry.run, {entry.name}, style); !run.empty()) {
-            runs.push_back(std::move(run));
-            entries.push_back(&entry);
-        }
-    }
-    std::optional<PlottedRun> ghost;
-    const auto previous = ghostRun(kept, store);
-    if (previous)
-        ghost = families.plot(*previous, kept.previousNames(store, hideAttack), RunStyle::previous(theme));
-
-    std::vector<PlottedRun*> named;
-    if (ofCurrent) named.push_back(&current);
-    for (PlottedRun& run : runs)
-        if (!run.empty()) named.push_back(&run);
-    dropCommonPrefix(named);
-    for (std::size_t i = 0; i < runs.size(); ++i)
-        if (entries[i]) families.label(runs[i], entries[i]->run->lineage(), entries[i]->name, hideAttack);
-    const QStringList unlabelled = current.names;
-    if (store.hasRun())
-        families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
-    const auto before =
-        store.hasRun() && !ofCurrent && current.names == unlabelled ? kept.previous(store) : nullptr;
-    const RunSpec own = before ? settingsAsRun(store) : RunSpec();
-    const QString label =
-        before ? differenceLabel(own, before->settingsAsRun(), hideAttack, kept.question()) : QString();
-    if (!label.isEmpty()) current.names.prepend(label);
-    const QString name = label.isEmpty() ? QString() : kept.nameAmongRuns(own);
-    if (ofCurrent || current.names != unlabelled)
-        current.names.prepend(tr("%1 (this run)").arg(name.isEmpty() ? current.names.first() : name));
-    if (ghost) {
-        ghost->isPrevious = true;
-        runs.insert(runs.begin(), *std::move(ghost));
+        if (drawn[i] || !entry.shown || &entry == ofCurrent) continue;
+        runs.push_back(families.plot(*entry.run, {entry.name}, RunStyle::of(entry.slot, theme)));
+        runs.back().isPrevious = !entry.isKept;
     }
     std::erase_if(runs, [](const PlottedRun& run) { return run.empty(); });
+    std::vector<PlottedRun*> named;
+    if (ofCurrent && ofCurrent->shown) named.push_back(&current);
+    for (PlottedRun& run : runs) named.push_back(&run);
+    addNamesWithoutPrefix(named);
     return runs;
 }
 

@@ -55,10 +55,10 @@ struct PlottedRun {
                          RunStyle style, const std::optional<CurvePoint>& from = {});
 };
 
-/// The visible kept runs, after the previous run if that is not one of them. A kept run that is also the run
-/// in the store is left out, and `current` gets its name and style. Runs that branch from each other draw
-/// their common past once, and are named by what differs. Cost: in proportion to the kept points.
+/// The ticked runs, apart from the one in the store. `current` gets that one's style and names, which are
+/// empty if it has no tick. Runs that branch from each other draw their common past once. Cost: in proportion
+/// to the kept points.
 std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store, const PlotOptions& options,
-                                     const Theme& theme, bool hideAttack, PlottedRun& current);
+                                     const Theme& theme, PlottedRun& current);
 
 }  // namespace rondo::ui

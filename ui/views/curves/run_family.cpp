@@ -24,25 +24,6 @@ std::int64_t rankInParent(std::int64_t worker, std::vector<std::int64_t> killed)
     return worker;
 }
 
-/// What the parent has instead of the branch's changes.
-QStringList parentWords(const Fork& fork, RunSpec branch) {
-    const RunSpec survivors = withoutWorkers(fork.parent, fork.killed);
-    branch.faults = survivors.faults;
-    QStringList words = differencesOf(survivors, branch);
-    if (!fork.killed.empty()) words.prepend(tr("all %1 workers").arg(fork.parent.workers));
-    return words;
-}
-
-/// All of `words` on one line, then with fewer and fewer of them.
-QStringList shorterAndShorter(const QString& prefix, const QStringList& words) {
-    QStringList labels;
-    for (qsizetype named = std::min<qsizetype>(words.size(), 3); named > 0; --named) {
-        const QString some = prefix + words.first(named).join(QStringLiteral(", "));
-        labels << (named == words.size() ? some : tr("%1 and %2 more").arg(some).arg(words.size() - named));
-    }
-    return labels;
-}
-
 }  // namespace
 
 Lineage lineageOf(const RunStore& store) {
@@ -66,30 +47,17 @@ QStringList branchWords(const Fork& fork, const RunSpec& spec) {
     return words << differencesOf(rest, before);
 }
 
-QStringList familyLabels(const Lineage& run, std::span<const Lineage> shown, bool hideAttack) {
-    const auto isRelative = [&run](const Lineage& other) { return commonSteps(run, other) > 0; };
-    if (std::ranges::none_of(shown, isRelative)) return {};
-    const auto described = [hideAttack](const Fork& fork, RunSpec spec) {
-        if (hideAttack) spec.attack = fork.parent.attack;
-        return spec;
-    };
-    if (!run.forks.empty()) {
-        QStringList words;
-        for (std::size_t i = 0; i < run.forks.size(); ++i) {
-            const RunSpec& next = i + 1 < run.forks.size() ? run.forks[i + 1].parent : run.spec;
-            words = branchWords(run.forks[i], described(run.forks[i], next)) + words;
-        }
-        return shorterAndShorter({}, words)
-               << (words.isEmpty() && !hideAttack ? tr("no changes") : tr("branch"));
-    }
+QString branchName(const Lineage& run, bool hideAttack) {
+    constexpr qsizetype kMaxNamed = 2;
     QStringList words;
-    for (const Lineage& other : shown) {
-        if (!isRelative(other)) continue;
-        const Fork& fork = other.forks.front();
-        words << parentWords(fork, described(fork, other.upTo(fork.step + 1).spec));
+    for (std::size_t i = 0; i < run.forks.size(); ++i) {
+        RunSpec next = i + 1 < run.forks.size() ? run.forks[i + 1].parent : run.spec;
+        if (hideAttack) next.attack = run.forks[i].parent.attack;
+        words = branchWords(run.forks[i], next) + words;
     }
-    words.removeDuplicates();
-    return shorterAndShorter(tr("original: "), words) << tr("original");
+    if (words.isEmpty()) return hideAttack ? tr("Branch") : tr("Branch: no changes");
+    if (words.size() > kMaxNamed) words = words.first(kMaxNamed) << QStringLiteral("…");
+    return tr("Branch: %1").arg(words.join(QStringLiteral(", ")));
 }
 
 }  // namespace rondo::ui

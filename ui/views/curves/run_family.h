@@ -1,7 +1,6 @@
 #pragma once
 
 #include <QStringList>
-#include <span>
 
 #include "engine/training/branch/branch.h"
 
@@ -17,7 +16,7 @@ Lineage lineageOf(const RunStore& store);
 /// What a branch with the settings `spec` changed at its fork: "without worker 2", "learning rate 0.01".
 QStringList branchWords(const Fork& fork, const RunSpec& spec);
 
-/// Labels that tell `run` apart from its relatives among `shown`, longest first. Empty if it has none there.
-QStringList familyLabels(const Lineage& run, std::span<const Lineage> shown, bool hideAttack);
+/// "Branch: without worker 2", with the latest changes first.
+QString branchName(const Lineage& run, bool hideAttack);
 
 }  // namespace rondo::ui

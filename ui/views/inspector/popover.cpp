@@ -110,7 +110,7 @@ void Popover::setTitle(const QString& title) {
 void Popover::setUtilisation(std::optional<double> fraction, bool predicted) {
     constexpr double kSaturated = 0.9;
     utilisation_->setText(fraction ? tr("%1 used").arg(shortPercentText(*fraction)) : QString());
-    utilisation_->setToolTip(predicted ? tr("Predicted utilisation") : tr("Measured utilisation"));
+    utilisation_->setToolTip(predicted ? tr("Predicted utilisation") : tr("Utilisation in this run"));
     restyle(*utilisation_, "problem", fraction.value_or(0) >= kSaturated);
 }
 

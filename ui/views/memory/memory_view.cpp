@@ -62,7 +62,7 @@ MemoryView::MemoryView(const RunStore& store, Focus& focus, QWidget* parent)
 
 void MemoryView::setKept(const KeptRuns& kept) {
     kept_ = &kept;
-    connect(&kept, &KeptRuns::listChanged, this, [this] { invalidate(Stale::Layout); });
+    connect(&kept, &KeptRuns::changed, this, [this] { invalidate(Stale::Layout); });
 }
 
 bool MemoryView::asksForAttention(const ResolvedRun& run) {

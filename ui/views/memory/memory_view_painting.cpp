@@ -77,7 +77,7 @@ void MemoryView::layOut() {
         previousPeak_ = previous ? previous->metrics[Metric::PeakMemory].value_or(0) : 0;
         previousLegend_ = {};
         if (previousPeak_ > 0) {
-            QStringList names = kept_->previousNames(store_, focus_.liarsHidden());
+            QStringList names = kept_->previousNames(store_);
             for (QString& name : names) name = tr("%1: peak %2").arg(name, bytesText(previousPeak_));
             previousLegend_ = {std::array{RunLegend::Entry{names, RunStyle::previous(theme())}}, rest.width(),
                                1, theme()};

@@ -11,12 +11,14 @@ namespace rondo::ui {
 
 /// An instant of a run, with a sentence about what the algorithm does then, or a demo's slide around these.
 struct NarratedStop {
-    enum class Shows : std::uint8_t { Instant, Bubble, Question, Picture, Answer };
+    /// `OtherRun` is an instant of a demo's second alternative, and `BothRuns` a step of each.
+    enum class Shows : std::uint8_t { Instant, Bubble, Question, OtherRun, BothRuns, Picture, Answer };
     double seconds = 0;
     QString text;
     Shows shows = Shows::Instant;
 
     bool isOfStep() const { return shows == Shows::Instant || shows == Shows::Bubble; }
+    bool isOfContrast() const { return shows == Shows::OtherRun || shows == Shows::BothRuns; }
 };
 
 inline constexpr std::size_t kMaxNarratedStops = 48;

@@ -48,11 +48,20 @@ bool isToTarget(int column) {
            column == ComparisonModel::BytesToTarget;
 }
 
+QString tipOfRun(const KeptRuns::Entry& entry) {
+    const QString tick =
+        entry.shown && !entry.isKept
+            ? ComparisonModel::tr("The latest two runs are ticked automatically. A tick of your own stays.")
+            : ComparisonModel::tr("Ticked runs are plotted and compared.");
+    return ComparisonModel::tr("%1\n%2\n%3 Double-click or press F2 to rename this run.")
+        .arg(entry.name, entry.run->algorithm, tick);
+}
+
 }  // namespace
 
 ComparisonModel::ComparisonModel(KeptRuns& kept, QObject* parent) : Themed(parent), kept_(kept) {
-    connect(&kept_, &KeptRuns::listChanged, this, [this] {
-        const int rows = static_cast<int>(kept_.listed().size() + kept_.groups().size());
+    connect(&kept_, &KeptRuns::changed, this, [this] {
+        const int rows = static_cast<int>(kept_.entries().size() + kept_.groups().size());
         if (rows == rows_) {
             // A name or a tick changed; a reset would lose the selection.
             if (rows > 0) Q_EMIT dataChanged(index(0, 0), index(rows - 1, kColumns - 1));
@@ -62,10 +71,10 @@ ComparisonModel::ComparisonModel(KeptRuns& kept, QObject* parent) : Themed(paren
         rows_ = rows;
         endResetModel();
     });
-    rows_ = static_cast<int>(kept_.listed().size() + kept_.groups().size());
+    rows_ = static_cast<int>(kept_.entries().size() + kept_.groups().size());
 }
 
-void ComparisonModel::setTarget(double accuracy) {
+void ComparisonModel::setTarget(std::optional<double> accuracy) {
     target_ = accuracy;
     Q_EMIT headerDataChanged(Qt::Horizontal, SecondsToTarget, BytesToTarget);
     if (rows_ > 0) Q_EMIT dataChanged(index(0, SecondsToTarget), index(rows_ - 1, BytesToTarget));
@@ -77,12 +86,12 @@ void ComparisonModel::themeChanged() {
 
 const KeptRuns::Entry* ComparisonModel::entryAt(int row) const {
     const auto place = static_cast<std::size_t>(row);
-    return row >= 0 && place < kept_.listed().size() ? &kept_.listed()[place] : nullptr;
+    return row >= 0 && place < kept_.entries().size() ? &kept_.entries()[place] : nullptr;
 }
 
 const KeptRuns::Group* ComparisonModel::groupAt(int row) const {
-    const auto place = static_cast<std::size_t>(row) - kept_.listed().size();
-    return row >= static_cast<int>(kept_.listed().size()) && place < kept_.groups().size()
+    const auto place = static_cast<std::size_t>(row) - kept_.entries().size();
+    return row >= static_cast<int>(kept_.entries().size()) && place < kept_.groups().size()
                ? &kept_.groups()[place]
                : nullptr;
 }
@@ -103,7 +112,7 @@ int ComparisonModel::columnCount(const QModelIndex& parent) const {
 std::optional<double> ComparisonModel::figure(const KeptRun& run, int column) const {
     if (const auto metric = metricInColumn(column)) return run.metrics[*metric];
     if (column == Workers) return static_cast<double>(run.spec.workers);
-    const auto reached = isToTarget(column) ? run.reached(target_) : std::nullopt;
+    const auto reached = isToTarget(column) && target_ ? run.reached(*target_) : std::nullopt;
     if (!reached) return {};
     return column == SecondsToTarget ? reached->seconds
            : column == StepsToTarget ? reached->step
@@ -115,7 +124,7 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     if (column == Algorithm) return run.algorithm;
     if (column == Place) return isOutside(run.spec) ? kNoFigure : QString::fromStdString(placeName(run.spec));
     const auto value = figure(run, column);
-    if (!value) return isToTarget(column) && !run.accuracy.empty() ? tr("never") : kNoFigure;
+    if (!value) return isToTarget(column) && target_ && !run.accuracy.empty() ? tr("never") : kNoFigure;
     const auto metric = metricInColumn(column);
     QString text = metric ? run.textOf(*metric) : figureText(column, *value);
     if (!clientsOf(run.spec)) return text;
@@ -126,12 +135,12 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
 
 bool ComparisonModel::applies(int column) const {
     const auto metric = metricInColumn(column);
-    return std::ranges::any_of(kept_.listed(), [&](const KeptRuns::Entry& entry) {
+    return std::ranges::any_of(kept_.entries(), [&](const KeptRuns::Entry& entry) {
         const KeptRun& run = *entry.run;
         if (column == Status) return run.status != tr("finished");
-        if (column == Algorithm) return run.algorithm != kept_.listed().front().run->algorithm;
+        if (column == Algorithm) return run.algorithm != kept_.entries().front().run->algorithm;
         if (column == Place)
-            return isSlowed(run.spec) || textOf(run, Place) != textOf(*kept_.listed().front().run, Place);
+            return isSlowed(run.spec) || textOf(run, Place) != textOf(*kept_.entries().front().run, Place);
         if (metric == Metric::Traffic && serves(run.spec)) return false;
         // It stands in for the bubble, which older comparison files lack.
         if (metric == Metric::LongestStageIdle && run.metrics[Metric::Bubble]) return false;
@@ -140,20 +149,20 @@ bool ComparisonModel::applies(int column) const {
 }
 
 bool ComparisonModel::isSameInAll(int column) const {
-    const auto& entries = kept_.listed();
+    const auto& entries = kept_.entries();
     return entries.size() > 1 && std::ranges::all_of(entries, [&](const KeptRuns::Entry& entry) {
                return textOf(*entry.run, column) == textOf(*entries.front().run, column);
            });
 }
 
 QString ComparisonModel::textOf(const KeptRuns::Group& group, int column) const {
-    const KeptRun& first = *kept_.listed()[group.members.front()].run;
+    const KeptRun& first = *kept_.entries()[group.members.front()].run;
     if (column == Status) return {};
     if (column == Place || column == Workers || column == Algorithm) return textOf(first, column);
     double sum = 0, least = 0, most = 0;
     std::size_t known = 0;
     for (const std::size_t member : group.members) {
-        const auto value = figure(*kept_.listed()[member].run, column);
+        const auto value = figure(*kept_.entries()[member].run, column);
         if (!value || !std::isfinite(*value)) continue;
         least = known == 0 ? *value : std::min(least, *value);
         most = known == 0 ? *value : std::max(most, *value);
@@ -176,23 +185,25 @@ QVariant ComparisonModel::data(const QModelIndex& index, int role) const {
         const bool figures = column >= Workers && column < Status;
         return QVariant(Qt::AlignVCenter | (figures ? Qt::AlignRight : Qt::AlignLeft));
     }
-    if (role == Qt::FontRole && group) {
+    const bool isOnScreen = entry && kept_.isOnScreen(*entry);
+    if (role == Qt::FontRole && (group || (isOnScreen && column == Name))) {
         QFont font = bodyFont(theme());
-        font.setItalic(true);
+        font.setItalic(group != nullptr);
+        font.setBold(isOnScreen);
         return font;
     }
     if (column != Name) {
         if (role != Qt::DisplayRole && role != Qt::ToolTipRole) return {};
         return entry ? textOf(*entry->run, column) : textOf(*group, column);
     }
-    const KeptRuns::Entry& shown = entry ? *entry : kept_.listed()[group->members.front()];
+    const KeptRuns::Entry& shown = entry ? *entry : kept_.entries()[group->members.front()];
+    const RunStyle style = RunStyle::of(shown.slot, theme());
     switch (role) {
         case Qt::DisplayRole:
         case Qt::EditRole:
             return entry ? entry->name : group->name;
         case Qt::ToolTipRole:
-            return entry ? tr("%1\n%2\nTick it to plot this run. Double-click or press F2 to rename it.")
-                               .arg(entry->name, entry->run->algorithm)
+            return entry ? tipOfRun(*entry)
                          : tr("%1\nTick it to plot the mean and range of these runs instead of separate "
                               "curves.")
                                .arg(group->name);
@@ -200,7 +211,7 @@ QVariant ComparisonModel::data(const QModelIndex& index, int role) const {
             if (!ticks_) return {};
             return (entry ? entry->shown : group->asOne) ? Qt::Checked : Qt::Unchecked;
         case Qt::DecorationRole:
-            return RunStyle::of(shown.slot, theme()).swatch(theme(), 2, group != nullptr);
+            return (isOnScreen ? style.onScreen(theme()) : style).swatch(theme(), 2, group != nullptr);
         default:
             return {};
     }
@@ -230,7 +241,7 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
     if (metric && role == Qt::ToolTipRole) return metricHelp(*metric);
     if (role != Qt::DisplayRole) return {};
     if (metric) return metricLabel(*metric);
-    const QString target = QString::number(target_ * 100, 'g', 4) + QStringLiteral("%");
+    const QString target = QString::number(target_.value_or(0) * 100, 'g', 4) + QStringLiteral("%");
     switch (section) {
         case Name:
             return tr("Run");

@@ -7,8 +7,9 @@
 
 namespace rondo::ui {
 
-/// The table of kept runs; after them a row of mean and range for every group of runs that differ only in
-/// their seed. The first column holds colour and line, whether it is drawn, and a name that can be changed.
+/// The table of an experiment's runs; after them a row of mean and range for every group of runs that differ
+/// only in their seed. The first column holds colour and line, whether it is drawn, and a name that can be
+/// changed.
 class ComparisonModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
@@ -28,8 +29,9 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
     static constexpr int columnOf(Metric metric) { return FirstMetric + static_cast<int>(metric); }
 
     explicit ComparisonModel(KeptRuns& kept, QObject* parent = nullptr);
-    void setTarget(double accuracy);  ///< 0–1
-    double target() const { return target_; }
+    /// An accuracy from 0 to 1. Without one, the columns that count up to it are empty.
+    void setTarget(std::optional<double> accuracy);
+    std::optional<double> target() const { return target_; }
     /// For a picture, in which nothing can be ticked.
     void leaveOutTicks() { ticks_ = false; }
     /// Of a row that is a run.
@@ -60,7 +62,7 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
 
     KeptRuns& kept_;
     bool ticks_ = true;
-    double target_ = 0.9;
+    std::optional<double> target_;
     int rows_ = 0;  ///< as the views know them
 };
 

@@ -18,6 +18,7 @@
 #include <QVBoxLayout>
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
@@ -47,7 +48,7 @@ QToolButton* button(QWidget* parent, QAction& action) {
 
 }  // namespace
 
-ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& reference, QWidget* parent)
+ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* parent)
     : Themed(parent),
       kept_(kept),
       model_(new ComparisonModel(kept, this)),
@@ -64,15 +65,15 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     setAttribute(Qt::WA_StyledBackground);
     setAccessibleName(tr("Comparison of runs"));
     table_->setModel(model_);
-    table_->setAccessibleName(tr("Kept runs"));
+    table_->setAccessibleName(tr("Runs of this experiment"));
     table_->setAccessibleDescription(
         tr("Space shows or hides the selected runs, F2 renames one, and Delete removes them."));
     makePlain(*table_);
     table_->installEventFilter(this);
 
-    target_->setRange(1, 100);
+    target_->setRange(0, 100);
     target_->setDecimals(1);
-    target_->setValue(90);
+    target_->setSingleStep(5);
     target_->setSuffix(QStringLiteral("%"));
     target_->setKeyboardTracking(false);
     target_->setAccessibleName(tr("Target accuracy"));
@@ -84,12 +85,11 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     auto* bar = new QHBoxLayout;
     bar->setContentsMargins(12, 3, 8, 3);
     bar->setSpacing(4);
-    bar->addWidget(button(this, keep));
     bar->addWidget(button(this, reference));
     sideBySide_ =
         textButton(this, tr("Side by side"), tr("Shows the pictures and timelines of two selected runs"));
     bar->addWidget(sideBySide_);
-    chart_ = textButton(this, tr("Chart"), tr("Shows these runs as a large chart"));
+    chart_ = textButton(this, tr("Chart"), tr("Shows the ticked runs as a large chart"));
     bar->addWidget(chart_);
     bar->addWidget(earlier_);
     bar->addStretch(1);
@@ -99,8 +99,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     for (QToolButton* one : {remove_, putBack_, copy_, export_}) bar->addWidget(one);
 
     auto* empty =
-        new QLabel(tr("Change a setting and run again, and both runs are listed here. Press K after a run to "
-                      "keep it for later comparisons."));
+        new QLabel(tr("Every run of this experiment is listed here. Ticked runs are plotted and compared."));
     empty->setProperty("muted", true);
     empty->setAlignment(Qt::AlignCenter);
     empty->setWordWrap(true);
@@ -120,9 +119,9 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     earlier_->setPopupMode(QToolButton::InstantPopup);
     earlier_->setMenu(new QMenu(earlier_));
     connect(earlier_->menu(), &QMenu::aboutToShow, this, &ComparisonPanel::listEarlier);
-    connect(&kept_, &KeptRuns::listChanged, this, &ComparisonPanel::refresh);
+    connect(&kept_, &KeptRuns::changed, this, &ComparisonPanel::refresh);
     connect(target_, &QDoubleSpinBox::valueChanged, this, [this](double percent) {
-        model_->setTarget(percent / 100);
+        model_->setTarget(percent > 0 ? std::optional(percent / 100) : std::nullopt);
         refresh();
     });
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
@@ -148,7 +147,7 @@ QSize ComparisonPanel::minimumSizeHint() const {
 }
 
 void ComparisonPanel::mirror(const ComparisonPanel& shown) {
-    setTarget(shown.model_->target());
+    target_->setValue(shown.target_->value());
     model_->leaveOutTicks();
     same_->hide();
     setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum);
@@ -171,11 +170,14 @@ QSize ComparisonPanel::pictureSize() const {
 
 void ComparisonPanel::showLatest() {
     table_->scrollToBottom();  // unlike scrollTo it first gives new rows their places
-    table_->scrollTo(model_->index(static_cast<int>(kept_.listed().size()) - 1, 0));
+    table_->scrollTo(model_->index(static_cast<int>(kept_.entries().size()) - 1, 0));
 }
 
-void ComparisonPanel::setTarget(double accuracy) {
-    target_->setValue(accuracy * 100);
+void ComparisonPanel::followTargetOfRuns() {
+    std::optional<double> target;
+    for (const KeptRuns::Entry& entry : kept_.entries())
+        if (entry.run->spec.stop.accuracy) target = entry.run->spec.stop.accuracy;
+    if (std::exchange(targetOfRuns_, target) != target) target_->setValue(100 * target.value_or(0));
 }
 
 void ComparisonPanel::listEarlier() {
@@ -193,27 +195,30 @@ void ComparisonPanel::listEarlier() {
 }
 
 void ComparisonPanel::refresh() {
-    const auto count = kept_.listed().size();
+    followTargetOfRuns();
+    const auto count = kept_.entries().size();
     const bool any = count > 0;
     setWindowTitle(any ? tr("Compare (%1)").arg(count) : tr("Compare"));  // its tab shows it
     pages_->setCurrentIndex(any ? 1 : 0);
     // A reset of the model clears the selection without a signal.
     refreshButtons();
     putBack_->setEnabled(kept_.canPutBack());
-    chart_->setEnabled(count > 1);
+    chart_->setEnabled(kept_.tickedCount() > 1);
     if (tableWidth_ == 0) fitButtons();
     for (QToolButton* one : {copy_, export_}) one->setEnabled(any);
     chooseColumns();
     fitColumns();
 }
 
-/// The two selected runs, or else the latest or only two that there are; otherwise empty.
+/// The two selected runs, or else two ticked ones, or the only two that there are; otherwise empty.
 std::vector<int> ComparisonPanel::pair() const {
     std::vector<int> ids = selected();
-    if (const auto latest = kept_.latestPair(); latest && ids.empty() && kept_.entries().empty())
-        ids = {latest->first.id, latest->second.id};
-    if (kept_.listed().size() == 2) ids = {kept_.listed()[0].id, kept_.listed()[1].id};
     std::ranges::sort(ids);
+    if (ids.size() >= 2) return ids.size() == 2 ? ids : std::vector<int>();
+    if (const auto ticked = kept_.tickedPair()) return {ticked->first.id, ticked->second.id};
+    ids.clear();
+    for (const KeptRuns::Entry& entry : kept_.entries())
+        if (entry.shown || kept_.entries().size() == 2) ids.push_back(entry.id);
     return ids.size() == 2 ? ids : std::vector<int>();
 }
 
@@ -232,6 +237,7 @@ void ComparisonPanel::fitButtons() {
             (savings > 0 ? tr("Earlier (%1)") : tr("Earlier experiments (%1)")).arg(kept_.earlier().size()));
         targetName_->setVisible(savings == 0);
         target_->setPrefix(savings > 0 ? tr("Target ") : QString());
+        target_->setSpecialValueText(savings > 0 ? tr("No target") : tr("None"));
         for (QToolButton* one : {copy_, export_}) one->setVisible(savings < 2);
         bar.invalidate();
         if (!isVisible() || bar.sizeHint().width() <= width()) return;
@@ -251,9 +257,10 @@ void ComparisonPanel::chooseColumns() {
              columnFor(Metric::MacroF1), columnFor(Metric::TrainLoss), columnFor(Metric::Steps), Workers})
         if (model_->applies(column) && model_->isSameInAll(column))
             same << model_->titleOf(column).toLower() + u' ' +
-                        model_->textOf(*kept_.listed().front().run, column);
+                        model_->textOf(*kept_.entries().front().run, column);
     QStringList parts;
-    if (model_->applies(columnFor(Metric::TestAccuracy)) && !model_->applies(StepsToTarget))
+    if (model_->target() && model_->applies(columnFor(Metric::TestAccuracy)) &&
+        !model_->applies(StepsToTarget))
         parts << tr("No run reached the target");
     if (!same.isEmpty()) parts << tr("Same in all runs: %1").arg(same.join(QStringLiteral(" · ")));
     same_->setWordings(leadingParts(parts.join(QStringLiteral(" · "))));
@@ -276,14 +283,18 @@ int ComparisonPanel::leaveOutColumns() {
         const auto lacksIt = [&](const KeptRuns::Entry& entry) {
             return !model_->figure(*entry.run, column);
         };
-        if (!table_->isColumnHidden(column) && !isMainColumn(column) &&
-            std::ranges::any_of(kept_.listed(), lacksIt))
+        if (table_->isColumnHidden(column) || isMainColumn(column)) continue;
+        const auto dashes = std::ranges::count_if(kept_.entries(), lacksIt);
+        if (2 * dashes > std::ssize(kept_.entries()))
+            table_->hideColumn(column);
+        else if (dashes > 0)
             leaveOut(*table_, {column});
     }
     return leaveOut(
         *table_, {BytesToTarget, StepsToTarget, columnFor(Metric::MacroF1), columnFor(Metric::ClientEnergy),
                   columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload), SecondsToTarget,
-                  columnFor(Metric::PeakMemory), columnFor(Metric::MachineSeconds)});
+                  columnFor(Metric::PeakMemory), columnFor(Metric::MachineSeconds),
+                  columnFor(Metric::Activations), columnFor(Metric::Bubble)});
 }
 
 void ComparisonPanel::fitColumns() {

@@ -17,19 +17,17 @@ namespace rondo::ui {
 
 class FittingLabel;
 
-/// The Compare tab: a table of the runs kept in this experiment, and a menu that shows earlier experiments
+/// The Compare tab: a table of this experiment's runs, and a menu that shows earlier experiments
 /// again. Thread: GUI only.
 class ComparisonPanel final : public Themed<QWidget> {
     Q_OBJECT
   public:
-    /// The two actions are the window's; they must outlive the panel.
-    ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& reference, QWidget* parent = nullptr);
+    /// The action is the window's, and must outlive the panel.
+    ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* parent = nullptr);
     QTableView& table() { return *table_; }
     ComparisonModel& model() { return *model_; }
-    /// Scrolls to the run that was kept last.
+    /// Scrolls to the last run.
     void showLatest();
-    /// Accuracy, 0 to 1, that steps, seconds and bytes are counted to.
-    void setTarget(double accuracy);
     /// Shows the rows that `shown` shows, for a picture.
     void mirror(const ComparisonPanel& shown);
     QSize pictureSize() const;
@@ -50,6 +48,7 @@ class ComparisonPanel final : public Themed<QWidget> {
 
   private:
     void refresh();
+    void followTargetOfRuns();
     void listEarlier();
     void chooseColumns();
     std::vector<int> pair() const;
@@ -71,6 +70,7 @@ class ComparisonPanel final : public Themed<QWidget> {
     int tableWidth_ = 0;  ///< of a picture
     QDoubleSpinBox* target_;
     QLabel* targetName_;
+    std::optional<double> targetOfRuns_;  ///< the accuracy at which the latest of them was set to stop
     QToolButton *remove_, *putBack_, *copy_, *export_, *earlier_;
     QToolButton *sideBySide_ = nullptr, *chart_ = nullptr;
     FittingLabel* same_ = nullptr;

@@ -16,13 +16,12 @@ FigureTable::FigureTable(QWidget* parent) : QWidget(parent), grid_(new QGridLayo
     grid_->setHorizontalSpacing(10);
     grid_->setVerticalSpacing(2);
     grid_->setColumnStretch(0, 1);
-    for (const auto& [column, words] : {std::pair(1, tr("Measured")), std::pair(2, tr("Theory"))}) {
-        auto* head = styledLabel(words, TextStyle::Caption);
-        grid_->addWidget(head, 0, column, Qt::AlignRight);
-    }
+    grid_->addWidget(origin_ = styledLabel({}, TextStyle::Caption), 0, 1, Qt::AlignRight);
+    grid_->addWidget(styledLabel(tr("Theory"), TextStyle::Caption), 0, 2, Qt::AlignRight);
 }
 
-void FigureTable::set(const std::vector<Row>& rows) {
+void FigureTable::set(const std::vector<Row>& rows, bool isSimulated) {
+    origin_->setText(isSimulated ? tr("Simulated") : tr("Measured"));
     for (std::size_t cell = cells_.size(); cell < rows.size() * kCellsARow; ++cell) {
         const int column = static_cast<int>(cell % kCellsARow);
         auto* label = styledLabel({}, column == 1 ? TextStyle::Title : TextStyle::Body);

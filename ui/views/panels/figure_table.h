@@ -17,13 +17,14 @@ class FigureTable final : public QWidget {
         QString name, measured, theory, tip;
     };
     explicit FigureTable(QWidget* parent = nullptr);
-    void set(const std::vector<Row>& rows);
+    void set(const std::vector<Row>& rows, bool isSimulated);
     /// "Waiting: 12 (theory 10)", a line for each.
     QString words() const;
 
   private:
     std::vector<Row> rows_;
     QGridLayout* grid_;
+    QLabel* origin_ = nullptr;
     std::vector<QLabel*> cells_;  ///< three a row, after the head
 };
 

@@ -133,7 +133,7 @@ QLayout* ResultsPanel::makeTable(std::span<const Row> rows) const {
     grid->setVerticalSpacing(theme().space(1));
     const bool predicts = std::ranges::any_of(rows, [](const Row& row) { return !row.predicted.isEmpty(); });
     const int columns = !predicts ? 2 : theme().sparse ? 3 : 4;
-    const QStringList heads{QString(), traitsOf(store_.spec()).represented ? tr("Simulated") : tr("Measured"),
+    const QStringList heads{QString(), store_.virtualTime() ? tr("Simulated") : tr("Measured"),
                             tr("Predicted"), tr("Difference")};
     for (int column = 1; column < columns; ++column)
         grid->addWidget(styledLabel(heads[column], TextStyle::Caption), 0, column, Qt::AlignRight);

@@ -155,7 +155,7 @@ void ServingPanel::refresh() {
     showWords(!figures.empty());
     showPicture(shown,
                 tr("Choose inference serving as the strategy to see queues, latency and throughput here."));
-    figures_->set(figures);
+    figures_->set(figures, store_.virtualTime());
     fillLatencies();
     const auto& batches = store_.serving().batches();
     batches_->set({0.5, 1, false, batches, {}});

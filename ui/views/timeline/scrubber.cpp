@@ -32,7 +32,7 @@ Scrubber::Scrubber(const RunStore& store, Focus& focus, QWidget* parent)
 
     unit_->setPopupMode(QToolButton::InstantPopup);
     unit_->setMenu(new QMenu(unit_));
-    for (const QString& name : {tr("Message"), tr("Phase"), tr("Step")})
+    for (const QString& name : {tr("By message"), tr("By phase"), tr("By step")})
         units_.addAction(name)->setCheckable(true);
     units_.actions().front()->setChecked(true);
     unit_->menu()->addActions(units_.actions());
@@ -93,7 +93,7 @@ void Scrubber::themeChanged() {
     back_->setIcon(icon(QStringLiteral("left"), theme().text));
     forward_->setIcon(icon(QStringLiteral("right"), theme().text));
     // Their texts change, and nothing may move under the mouse.
-    unit_->setFixedWidth(theme().space(22));
+    unit_->setFixedWidth(theme().space(28));
     release_->setFixedWidth(theme().space(21));
 }
 

@@ -25,7 +25,7 @@ QStringList progressWordings(const DiagramScene& scene, bool predicting) {
         QStringList wordings{tr("Preparing the run…")};
         if (scene.spec().runOn == RunOn::Lab && isFromFiles(scene.spec().data))
             wordings =
-                QStringList{tr("Sending the data to the machines. The Class page shows their progress."),
+                QStringList{tr("Sending the data to the machines. The Machines page shows their progress."),
                             tr("Sending the data…")};
         return wordings;
     }

@@ -244,6 +244,16 @@ class TestHomePage final : public QObject {
             }
     }
 
+    void searchForRemoteWorkers_leadsToTheMachines() {
+        QSignalSpy wanted(home_.get(), &HomePage::classWanted);
+        for (const char* query : {"remote workers", "Remote worker", "ssh", "other computers"}) {
+            home_->setSearch(query);
+            QVERIFY2(titles().contains("Machines"), query);
+        }
+        home_->setSearch("remote workers");
+        QVERIFY(home_->openFirstHit() && wanted.size() == 1);
+    }
+
     void searchWithoutExamples_offersTheGlossaryAndOtherQueries() {
         home_->setSearch("label leakage");
         QVERIFY(titles().contains("Label leakage") && titles().contains("Gradient inversion"));

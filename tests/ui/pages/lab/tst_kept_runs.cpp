@@ -1,6 +1,8 @@
+#include <QSet>
 #include <QSignalSpy>
 #include <QTest>
 
+#include "engine/base/random.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
 
@@ -130,16 +132,76 @@ class tst_kept_runs : public QObject {
         ComparedRun{.seed = 2, .workers = 8, .begun = 2}.keepIn(kept);
         ComparedRun{.begun = 3}.keepIn(kept);
         ComparedRun{.name = "  ", .begun = 4}.keepIn(kept);
-        QCOMPARE(kept.entries()[0].name, QString("Ring"));
-        QCOMPARE(kept.entries()[1].name, QString("Ring · seed 2, 8 workers"));
-        QCOMPARE(kept.entries()[2].name, QString("Ring (2)"));
-        QCOMPARE(kept.entries()[3].name, QString("Run"));
+        QCOMPARE(kept.entries()[0].name, QString("Ring, seed 1"));
+        QCOMPARE(kept.entries()[1].name, QString("Ring, seed 2, 8 workers"));
+        QCOMPARE(kept.entries()[2].name, QString("Ring, seed 1 (2)"));
+        QCOMPARE(kept.entries()[3].name, QString("Ring"));  // after its strategy
         kept.rename(kept.entries()[2].id, " Ring\n");
         QCOMPARE(kept.entries()[2].name, QString("Ring (2)"));  // no two of one name
         kept.rename(kept.entries()[2].id, "Again");
         QCOMPARE(kept.entries()[2].name, QString("Again"));
         kept.rename(kept.entries()[2].id, " ");
         QCOMPARE(kept.entries()[2].name, QString("Again"));
+    }
+
+    void latestTwoRuns_areTicked_andTheUsersTicksStay() {
+        RunStore store;
+        KeptRuns kept;
+        kept.follow(store);
+        const auto ticks = [&] {
+            QString text;
+            for (const KeptRuns::Entry& entry : kept.entries()) text += entry.shown ? u'x' : u'-';
+            return text;
+        };
+        for (int i = 1; i <= 3; ++i) store.apply(ComparedRun{.workers = i, .begun = i}.events());
+        QCOMPARE(ticks(), "-xx");
+        QVERIFY(kept.stored().empty());
+        kept.setShown(kept.entries()[0].id, true);
+        kept.setShown(kept.entries()[2].id, false);
+        store.apply(ComparedRun{.workers = 4, .begun = 4}.events());
+        QCOMPARE(ticks(), "x--x");
+        QCOMPARE(kept.tickedPair().value().first.run->begun, 1);
+        QVERIFY(!kept.previous(store));
+        QCOMPARE(kept.stored().size(), std::size_t{1});
+    }
+
+    /// Runs that repeat others, replays, ticks and removals, in a random order.
+    void runsKeepTheirColours_andNamesOnlyGrow() {
+        for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+            Random random(seed);
+            RunStore store;
+            KeptRuns kept;
+            kept.follow(store);
+            std::vector<ComparedRun> runs;
+            for (int action = 1; action <= 25; ++action) {
+                const std::vector<KeptRuns::Entry> before = kept.entries();
+                const std::uint64_t kind = before.empty() ? 0 : random.below(6);
+                const int id = before.empty() ? 0 : before[random.below(before.size())].id;
+                if (kind <= 2)
+                    runs.push_back({.seed = static_cast<std::int64_t>(random.below(2)),
+                                    .workers = static_cast<std::int64_t>(2 + random.below(3)),
+                                    .steps = 10,
+                                    .begun = action});
+                if (kind <= 3)
+                    store.apply((kind == 3 ? runs[random.below(runs.size())] : runs.back()).events());
+                if (kind == 4) kept.setShown(id, random.below(2) == 0);
+                if (kind == 5) kept.remove(std::array{id});
+                QSet<QString> names;
+                QSet<int> slots;
+                for (const KeptRuns::Entry& entry : kept.entries()) {
+                    names << entry.name;
+                    slots << entry.slot;
+                    const auto old = std::ranges::find(before, entry.id, &KeptRuns::Entry::id);
+                    if (old == before.end() || !old->shown) continue;
+                    QCOMPARE(entry.slot, old->slot);
+                    QVERIFY2(entry.name == old->name ||
+                                 entry.name.startsWith(old->name.section(" (", 0, 0) + ", "),
+                             qPrintable(old->name + " became " + entry.name));
+                }
+                QCOMPARE(names.size(), std::ssize(kept.entries()));
+                QCOMPARE(slots.size(), std::ssize(kept.entries()));
+            }
+        }
     }
 
     void removed_canBePutBack() {
@@ -164,11 +226,11 @@ class tst_kept_runs : public QObject {
         KeptRuns kept;
         for (int i = 0; i < 3; ++i) ComparedRun{.begun = i}.keepIn(kept);
         kept.remove(std::vector<int>{kept.entries()[1].id});
-        QCOMPARE(kept.entries()[1].slot, 2);  // the remaining run keeps its style
+        QCOMPARE(kept.entries()[1].slot, 3);  // the remaining run keeps its style
         ComparedRun{.begun = 7}.keepIn(kept);
-        QCOMPARE(kept.entries()[2].slot, 1);
+        QCOMPARE(kept.entries()[2].slot, 2);
         kept.putBack();  // its slot is taken by now
-        QCOMPARE(kept.entries()[1].slot, 3);
+        QCOMPARE(kept.entries()[1].slot, 4);
     }
 
     void runsThatDifferInTheirSeedOnly_areAGroup() {

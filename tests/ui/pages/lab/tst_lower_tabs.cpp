@@ -75,6 +75,17 @@ class tst_lower_tabs : public QObject {
                  CurveQuantity::StepTime);
     }
 
+    void moreMenu_neverHasASingleEntry() {
+        window_->store().apply(test::RingRun{}.all());
+        LowerTabs& tabs = *window_->panels().tabs();
+        QSet<qsizetype> sizes;
+        for (int maxTabs = 1; maxTabs <= 8; ++maxTabs) {
+            tabs.setMaxTabs(maxTabs);
+            sizes << tabs.overflow().actions().size();
+        }
+        QVERIFY(sizes.contains(2) && !sizes.contains(1));
+    }
+
     void menu_namesEveryTab() {
         auto* tabs = window_->findChild<QTabWidget*>(QStringLiteral("lowerTabs"));
         QStringList named;

@@ -106,6 +106,28 @@ class TestRunList final : public QObject {
     }
     void cleanup() { window_.reset(); }
 
+    void runs_areGroupedByExperiment_andOnlyTheNewestIsExpanded() {
+        const RecordingsFolder recordings(folder_->path("recordings"));
+        for (int i = 0; i < 5; ++i) {
+            const ComparedRun run{.name = "Run " + std::to_string(i),
+                                  .begun = 1'000'000'000'000 + 60'000LL * i};
+            record(QString::fromStdString(run.name), run);
+            if (i != 2) recordings.noteExperiment(run.begun, i % 3 == 0 ? "Older" : "Newer\none");
+        }
+        show();
+        QCOMPARE(texts(RunListModel::Name), QStringList({"Newer one", "Run 4", "Run 1", "Older", "Run 2"}));
+        QTableView& table = list()->table();
+        QTest::mouseClick(table.viewport(), Qt::LeftButton, {},
+                          table.visualRect(table.model()->index(3, 0)).center());
+        QCOMPARE(texts(RunListModel::Name).mid(3), QStringList({"Older", "Run 3", "Run 0", "Run 2"}));
+        QVERIFY(button("Co&mpare")->isEnabled() && !button("&Rename")->isEnabled());
+        table.sortByColumn(RunListModel::Name, Qt::AscendingOrder);
+        QCOMPARE(texts(RunListModel::Name),
+                 QStringList({"Newer one", "Run 1", "Run 4", "Older", "Run 0", "Run 3", "Run 2"}));
+        list()->findChild<QLineEdit*>()->setText("older");
+        QCOMPARE(texts(RunListModel::Name), QStringList({"Run 0", "Run 3"}));
+    }
+
     void list_namesTheRunsAndWhatWasChanged() {
         record("Ring",
                {.begun = 1'000'000'000'000, .report = R"({"status":"finished","test_accuracy":0.5})"});

@@ -40,6 +40,32 @@ class TestRunNames final : public QObject {
         document_->startNew();
     }
 
+    void aName_growsOnlyWhenANewRunMakesItAmbiguous() {
+        RunNames names;
+        std::vector<RunSpec> runs;
+        const auto after = [&](RunSpec spec) {
+            spec.name.clear();
+            names.add(runs.emplace_back(spec));
+            QStringList all;
+            for (const RunSpec& run : runs) all << QString::fromStdString(names.of(run));
+            return all.join(" | ");
+        };
+        const RunSpec ring = choose(Strategy::AllReduce);
+        RunSpec faulty = ring, larger = ring;
+        faulty.faults.push_back({.kind = FaultKind::Kill, .worker = 1, .atStep = 2});
+        larger.workers = 2 * ring.workers;
+        QCOMPARE(after(ring), "Ring");
+        QCOMPARE(after(faulty), "Ring | Ring, worker 1 killed");
+        QCOMPARE(after(choose(Strategy::ParameterServer)), "Ring | Ring, worker 1 killed | Parameter server");
+        QCOMPARE(after(larger),
+                 "Ring, 4 workers | Ring, worker 1 killed | Parameter server | Ring, 8 workers");
+
+        names = RunNames();
+        runs.clear();
+        after(faulty);
+        QCOMPARE(after(ring), "Ring, worker 1 killed | Ring, no faults");  // never the name of another run
+    }
+
     void fourStrategies_areCalledByTheirNames() {
         const std::vector runs{choose(Strategy::ParameterServer), choose(Strategy::AllReduce),
                                choose(Strategy::Federated), choose(Strategy::Pipeline)};

@@ -204,7 +204,9 @@ class TestComparisonFile final : public QObject {
     }
 
     void keptRuns_areThereAfterARestart_andAfterACrash() {
+        const RunStore none;
         KeptRuns expected;
+        expected.follow(none);  // as in a window
         fill(expected);
         auto crashed = folder_->open(false);
         fill(crashed->kept());
@@ -275,8 +277,13 @@ class TestComparisonFile final : public QObject {
         QDropEvent drop(QPointF(50, 50), Qt::CopyAction, &files, Qt::LeftButton, Qt::NoModifier);
         QApplication::sendEvent(window.get(), &drop);
         QCOMPARE(window->kept().entries().size(), std::size_t(5));
-        QCOMPARE(window->kept().entries()[1].name, QString("Ring (2)"));
-        QCOMPARE(window->kept().entries()[1].slot, 2);  // its own is taken, and so are the next
+        QSet<int> slots;
+        QSet<QString> names;
+        for (const KeptRuns::Entry& entry : window->kept().entries()) {
+            slots << entry.slot;
+            names << entry.name;
+        }
+        QVERIFY(slots.size() == 5 && names.size() == 5 && names.contains("Grün <b>"));
         QVERIFY(window->findChild<ComparisonPanel*>()->isVisible());
     }
 };

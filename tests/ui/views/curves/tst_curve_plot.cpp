@@ -292,19 +292,20 @@ class tst_curve_plot : public QObject {
         Drawn plot;
         ComparedRun{.begun = 1}.keepIn(plot.kept);
         ComparedRun{.workers = 8, .begun = 2}.keepIn(plot.kept);
-        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring", "8 workers"}));
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring, 4 workers", "Ring, 8 workers"}));
         QVERIFY(plot.scene().legendAt.y() > plot.chart(Accuracy).frame.area.bottom());
         ComparedRun{.name = "Tree", .begun = 3}.keepIn(plot.kept);
-        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring", "Ring · 8 workers", "Tree"}));
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring, 4 workers", "Ring, 8 workers", "Tree"}));
         plot.kept.setShown(plot.kept.entries()[0].id, false);
         QCOMPARE(plot.scene().compared.size(), std::size_t{2});
     }
 
-    void previousRun_staysAsAGhost_labelledByWhatDiffered() {
+    void previousRun_staysInThePlots_withItsNameAndColour() {
         Drawn plot;
         const auto simulate = [](RunSpec& spec) { spec.runOn = RunOn::Virtual; };
         plot.store.apply(withSettings({.begun = 1}, simulate));
         QVERIFY(plot.scene().compared.empty());
+        const QColor first = plot.scene().current.style.colour;
         const auto slow = withSettings({.begun = 2}, [&](RunSpec& spec) {
             simulate(spec);
             spec.cluster.overrides = {{0, 1, {}, 0.01}};
@@ -312,14 +313,15 @@ class tst_curve_plot : public QObject {
         for (int replay = 0; replay < 2; ++replay) {
             plot.store.clear();
             plot.store.apply(slow);
-            QCOMPARE(plot.scene().legend.texts(),
-                     QStringList({"Worker 0 at 10 Mbit/s (this run)", "All links 1 Gbit/s (previous run)"}));
+            QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring, worker 0 at 10 Mbit/s", "Ring"}));
         }
-        QVERIFY(plot.scene().compared[0].isPrevious);
+        QCOMPARE(plot.scene().compared[0].style.colour, first);
+        QVERIFY(plot.scene().current.style.colour != first);
         // By steps the two curves would lie on top of each other.
         QCOMPARE(plot.view.findChild<QComboBox*>()->currentText(), QString("Seconds"));
         plot.store.apply(withSettings({.begun = 3}, simulate));
-        QCOMPARE(plot.scene().legend.texts().last(), QString("Worker 0 at 10 Mbit/s (previous run)"));
+        QCOMPARE(plot.scene().legend.texts().last(), QString("Ring, worker 0 at 10 Mbit/s"));
+        QCOMPARE(plot.scene().current.style.colour, first);  // the first simulation again
         plot.kept.startExperiment("Another");
         QVERIFY(plot.scene().compared.empty());
     }
@@ -330,10 +332,13 @@ class tst_curve_plot : public QObject {
         plot.kept.keep(plot.store);
         QVERIFY(plot.scene().compared.empty());
         plot.store.apply(ComparedRun{.workers = 2, .begun = 2}.events());
-        QCOMPARE(plot.scene().legend.texts(), QStringList({"2 workers (this run)", "Ring"}));
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring, 2 workers", "Ring, 4 workers"}));
+        plot.kept.setShown(plot.kept.entries().back().id, false);
+        QCOMPARE(plot.scene().legend.texts(), QStringList("Ring, 4 workers"));
+        QVERIFY(plot.scene().current.empty());
     }
 
-    void hiddenAttack_isNotNamedByTheGhost() {
+    void hiddenAttack_isNotNamed() {
         Drawn plot;
         plot.store.apply(
             withSettings({.begun = 1}, [](RunSpec& spec) { spec.algorithm = ParameterServerAlgorithm{}; }));
@@ -341,9 +346,9 @@ class tst_curve_plot : public QObject {
             spec.algorithm = ParameterServerAlgorithm{};
             spec.attack = SignFlipAttack{};
         }));
-        QCOMPARE(plot.scene().legend.texts().last(), QString("No attack (previous run)"));
-        plot.focus.hideLiars(true);
-        QCOMPARE(plot.scene().legend.texts().last(), QString("previous run"));
+        QVERIFY(plot.scene().legend.texts().first().contains("sign"));
+        plot.kept.setHidesAttack(true);
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"Ring (2)", "Ring"}));
     }
 
     void divergedRun_isClippedAndFlagged() {
@@ -415,18 +420,13 @@ class tst_curve_plot : public QObject {
         QCOMPARE(loss.raw.back().y, run.lossAt(run.steps - 1));
     }
 
-    void controls_switchSmoothingAndKeepTheRun() {
+    void controls_switchSmoothingAndTheAxis() {
         Drawn plot;
-        QAction keep;
-        const QSignalSpy pressed(&keep, &QAction::triggered);
-        plot.view.setKeepAction(keep);
         plot.store.apply(RingRun{}.all());
         QVERIFY(plot.scene().current[Loss].line[30].y != RingRun{}.lossAt(30));
         for (auto* toggle : plot.view.findChildren<QToolButton*>()) QTest::mouseClick(toggle, Qt::LeftButton);
         QCOMPARE(plot.scene().current[Loss].line[30].y, RingRun{}.lossAt(30));
         QVERIFY(plot.chart(TestLoss).frame.yIsPower);
-        QTest::mouseClick(plot.view.findChild<QPushButton*>(), Qt::LeftButton);
-        QCOMPARE(pressed.count(), 1);
     }
 
     void seeds_areMeanAndRange() {

@@ -79,11 +79,11 @@ struct Shown {
     ClassNames names;
     EngineProcess engine{{QStringLiteral("/nowhere"), {}}};
     RoomKeeper room{engine};
-    QAction keep, baseline;
+    QAction baseline;
     std::vector<std::unique_ptr<QWidget>> panels;
 
     Shown() {
-        for (const Panel& panel : panelTable(store, focus, kept, names, room, {keep, baseline, baseline})) {
+        for (const Panel& panel : panelTable(store, focus, kept, names, room, {baseline, baseline})) {
             panel.widget->setObjectName(QLatin1String(panel.name));
             panel.widget->resize(900, 320);
             // The keyboard would add a frame to one of them.

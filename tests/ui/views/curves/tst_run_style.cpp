@@ -46,9 +46,9 @@ class tst_run_style : public QObject {
   private Q_SLOTS:
     void thirtyRuns_differInMoreThanTheirColour() {
         QSet<QString> looks;
-        for (int a = 0; a < 30; ++a) {
+        for (int a = 1; a <= 30; ++a) {
             const RunStyle one = RunStyle::of(a, Theme::light());
-            QVERIFY(!one.dashes.isEmpty());  // solid is the run on the screen
+            QVERIFY(!one.dashes.isEmpty());  // solid is the first run, or the one on the screen
             for (int b = 0; b < a; ++b) {
                 const RunStyle other = RunStyle::of(b, Theme::light());
                 const bool sameLine = one.dashes == other.dashes;
@@ -74,7 +74,7 @@ class tst_run_style : public QObject {
         QFETCH(int, eye);
         const Theme& look = Theme::byName(theme);
         QList<QColor> colours{RunStyle::current(look).colour, RunStyle::previous(look).colour};
-        for (int slot = 0; slot < RunStyle::kColours; ++slot) colours << RunStyle::of(slot, look).colour;
+        for (int slot = 1; slot <= RunStyle::kColours; ++slot) colours << RunStyle::of(slot, look).colour;
         for (int a = 0; a < colours.size(); ++a) {
             for (int b = 0; b < a; ++b) {
                 const Rgb one = labOf(colours[a], kEyes[static_cast<std::size_t>(eye)]),
@@ -93,14 +93,14 @@ class tst_run_style : public QObject {
     void namesInTheirColour_canBeRead() {
         QFETCH(QString, theme);
         const Theme& look = Theme::byName(theme);
-        for (int slot = 0; slot < RunStyle::kColours; ++slot)
+        for (int slot = 1; slot <= RunStyle::kColours; ++slot)
             QVERIFY(Theme::contrast(RunStyle::of(slot, look).colour, look.panel) >= 4.5);
     }
 
     void swatches_differInShapeToo() {
         // In black on white, as they are printed.
         QList<QImage> seen;
-        for (int slot = 0; slot < RunStyle::kLines; ++slot) {
+        for (int slot = 0; slot <= RunStyle::kLines; ++slot) {
             RunStyle style = RunStyle::of(slot, Theme::light());
             style.colour = Qt::black;
             const QImage image = style.swatch(Theme::light(), 1).toImage();

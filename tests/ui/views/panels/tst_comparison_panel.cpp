@@ -26,19 +26,19 @@ class tst_comparison_panel : public QObject {
   private Q_SLOTS:
     void init() {
         kept_ = std::make_unique<KeptRuns>();
-        panel_ = std::make_unique<ComparisonPanel>(*kept_, keep_, baseline_);
+        panel_ = std::make_unique<ComparisonPanel>(*kept_, baseline_);
         panel_->resize(1300, 230);
         panel_->show();
         QVERIFY(QTest::qWaitForWindowActive(panel_.get()));
     }
     void cleanup() { panel_.reset(); }
 
-    void emptyTable_saysHowToKeepARun() {
+    void emptyTable_saysWhatItIsFor() {
         QVERIFY(!panel_->table().isVisible());
         QStringList words;
         for (const QLabel* label : panel_->findChildren<QLabel*>())
             if (label->isVisible()) words << label->text();
-        QCOMPARE(words.filter("Press K").size(), 1);
+        QCOMPARE(words.filter("Ticked runs").size(), 1);
         for (const char* name : {"Copy", "Export…", "Remove", "Put back"})
             QVERIFY(!button(name)->isEnabled());
         ComparedRun{}.keepIn(*kept_);
@@ -56,6 +56,8 @@ class tst_comparison_panel : public QObject {
         QCOMPARE(cell(0, M::columnOf(Metric::Traffic)).simplified(), QString("100 kB"));
         QCOMPARE(cell(0, M::columnOf(Metric::TestAccuracy)), QString("100.0%"));
         QCOMPARE(cell(0, M::columnOf(Metric::TrainLoss)), QString("0.0200"));
+        QVERIFY(panel_->table().isColumnHidden(M::StepsToTarget));  // nobody has chosen a target
+        panel_->findChild<QDoubleSpinBox*>()->setValue(90);
         QCOMPARE(cell(0, M::StepsToTarget), QString("90"));
         QCOMPARE(cell(0, M::SecondsToTarget), QString("9\u00a0s"));
         QCOMPARE(cell(0, M::Status), QString("finished"));
@@ -118,6 +120,7 @@ class tst_comparison_panel : public QObject {
         RunStore store;
         store.apply(events);
         kept_->keep(store);
+        panel_->findChild<QDoubleSpinBox*>()->setValue(90);
         QCOMPARE(cell(0, ComparisonModel::SecondsToTarget), QString("never"));
     }
 
@@ -213,11 +216,11 @@ class tst_comparison_panel : public QObject {
     void copy_isTheWholeTable() {
         ComparedRun{}.keepIn(*kept_);
         QTest::mouseClick(button("Copy"), Qt::LeftButton);
-        QCOMPARE(QGuiApplication::clipboard()->text(), sheetOf(*kept_, 0.9).tabbed());
+        QCOMPARE(QGuiApplication::clipboard()->text(), sheetOf(*kept_, std::nullopt).tabbed());
         QGuiApplication::clipboard()->clear();
         panel_->table().setFocus();
         QTest::keySequence(&panel_->table(), QKeySequence::Copy);
-        QCOMPARE(QGuiApplication::clipboard()->text(), sheetOf(*kept_, 0.9).tabbed());
+        QCOMPARE(QGuiApplication::clipboard()->text(), sheetOf(*kept_, std::nullopt).tabbed());
     }
 
     void exportedTable_hasTheChosenTarget() {
@@ -255,7 +258,7 @@ class tst_comparison_panel : public QObject {
             if (one->text() == text) return one;
         return nullptr;
     }
-    QAction keep_{"Keep this run"}, baseline_{"Run the baseline"};
+    QAction baseline_{"Run the baseline"};
     std::unique_ptr<KeptRuns> kept_;
     std::unique_ptr<ComparisonPanel> panel_;
 };

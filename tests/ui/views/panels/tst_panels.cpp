@@ -223,7 +223,8 @@ class TestPanels final : public QObject {
             entry->trigger();
             names << button.text();
         }
-        QCOMPARE(names.join(' '), QString("Max 1× 1/2× 1/5× 1/10× 1/20× 1/50× 1/100× 1/200× 1/500× 1/1000×"));
+        QCOMPARE(names.join(' '),
+                 QString("Max speed 1× 1/2× 1/5× 1/10× 1/20× 1/50× 1/100× 1/200× 1/500× 1/1000×"));
         button.setSpeed(0.11);
         QCOMPARE(button.speed(), 0.1);
     }

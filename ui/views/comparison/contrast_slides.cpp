@@ -1,0 +1,200 @@
+#include "ui/views/comparison/contrast_slides.h"
+
+#include <QBoxLayout>
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "ui/kit/cards.h"
+#include "ui/run/sources/playback.h"
+#include "ui/run/store/focus.h"
+#include "ui/views/comparison/pair_words.h"
+#include "ui/views/panels/fitting_label.h"
+#include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/topology_view.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// The last stop, and a few evenly spaced ones that the other run does not have.
+std::vector<NarratedStop> fewStopsOf(std::vector<NarratedStop> stops,
+                                     const std::vector<NarratedStop>& other) {
+    constexpr std::size_t kMaxStops = 4;
+    const auto isShared = [&](const NarratedStop& stop) {
+        return std::ranges::count(other, stop.text, &NarratedStop::text) > 0;
+    };
+    if (!stops.empty())
+        stops.erase(std::remove_if(stops.begin(), stops.end() - 1, isShared), stops.end() - 1);
+    if (stops.size() <= kMaxStops) return stops;
+    std::vector<NarratedStop> few;
+    few.reserve(kMaxStops);
+    for (std::size_t i = 0; i < kMaxStops; ++i)
+        few.push_back(stops[i * (stops.size() - 1) / (kMaxStops - 1)]);
+    return few;
+}
+
+/// The step whose time the run's metrics describe, where steps are alike.
+TimeWindow typicalWindowOf(const RunStore& store) {
+    const AlgorithmTraits traits = traitsOf(store.spec());
+    const bool areAlike = traits.flushes && traits.stepsPerRound == 1 && traits.updateBuffer == 0;
+    return narratedWindow(store, areAlike ? typicalStep(store) : *stepToNarrate(store), {});
+}
+
+}  // namespace
+
+std::optional<std::size_t> contrastIn(const AnswerGrid& grid, const ExampleQuestion& question) {
+    if (!grid.chosen || question.measure.empty()) return std::nullopt;
+    const std::vector<AnswerChart::Entry>& column = grid.columns[grid.column];
+    const auto valueOf = [&](std::size_t entry) {
+        const std::optional<RunOutcome>& outcome = column[entry].outcome;
+        return outcome ? (*outcome)[question.measure.front()].value_or(0) : 0;
+    };
+    const auto gapOf = [&](std::size_t entry) { return std::abs(valueOf(entry) - valueOf(*grid.chosen)); };
+    std::optional<std::size_t> other;
+    for (std::size_t i = 0; i < column.size(); ++i) {
+        const std::optional<RunOutcome>& outcome = column[i].outcome;
+        if (i == grid.chosen || !outcome || outcome->ending.state == RunState::Failed) continue;
+        if (!other || gapOf(i) > gapOf(*other)) other = i;
+    }
+    return other;
+}
+
+/// One run under its title, on the network or on the timeline.
+class ContrastSlides::Side final : public QWidget {
+  public:
+    Side(const RunStore& store, bool hideAttackers, QWidget& parent)
+        : QWidget(&parent), title(this), network(store, focus, this), timeline(store, focus, this) {
+        focus.hideLiars(hideAttackers);
+        title.setProperty("textStyle", "heading");
+        title.setContentsMargins(kCardGap, 0, 0, 0);
+        network.setInvites(false);
+        network.setCompact(true);
+        network.setTitleWidget(*new QWidget(&network));
+        QBoxLayout* column = gaplessBox(QBoxLayout::TopToBottom, this, 0);
+        column->addWidget(&title);
+        for (QWidget* view : std::initializer_list<QWidget*>{&network, &timeline}) {
+            view->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
+            view->setFocusPolicy(Qt::NoFocus);
+            column->addWidget(view, 1);
+        }
+        setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
+        parent.layout()->addWidget(this);
+        applyTheme(*this);
+    }
+
+    Focus focus;
+    FittingLabel title;
+    TopologyView network;
+    TimelineView timeline;
+    QStringList titles;  ///< longest first
+};
+
+ContrastSlides::ContrastSlides(const RunStore& first) : first_(first) {
+    setAccessibleName(tr("The other alternative"));
+    gaplessBox(QBoxLayout::LeftToRight, this, kCardGap);
+    const auto finish = [this] {
+        isLoading_ = false;
+        Q_EMIT loaded();
+    };
+    connect(&loader_, &RecordingLoader::failed, this, finish);
+    connect(&loader_, &RecordingLoader::loaded, this,
+            [this, finish](const QString&, const std::shared_ptr<Recording>& recording) {
+                second_.apply(recording->events);
+                finish();
+            });
+}
+
+ContrastSlides::~ContrastSlides() = default;
+
+void ContrastSlides::load(const QString& recording) {
+    if (std::exchange(file_, recording) == recording) return;
+    sides_ = {};
+    second_.clear();
+    loader_.cancel();
+    isLoading_ = !recording.isEmpty();
+    if (isLoading_) loader_.load(recording);
+}
+
+std::vector<NarratedStop> ContrastSlides::story(std::vector<NarratedStop> first,
+                                                const ExampleQuestion& question, const QString& picture,
+                                                bool hideAttackers) {
+    sides_ = {};
+    const auto a = KeptRun::of(first_), b = KeptRun::of(second_);
+    const StepPoint* step = a && b && !first.empty() ? stepToNarrate(second_) : nullptr;
+    if (!step) return first;
+    secondStops_ = narrationOf(second_, *step);
+    const auto common =
+        std::ranges::mismatch(first, secondStops_, {}, &NarratedStop::text, &NarratedStop::text).in1 -
+        first.begin();
+    const double speedup = b->speedupOver(*a).value_or(1);
+    const bool comparesSpeed =
+        question.isAboutSpeed() || std::max(speedup, 1 / speedup) >= KeptRun::kNotableSpeedup;
+    if (common == std::ssize(secondStops_) && !comparesSpeed) return first;
+    secondWindow_ = narratedWindow(second_, *step, secondStops_);
+    narratesOnTimeline_ = isNarratedOnTimeline(second_.spec(), picture);
+
+    sides_ = {std::make_unique<Side>(first_, hideAttackers, *this),
+              std::make_unique<Side>(second_, hideAttackers, *this)};
+    const std::array specs{a->settingsAsRun(), b->settingsAsRun()};
+    for (std::size_t i = 0; i < sides_.size(); ++i) {
+        const QString label = differenceLabel(specs[i], specs[1 - i], hideAttackers, question);
+        const QStringList ofDiagram = sides_[i]->network.diagram().title();
+        const bool isDistinct = ofDiagram.first() != sides_[1 - i]->network.diagram().title().first();
+        if (isDistinct || label.isEmpty())
+            sides_[i]->titles = {ofDiagram.first()};
+        else
+            sides_[i]->titles = {tr("%1 · %2").arg(ofDiagram.first(), label)};
+        sides_[i]->titles << (label.isEmpty() ? ofDiagram : QStringList{label});
+    }
+
+    const bool isSameStory = common == std::ssize(secondStops_);
+    std::vector<NarratedStop> stops =
+        fewStopsOf(first, isSameStory ? std::vector<NarratedStop>() : secondStops_);
+    // What both steps begin with is told once, by its last stop.
+    if (!isSameStory && common > 0 && common < std::ssize(first))
+        stops.insert(stops.begin(), first[static_cast<std::size_t>(common - 1)]);
+    for (const NarratedStop& stop :
+         isSameStory ? std::vector<NarratedStop>() : fewStopsOf(secondStops_, first))
+        stops.push_back({stop.seconds, stop.text, NarratedStop::Shows::OtherRun});
+    if (comparesSpeed)
+        stops.push_back({0, speedHeadline(*a, *b, question, hideAttackers), NarratedStop::Shows::BothRuns});
+    return stops;
+}
+
+QString ContrastSlides::firstTitle() const {
+    return sides_[0] ? sides_[0]->titles.first() : QString();
+}
+
+void ContrastSlides::present(const NarratedStop& stop) {
+    if (!sides_[0]) return;
+    const bool showsBoth = stop.shows == NarratedStop::Shows::BothRuns;
+    for (const auto& side : sides_) {
+        side->setVisible(showsBoth || side == sides_[1]);
+        side->timeline.setVisible(showsBoth || narratesOnTimeline_);
+        side->network.setHidden(showsBoth || narratesOnTimeline_);
+        side->title.setWordings(side->titles);
+        side->focus.setPlayhead(showsBoth ? std::nullopt
+                                          : std::optional(Playhead{stop.seconds, Playhead::Mode::Held}));
+    }
+    layout()->activate();
+    const std::array<const RunStore*, 2> stores{&first_, &second_};
+    for (std::size_t i = 0; i < sides_.size(); ++i) {
+        sides_[i]->layout()->activate();
+        sides_[i]->timeline.mirror(TimelineView(*stores[i], sides_[i]->focus));
+    }
+    if (!showsBoth) {
+        const NarratedStop& last = secondStops_.back();
+        const bool marksBubble = last.shows == NarratedStop::Shows::Bubble && last.seconds == stop.seconds;
+        return sides_[1]->timeline.narrate(secondWindow_, marksBubble);
+    }
+    if (!stepToNarrate(first_)) return;  // it has been replaced meanwhile
+    const std::array windows{typicalWindowOf(first_), typicalWindowOf(second_)};
+    const double length = std::max(windows[0].length(), windows[1].length());
+    for (std::size_t i = 0; i < sides_.size(); ++i) {
+        sides_[i]->timeline.narrate(std::nullopt, false);
+        sides_[i]->timeline.moveTo({windows[i].begin, windows[i].begin + length});
+    }
+}
+
+}  // namespace rondo::ui
