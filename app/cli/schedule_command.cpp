@@ -1,6 +1,8 @@
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <charconv>
 #include <iostream>
+#include <numeric>
 
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
@@ -109,6 +111,13 @@ struct Outcome {
     std::optional<PipelineTheory> theory;
 };
 
+/// The stages' mean idle time as a fraction of the makespan, which the Lab calls the bubble.
+double meanIdleFraction(const PlayedSchedule& played) {
+    const double all = played.makespan * static_cast<double>(played.busy.size());
+    return all > 0 ? std::max(0.0, 1 - std::accumulate(played.busy.begin(), played.busy.end(), 0.0) / all)
+                   : 0;
+}
+
 Outcome play(const ScheduleOptions& options) {
     Outcome outcome;
     outcome.order = scheduleFrom(options);
@@ -151,6 +160,7 @@ void appendSpans(std::string& text, const Outcome& outcome) {
 std::string jsonOf(const Outcome& outcome) {
     const PlayedSchedule& whole = outcome.played.whole;
     json::object told{
+        {"mean_bubble", meanIdleFraction(whole)},
         {"bubble_rate", whole.bubbleRate},
         {"cost", whole.cost},
         {"makespan", whole.makespan},
@@ -183,8 +193,9 @@ std::string jsonOf(const Outcome& outcome) {
 
 std::string textOf(const Outcome& outcome) {
     const PlayedSchedule& whole = outcome.played.whole;
-    std::string text;
-    text += formatText("longest stage %s, makespan %s, bubble fraction %.4f\n",
+    std::string text =
+        formatText("bubble %.4f: the stages' mean idle time over the makespan\n", meanIdleFraction(whole));
+    text += formatText("longest stage %s, makespan %s, bubble fraction %.4f of the longest stage\n",
                        roundedNumber(whole.cost, 6).c_str(), roundedNumber(whole.makespan, 6).c_str(),
                        whole.bubbleRate);
     if (outcome.played.bubbles.size() > 1) {

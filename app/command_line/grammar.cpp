@@ -130,6 +130,9 @@ void addRun(Grammar& cli) {
                "With --answer, run each alternative with N consecutive seeds, and report the range of its "
                "results")
         ->check(CLI::Range(1, 100));
+    cli.flag(
+        "--explain", run.explain,
+        "Explain the test accuracy: after the run, simulate it again without each suspect, with three seeds");
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");

@@ -21,6 +21,7 @@
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/model/named_models.h"
 #include "engine/planner/plan_text.h"
+#include "engine/results/ablation.h"
 #include "engine/results/large_model_report.h"
 #include "engine/results/metrics.h"
 #include "engine/results/verdict.h"
@@ -35,6 +36,13 @@ using Figure = std::optional<double>;
 /// A line of the table; nothing if `text` is empty.
 std::string row(const char* label, const std::string& text) {
     return text.empty() ? text : formatText("%-18s ", label) + text + '\n';
+}
+
+std::string explainRow(const Report& report) {
+    const bool helps =
+        isAboutLearning(verdictOn(report.spec, evidenceIn(report)).kind) && whyNotExplainable(report).empty();
+    return row("to find the cause",
+               helps ? "rondo-cli run --explain trains the run again without each suspect." : "");
 }
 
 // These are empty if the value is, so that a missing metric has no row.
@@ -300,10 +308,11 @@ std::string schemaText(const DataSchema& schema, bool withNotes) {
 std::string reportText(const Report& report) {
     Prediction predicted;
     readPrediction(report.predicted, predicted);
-    std::string text = row("status", std::string(nameOf(report.status)) +
-                                         (report.error.empty() ? "" : ": " + report.error)) +
-                       verdictRows(verdictOn(report), report.steps > 0 ? report.bottleneck : Bottleneck{}) +
-                       remedyRows(report.measuredClass.remedies) + schemaText(report.data);
+    std::string text =
+        row("status",
+            std::string(nameOf(report.status)) + (report.error.empty() ? "" : ": " + report.error)) +
+        verdictRows(verdictOn(report), report.steps > 0 ? report.bottleneck : Bottleneck{}) +
+        explainRow(report) + remedyRows(report.measuredClass.remedies) + schemaText(report.data);
     text += report.serving ? servingRows(report, predicted.serving.value_or(ServingFigures{}))
                            : row("steps", withUnit(static_cast<double>(report.steps)));
     if (const auto& branch = report.branch) {
@@ -365,8 +374,11 @@ std::string reportRow(const char* label, const std::string& text) {
 }
 
 std::string verdictRows(const Verdict& verdict, const Bottleneck& bottleneck) {
-    const bool repeats = verdict.text == bottleneck.text();
-    std::string text = row("verdict", withoutCommands(repeats ? verdict.headline + '.' : verdict.text));
+    const std::string limit = bottleneck.text();
+    const bool repeats = !limit.empty() && verdict.text.starts_with(limit);
+    std::string text = row(
+        "verdict",
+        withoutCommands(repeats ? verdict.headline + '.' + verdict.text.substr(limit.size()) : verdict.text));
     // The memory rows, and the details of a script or trace, list their own remedies.
     if (isAboutHarm(verdict.kind) && verdict.kind != VerdictKind::Memory)
         text += remedyRows(verdict.remedies);

@@ -12,6 +12,7 @@
 #include "engine/model/learning_rates.h"
 #include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
+#include "engine/results/learning_curves.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/gradient_inversion/invert_update.h"
 #include "engine/training/tensors/machine.h"
@@ -153,11 +154,14 @@ int questionCommand(const RunOptions& options) {
                            : wordings.front();
     boost::json::object result = answerJson(question, runs, answer, options.seeds.has_value());
     result["is_conclusion"] = isConclusion;
+    const std::string tradeOff = curveMetricFor(question.measure, runs) ? tradeOffSentence(runs) : "";
+    if (!tradeOff.empty()) result["trade_off"] = tradeOff;
+    const std::string said = tradeOff.empty() ? answer : answer + '\n' + tradeOff;
     const std::string json = prettyPrint(result) + '\n';
     const bool written = options.output.report.empty() || writeFile(options.output.report, json);
     print(options.output.json
               ? json
-              : withoutCommands(question.text + "\n\n" + answerTable(question, runs) + '\n' + answer + '\n',
+              : withoutCommands(question.text + "\n\n" + answerTable(question, runs) + '\n' + said + '\n',
                                 '\n'));
     // An alternative that fails can be the answer.
     const bool anyRan = std::ranges::any_of(

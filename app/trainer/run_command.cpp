@@ -1,4 +1,5 @@
 #include <cstdio>
+#include <optional>
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
@@ -7,6 +8,7 @@
 #include "app/trainer/commands.h"
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
+#include "engine/results/ablation.h"
 #include "engine/training/coordinator/training_run.h"
 
 namespace rondo::cli {
@@ -32,6 +34,8 @@ int runCommand(const RunOptions& options) {
     if (options.seeds && !options.answer)
         throw BadInput(
             Problem{"--seeds", "this option needs --answer; to repeat one run, use --sweep seed=1..3"});
+    if (options.explain && (options.answer || !options.sweep.empty()))
+        throw BadInput(Problem{"--explain", "this option explains a single run; omit --sweep and --answer"});
     if (!options.sweep.empty()) {
         if (options.answer)
             throw BadInput(Problem{"--answer", "this option chooses the runs itself; omit --sweep"});
@@ -44,6 +48,8 @@ int runCommand(const RunOptions& options) {
         return questionCommand(options);
     }
     const auto [spec, resumeNote] = loadToTrain(options.settings, options.checkpoints);
+    if (const std::string why = whyNotExplainable(spec); options.explain && !why.empty())
+        throw BadInput(Problem{"--explain", why});
     const OutputOptions& output = options.output;
     const auto rank = glooRankOf(options.gloo, spec);
     if (rank && rank->rank > 0) return workAsRank(*rank, spec, output.quiet);
@@ -52,7 +58,7 @@ int runCommand(const RunOptions& options) {
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
-    const Interrupt interrupt([&] {
+    std::optional<Interrupt> interrupt(std::in_place, [&] {
         std::fputs("\nStopping at the next step (press Ctrl-C again to abort) …\n", stderr);
         control.stop();
     });
@@ -61,7 +67,8 @@ int runCommand(const RunOptions& options) {
     const TrainingOptions watched = outputs.watching(training);
     const TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
                                        : trainAsSet(spec, control, outputs.events(), watched);
-    return outputs.finish(result);
+    if (options.explain) interrupt.reset();  // the variants handle Ctrl-C themselves
+    return outputs.finish(result, options.explain);
 }
 
 }  // namespace rondo::cli

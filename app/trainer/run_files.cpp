@@ -6,6 +6,7 @@
 
 #include "app/command_line/program.h"
 #include "app/command_line/report_text.h"
+#include "app/trainer/explain_run.h"
 #include "app/trainer/model_file.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
@@ -144,7 +145,7 @@ bool RunOutputs::writeFinalWeights(const TrainingResult& result, std::vector<std
     return problems.empty();
 }
 
-int RunOutputs::finish(const TrainingResult& result) {
+int RunOutputs::finish(const TrainingResult& result, bool explains) {
     events_.reset();
     progress_.reset();
     std::vector<std::string> notices = result.report.notices;
@@ -156,17 +157,21 @@ int RunOutputs::finish(const TrainingResult& result) {
     // Files before standard output, whose reader may be gone. The report is last, so that it can say what was
     // not written.
     if (!writeFinalWeights(result, notices)) code = kRunFailed;
+    const auto explanation = explains ? explainRun(result.report, options_.quiet) : std::nullopt;
+    if (explains && !explanation && result.report.status != RunState::Stopped) code = kRunFailed;
     std::string report;
     // Made only if it is wanted: with a thousand workers it is half a gigabyte of text.
     if (options_.json || !options_.report.empty()) {
         boost::json::object json = toJson(result.report);
         json["notices"] = boost::json::array(notices.begin(), notices.end());
+        if (explanation) json["explanation"] = toJson(*explanation);
         report = prettyPrint(json);
     }
     if (!options_.report.empty() && !writeFile(options_.report, report + "\n")) code = kRunFailed;
     print(options_.json ? report + "\n" : reportText(result.report));
     // Without the progress lines, nothing else has shown these.
     if (options_.quiet && !options_.json) print(noticeRows(result.report));
+    if (explanation && !options_.json) print(explanationText(*explanation));
     return code;
 }
 

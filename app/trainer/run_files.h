@@ -41,8 +41,8 @@ class RunOutputs {
     /// `training`, changed so that finish() learns of a checkpoint that could not be written.
     TrainingOptions watching(TrainingOptions training);
     /// After the run's last event: ends the recording, writes the other files, then prints the report.
-    /// Returns the exit code.
-    int finish(const TrainingResult& result);
+    /// With `explains`, it trains variants of the run before the report. Returns the exit code.
+    int finish(const TrainingResult& result, bool explains = false);
 
   private:
     // If the file could not be written, these return false and say so on standard error and in `notices`.

@@ -98,6 +98,8 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
     unused.add((givesPasses || (times.updateMs && traits.trains)) && !chargesCompression(spec),
                {"cluster.device_gflops"}, ", because cluster.times sets the compute times");
     unused.add(!givesPasses, {"cluster.times.samples"}, " unless cluster.times gives the time of a pass");
+    unused.addQuietly(!times.ofStages() || !traits.trains, "cluster.times.stages",
+                      " unless a training run has cluster.times.forward_ms or the backward times");
     unused.add(!cluster.devices.empty() && traits.hasClients(),
                {"cluster.device_gflops", limitsFederatedServer(cluster) ? "" : "cluster.link.*"},
                ", because cluster.devices sets the clients' speeds and links");

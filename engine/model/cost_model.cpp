@@ -65,6 +65,7 @@ CostModel::CostModel(const RunSpec& spec, const ModelPlan& model)
     }
     for (const WorkerOverride& exception : spec.cluster.overrides)
         speeds_[static_cast<std::size_t>(exception.worker)] = exception.speed;
+    if (times_.stages && typedIn_ && !serves(spec)) givenTimeStages_ = static_cast<double>(*times_.stages);
     if (times_.samples) {
         givenTimeSamples_ = static_cast<double>(*times_.samples);
     } else if (spec.batchSplit == BatchSplit::Speed && !serves(spec)) {
@@ -75,7 +76,7 @@ CostModel::CostModel(const RunSpec& spec, const ModelPlan& model)
 }
 
 double CostModel::givenTimeFactor(std::int64_t samples) const {
-    return givenTimeSamples_ > 0 ? static_cast<double>(samples) / givenTimeSamples_ : 1;
+    return givenTimeStages_ * (givenTimeSamples_ > 0 ? static_cast<double>(samples) / givenTimeSamples_ : 1);
 }
 
 Picoseconds CostModel::time(Rank rank, double flops) const {

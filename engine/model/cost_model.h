@@ -41,7 +41,8 @@ class CostModel {
     /// Whether forward_ms and the like are given: the time of one batch on a worker, or of one micro-batch on
     /// a stage.
     bool typedIn() const { return typedIn_; }
-    /// The factor on a given time for a pass over `samples` samples.
+    /// The factor on a given time for a pass over `samples` samples. With `times.stages`, that is a pass
+    /// through the whole model.
     double givenTimeFactor(std::int64_t samples) const;
     double speedOf(Rank rank) const { return speeds_[rank.index()]; }
 
@@ -60,6 +61,7 @@ class CostModel {
     double compressionCost_;
     TimesSpec times_;
     bool typedIn_;
+    double givenTimeStages_ = 1;   // that make up the model
     double givenTimeSamples_ = 0;  // for which times are given; 0 if they hold for any number
 };
 

@@ -34,8 +34,11 @@ Result<std::vector<int>> byHand(int layers, int parts, std::span<const std::int6
 
 class EvenCut {
   public:
-    EvenCut(std::span<const double> weights, int parts)
-        : layers_(static_cast<int>(weights.size())), parts_(parts), sums_(weights.size() + 1) {
+    EvenCut(std::span<const double> weights, std::span<const double> speeds)
+        : layers_(static_cast<int>(weights.size())),
+          parts_(static_cast<int>(speeds.size())),
+          speeds_(speeds),
+          sums_(weights.size() + 1) {
         for (std::size_t i = 0; i < weights.size(); ++i) sums_[i + 1] = sums_[i] + weights[i];
     }
 
@@ -51,7 +54,7 @@ class EvenCut {
             const int begin = begins.back();
             // Among equally good cuts the one in which this part is longest.
             for (int end = layers_ - (parts_ - part - 1); end > begin; --end) {
-                const double own = sumOf(begin, end);
+                const double own = sumOf(part, begin, end);
                 if (own > limit ||
                     square(own) + at(squares, part + 1, end) > at(squares, part, begin) * kSame)
                     continue;
@@ -68,8 +71,9 @@ class EvenCut {
     static double at(const Table& table, int part, int layer) {
         return table[static_cast<std::size_t>(part)][static_cast<std::size_t>(layer)];
     }
-    double sumOf(int begin, int end) const {
-        return sums_[static_cast<std::size_t>(end)] - sums_[static_cast<std::size_t>(begin)];
+    double sumOf(int part, int begin, int end) const {
+        return (sums_[static_cast<std::size_t>(end)] - sums_[static_cast<std::size_t>(begin)]) /
+               speeds_[static_cast<std::size_t>(part)];
     }
 
     template <class Cost, class Join>
@@ -80,16 +84,17 @@ class EvenCut {
             for (int begin = part; begin < layers_; ++begin) {
                 double& best = table[static_cast<std::size_t>(part)][static_cast<std::size_t>(begin)];
                 if (part == parts_ - 1) {
-                    if (sumOf(begin, layers_) <= limit) best = cost(sumOf(begin, layers_));
+                    if (sumOf(part, begin, layers_) <= limit) best = cost(sumOf(part, begin, layers_));
                     continue;
                 }
-                for (int end = begin + 1; end < layers_ && sumOf(begin, end) <= limit; ++end)
-                    best = std::min(best, join(cost(sumOf(begin, end)), at(table, part + 1, end)));
+                for (int end = begin + 1; end < layers_ && sumOf(part, begin, end) <= limit; ++end)
+                    best = std::min(best, join(cost(sumOf(part, begin, end)), at(table, part + 1, end)));
             }
         return table;
     }
 
     const int layers_, parts_;
+    const std::span<const double> speeds_;
     std::vector<double> sums_;
 };
 
@@ -104,7 +109,11 @@ Result<std::vector<int>> cutLayers(std::span<const double> weights, int parts, C
                                                       " cannot be split into " + std::to_string(parts) +
                                                       " partitions; use at most " + std::to_string(layers)};
     if (by == CutBy::Hand) return byHand(layers, parts, cutAt);
-    return EvenCut(weights, parts).begins();
+    return cutLayersBySpeed(weights, std::vector<double>(static_cast<std::size_t>(parts), 1.0));
+}
+
+std::vector<int> cutLayersBySpeed(std::span<const double> seconds, std::span<const double> speeds) {
+    return EvenCut(seconds, speeds).begins();
 }
 
 }  // namespace rondo

@@ -19,4 +19,8 @@ Result<std::vector<int>> cutLayers(std::span<const double> weights, int parts, C
                                    std::span<const std::int64_t> cutAt = {},
                                    std::string_view partsSetting = "workers");
 
+/// The same for the seconds of each layer, with a part for each of `speeds`, which divide its time. There
+/// must be at least as many layers as parts.
+std::vector<int> cutLayersBySpeed(std::span<const double> seconds, std::span<const double> speeds);
+
 }  // namespace rondo

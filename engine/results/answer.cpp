@@ -23,7 +23,7 @@ std::string targetAccuracyText(const RunSpec& spec) {
     return formatPercent(spec.stop.accuracy.value_or(0)) + " accuracy";
 }
 
-/// How a sentence states a metric: "a stage stores up to" 4 "activations".
+/// How a sentence states a metric: "the run completes" 4 "steps".
 class MetricClause {
   public:
     MetricClause(Metric metric, const RunSpec& spec) : metric_(metric) {
@@ -44,7 +44,7 @@ class MetricClause {
             {Metric::SamplesPerSecond, "throughput is", " samples/s"},
             {Metric::LatencyP95, "the p95 latency is"},
             {Metric::Bubble, "the bubble is"},
-            {Metric::Activations, "a stage stores up to", " activations"},
+            {Metric::Activations, "a stage stores the activations of up to", " micro-batches"},
             {Metric::Steps, "the run completes", ' ' + step + 's'},
             {Metric::StepTraffic, "a " + step + " sends"},
             {Metric::Messages, "the run sends", " messages"},
@@ -66,7 +66,8 @@ class MetricClause {
     std::string with(double value) const { return with(measureText(metric_, value)); }
     std::string with(const std::string& value) const {
         const bool singular = value == "1" && infoOf(metric_).unit == MetricUnit::Count && !noun_.empty();
-        return lead_ + ' ' + value + noun_.substr(0, noun_.size() - (singular ? 1 : 0));
+        const std::size_t ending = noun_.ends_with("ches") ? 2 : 1;
+        return lead_ + ' ' + value + noun_.substr(0, noun_.size() - (singular ? ending : 0));
     }
 
   private:
@@ -76,11 +77,6 @@ class MetricClause {
 
 std::string answerSentence(std::string text) {
     return capitalised(std::move(text)) + '.';
-}
-
-/// "with the median", "without compression"
-std::string withPhrase(const std::string& phrase) {
-    return phrase.starts_with("no ") ? "without " + phrase.substr(3) : "with " + phrase;
 }
 
 std::string flawClause(RunFlaw flaw, const RunSpec& spec) {
@@ -244,7 +240,11 @@ RunEnding RunEnding::of(const Report& report) {
 
 RunOutcome RunOutcome::of(const Report& report) {
     const MetricValues measured = MetricValues::measuredIn(report);
-    return {report.spec, measured, RunEnding::of(report), {}, theoryBeside(measured, report)};
+    RunOutcome outcome{report.spec, measured, RunEnding::of(report), {}, theoryBeside(measured, report)};
+    constexpr std::size_t kMaxEntries = 100;
+    const std::size_t all = report.history.size(), kept = std::min(all, kMaxEntries);
+    for (std::size_t i = 1; i <= kept; ++i) outcome.history.push_back(report.history[i * all / kept - 1]);
+    return outcome;
 }
 
 std::optional<double> RunOutcome::operator[](Metric metric) const {
@@ -357,6 +357,10 @@ bool differsNotably(Metric metric, double a, double b) {
     if (unit == MetricUnit::Fraction) return std::abs(a - b) >= kOtherPoints;
     const bool isExact = unit == MetricUnit::Count || unit == MetricUnit::Bytes;
     return std::max(a, b) > (isExact ? kExactRatio : kRatio) * std::min(a, b);
+}
+
+std::string withPhrase(const std::string& phrase) {
+    return phrase.starts_with("no ") ? "without " + phrase.substr(3) : "with " + phrase;
 }
 
 std::size_t seedsOfAll(std::span<const NamedOutcome> runs) {

@@ -31,6 +31,7 @@ struct RunOutcome {
     std::vector<RunOutcome> repeats = {};  ///< the same settings with other seeds
     MetricValues theory = {};
     std::string accuracyBasis = {};  ///< at which point its test accuracy is compared: "at equal samples"
+    std::vector<HistoryEntry> history = {};  ///< thinned
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.
@@ -63,6 +64,8 @@ struct NamedOutcome {
     RunOutcome outcome;
 };
 
+/// "with the median", "without compression"
+std::string withPhrase(const std::string& phrase);
 /// The number of seeds that every run has had.
 std::size_t seedsOfAll(std::span<const NamedOutcome> runs);
 /// One sentence for each flaw, with all runs that have it. Each begins with a space.

@@ -1,6 +1,9 @@
 #include "engine/results/learning_checks.h"
 
-#include "engine/algorithms/robustness/robust_aggregation.h"
+#include <algorithm>
+#include <cmath>
+
+#include "engine/base/phrases.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
@@ -9,20 +12,6 @@
 namespace rondo {
 
 namespace {
-
-std::vector<RunRemedy> defencesAgainst(const RunSpec& spec) {
-    // No rule withstands a majority of attackers, and ALIE is designed to pass these rules.
-    if (!std::holds_alternative<NoDefence>(spec.defence) || spec.liars.share >= 0.5 ||
-        std::holds_alternative<AlieAttack>(spec.attack))
-        return {};
-    const std::string fraction = "defence.fraction=" + plainNumber(spec.liars.share);
-    const RunRemedy multiKrum{"Use Multi-Krum", {"defence.kind=multi_krum", fraction}};
-    // A backdoor shifts each coordinate only slightly, so it takes a rule that rejects whole updates.
-    if (std::holds_alternative<BackdoorAttack>(spec.attack)) return {multiKrum};
-    return {{"Use the median", {"defence.kind=median"}},
-            {"Use the trimmed mean", {"defence.kind=trimmed_mean", fraction}},
-            multiKrum};
-}
 
 std::int64_t classesOf(const Report& report) {
     if (!report.data.classes.empty()) return std::ssize(report.data.classes);
@@ -34,40 +23,32 @@ std::int64_t trainingLength(const Report& report) {
     return report.steps * (traitsOf(report.spec).trainsLocally() ? 10 : 1);
 }
 
-}  // namespace
-
-bool isAttacked(const RunSpec& spec) {
-    return !std::holds_alternative<NoAttack>(spec.attack) && spec.liars.share > 0;
-}
-
-bool sumsGradients(const RunSpec& spec) {
-    const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
-    return allReduce && !allReduce->average && spec.workers > 1;
-}
-
-std::vector<RunRemedy> learningCandidates(const RunSpec& spec) {
-    if (isAttacked(spec)) return defencesAgainst(spec);
-    if (rejectsUpdates(spec.defence)) return {{"Use plain averaging", {"defence.kind=none"}}};
-    if (sumsGradients(spec)) return {{"Average the gradients", {"algorithm.average=true"}}};
-    if (const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm);
-        server && server->mode == ServerMode::Async && server->divideBy == DivideBy::Nothing)
-        return {{"Divide the learning rate by the staleness", {"algorithm.divide_by=staleness"}}};
-    if (const auto* lenet = std::get_if<LenetModel>(&spec.model);
-        lenet && lenet->norm == Norm::Batch && !std::holds_alternative<IidSplit>(spec.split))
-        return {{"Use group normalisation", {"model.norm=group"}}};
-    return {};
-}
-
-std::vector<std::string> noLearningSentences(const Report& report) {
+bool isJudged(const Report& report) {
     constexpr std::int64_t kMinSteps = 20;
     const RunSpec& spec = report.spec;
-    if (!traitsOf(spec).trains || spec.weights.modelled || isOutside(spec) || !report.testAccuracy ||
-        report.status == RunState::Failed || trainingLength(report) < kMinSteps)
-        return {};
-    const std::int64_t classes = classesOf(report);
-    if (classes < 2) return {};
+    return traitsOf(spec).trains && !spec.weights.modelled && !isOutside(spec) && report.testAccuracy &&
+           report.status != RunState::Failed && trainingLength(report) >= kMinSteps && classesOf(report) > 1;
+}
+
+double guessingAccuracy(const Report& report) {
+    return report.data.majority ? report.data.majority->accuracy : 1 / static_cast<double>(classesOf(report));
+}
+
+/// The fall in accuracy that the chance of a small test set does not explain.
+double notableFall(const Report& report) {
+    constexpr double kMinFall = 0.1, kDeviations = 4;
+    double samples = 0;
+    for (const ClassCounts& counts : report.classes) samples += static_cast<double>(counts.testSamples);
+    return samples > 0 ? std::max(kMinFall, kDeviations * 0.5 / std::sqrt(samples)) : kMinFall;
+}
+
+}  // namespace
+
+std::vector<std::string> noLearningSentences(const Report& report) {
+    const RunSpec& spec = report.spec;
+    if (!report.testAccuracy || !isJudged(report)) return {};
     const auto& majority = report.data.majority;
-    const double baseline = majority ? majority->accuracy : 1 / static_cast<double>(classes);
+    const double baseline = guessingAccuracy(report);
     if (*report.testAccuracy > baseline + marginOver(baseline)) return {};
     const std::string length =
         isTooShortToLearn(report)
@@ -84,7 +65,70 @@ std::vector<std::string> noLearningSentences(const Report& report) {
 bool isTooShortToLearn(const Report& report) {
     constexpr std::int64_t kShortRun = 100;
     return trainingLength(report) < kShortRun && !isAttacked(report.spec) &&
-           learningCandidates(report.spec).empty();
+           likelyRemedies(report.spec).empty();
+}
+
+std::optional<PoorLearning> poorLearningOf(const Report& report) {
+    if (!report.testAccuracy || !report.testLoss || !isJudged(report)) return std::nullopt;
+    const double accuracy = *report.testAccuracy, loss = *report.testLoss, notable = notableFall(report);
+    double best = 0, lossAtBest = 0, previous = 0, previousLoss = 0, largestFall = 0;
+    int falls = 0;
+    for (const HistoryEntry& entry : report.history) {
+        if (!entry.testAccuracy || !entry.testLoss) continue;
+        const double fall = previous - *entry.testAccuracy;
+        falls += fall >= notable && *entry.testLoss > previousLoss ? 1 : 0;
+        largestFall = std::max(largestFall, fall);
+        previous = *entry.testAccuracy;
+        previousLoss = *entry.testLoss;
+        if (previous > best) lossAtBest = previousLoss;
+        best = std::max(best, previous);
+    }
+    if (falls > 1)
+        return PoorLearning{"Training is unstable",
+                            "Training is unstable: the test loss swings widely, and the "
+                            "accuracy fell by up to " +
+                                pointsText(largestFall) + " at a time."};
+    if (best - accuracy >= notable && loss > lossAtBest)
+        return PoorLearning{"The loss rose again", "The test loss rose again, and the accuracy fell from " +
+                                                       formatPercent(best) + " to " +
+                                                       formatPercent(accuracy) + '.'};
+    constexpr double kLittleLoss = 0.7, kLittleAccuracy = 0.4;  // of the way from guessing
+    constexpr std::int64_t kLongRun = 100;
+    const double guess = guessingAccuracy(report),
+                 lossOfGuess = std::log(static_cast<double>(classesOf(report)));
+    const bool isLittle =
+        loss > kLittleLoss * lossOfGuess && accuracy < std::lerp(guess, 1.0, kLittleAccuracy);
+    if (!isLittle || trainingLength(report) < kLongRun || report.status != RunState::Finished ||
+        suspectsOf(report.spec).empty())
+        return std::nullopt;
+    return PoorLearning{"The model learnt little",
+                        "The model learnt little: it has " + formatPercent(accuracy) +
+                            " test accuracy, and guessing has " + formatPercent(guess) + '.'};
+}
+
+std::string pointsText(double difference) {
+    return counted(std::llround(100 * std::abs(difference)), "point");
+}
+
+std::string stalenessSentence(const Report& report) {
+    const std::string one = traitsOf(report.spec).trainsLocally() ? "A client's update" : "A gradient";
+    if (const auto mean = report.staleness ? meanStaleness(*report.staleness) : std::nullopt;
+        mean && *mean > 0)
+        return one + " was " + roundedNumber(*mean, 2) +
+               (roundedNumber(*mean, 2) == "1" ? " update" : " updates") + " old on average.";
+    const std::int64_t delay = report.stages && !report.stages->weightDelay.empty()
+                                   ? std::ranges::max(report.stages->weightDelay)
+                                   : 0;
+    return delay > 0 ? one + " was up to " + counted(delay, "update") + " old." : "";
+}
+
+std::string suspectsSentence(const RunSpec& spec, bool hidesAttack) {
+    std::vector<std::string> names;
+    for (const Suspect& suspect : suspectsOf(spec))
+        if (!hidesAttack || suspect.kind != kAttackSuspect) names.push_back(suspect.name);
+    if (names.empty()) return "The first suspect is the learning rate.";
+    names.emplace_back("the learning rate");
+    return "The suspects are " + joinedWithAnd(names) + '.';
 }
 
 }  // namespace rondo

@@ -1,23 +1,32 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "engine/results/learning_suspects.h"
 #include "engine/results/report.h"
-#include "engine/results/run_remedy.h"
 
 namespace rondo {
-
-bool isAttacked(const RunSpec& spec);
-/// True if several workers add their gradients without dividing by their number.
-bool sumsGradients(const RunSpec& spec);
-/// Changes that revert the settings known to keep a model from learning. They may be invalid.
-std::vector<RunRemedy> learningCandidates(const RunSpec& spec);
 
 /// Says so if a run ended with a test accuracy at chance level, or at that of the most frequent class. Empty
 /// for any other run, and for one of only a few steps.
 std::vector<std::string> noLearningSentences(const Report& report);
 /// True if the run is so short that this may be why it learnt nothing, and no setting is a likelier reason.
 bool isTooShortToLearn(const Report& report);
+
+/// What went wrong in the course of a run that learnt something.
+struct PoorLearning {
+    std::string headline, sentence;
+};
+/// Set if the accuracy fell while the loss rose, if it swung widely, or if a run with suspects learnt little.
+std::optional<PoorLearning> poorLearningOf(const Report& report);
+
+/// A difference of two accuracies: "12 points".
+std::string pointsText(double difference);
+/// "A gradient was 7 updates old on average."; empty if none was stale.
+std::string stalenessSentence(const Report& report);
+/// "The suspects are stale gradients and the learning rate."
+std::string suspectsSentence(const RunSpec& spec, bool hidesAttack);
 
 }  // namespace rondo

@@ -271,9 +271,9 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      part<&Prediction::parts, &Prediction::Parts::bubbleFraction>, kInResults | kInKeptRuns | kInCompare,
      "The fraction of time in which the longest stage does not compute between its first and last pass of a "
      "step. The report calls it bubble_fraction."},
-    {Metric::Activations, "max_activations", "Activations", Unit::Count, Better::Lower, maxActivations,
-     nullptr, kInKeptRuns, "The most micro-batches whose activations any stage stores at once.",
-     "peak_activations"},
+    {Metric::Activations, "max_activations", "Stored micro-batches", Unit::Count, Better::Lower,
+     maxActivations, nullptr, kInKeptRuns,
+     "The most micro-batches whose activations any stage stores at once.", "peak_activations"},
     {Metric::ActivationMemory, "activation_bytes", "Activation memory", Unit::Bytes, Better::Lower,
      activationMemory, nullptr, 0, "The most that any rank keeps for its backward passes at one time."},
     {Metric::PeakMemory, "memory.peak", "Peak memory", Unit::Bytes, Better::Lower, peakMemory, peakMemory,

@@ -1,6 +1,10 @@
 #include "engine/results/run_remedy.h"
 
+#include <boost/json/serialize.hpp>
+
+#include "engine/base/plain_number.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/setting_differences.h"
 
 namespace rondo {
 
@@ -9,6 +13,19 @@ std::string RunRemedy::text() const {
     if (price == Price::ChangesTraining) text += " (changes what is learnt)";
     if (price == Price::NeedsHardware) text += " (needs other hardware)";
     return text;
+}
+
+std::vector<std::string> assignmentsBetween(const RunSpec& from, const RunSpec& to) {
+    std::vector<std::string> assignments;
+    for (const auto& [row, before, after] : settingDifferences(from, to)) {
+        if (!after) continue;
+        const bool bare = after->is_string() && !after->get_string().empty();
+        assignments.push_back(row.path + '=' +
+                              (bare                 ? std::string(after->get_string())
+                               : after->is_double() ? plainNumber(after->get_double())
+                                                    : boost::json::serialize(*after)));
+    }
+    return assignments;
 }
 
 std::optional<RunSpec> withRemedy(const RunSpec& spec, const RunRemedy& remedy) {

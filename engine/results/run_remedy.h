@@ -25,6 +25,8 @@ struct RunRemedy {
     std::string text() const;
 };
 
+/// What --set takes to turn `from` into `to`.
+std::vector<std::string> assignmentsBetween(const RunSpec& from, const RunSpec& to);
 /// `spec` with the assignments of `remedy`. Empty if the result is invalid or nothing changes.
 std::optional<RunSpec> withRemedy(const RunSpec& spec, const RunRemedy& remedy);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
@@ -69,7 +70,8 @@ void addShardingChanges(const RunSpec& spec, RemedyCandidates& all) {
     markAsRelieving(all, first, {BottleneckKind::Link, BottleneckKind::Latency});
 }
 
-void addPipelineChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidates& all) {
+void addPipelineChanges(const ResolvedRun& run, RemedyPrice price, RemedyCandidates& all) {
+    const RunSpec& spec = run.spec();
     const StagesSpec* stages = stagesOf(spec);
     if (!stages) return;
     const bool stale = !traitsOf(spec).lockStep();
@@ -100,6 +102,16 @@ void addPipelineChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidates
                    {"algorithm.partition=time", "algorithm.split_points=[]"},
                    price,
                    {BottleneckKind::Worker}});
+    if (std::ranges::any_of(spec.cluster.overrides,
+                            [](const WorkerOverride& one) { return one.speed != 1; })) {
+        std::string points;
+        for (const int layer : splitPointsBySpeed(spec, run.model()))
+            points += (points.empty() ? "" : ",") + std::to_string(layer);
+        all.push_back({"Give slower stages fewer layers",
+                       {"algorithm.partition=manual", "algorithm.split_points=[" + points + ']'},
+                       price,
+                       {BottleneckKind::Worker}});
+    }
     all.push_back({"Use a zero-bubble schedule", {"algorithm.schedule=zb_h1"}, price, bubble});
     all.push_back({"Turn recomputation off", {"algorithm.recompute=false"}, RemedyPrice::None, computation});
 }
@@ -150,7 +162,7 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
     if (!compressed || mayCompress)
         addCollectiveChanges(spec, compressed ? RemedyPrice::ChangesTraining : RemedyPrice::None, all);
     addShardingChanges(spec, all);
-    addPipelineChanges(spec, regrouping, all);
+    addPipelineChanges(run, regrouping, all);
     if (!compressed && mayCompress)
         all.push_back({"Compress to 16 bits",
                        {"compression.kind=fp16"},

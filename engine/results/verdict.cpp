@@ -58,6 +58,17 @@ Verdict leadingWith(const Sentences& lead, Verdict verdict) {
     return verdict;
 }
 
+/// Appends details, which are the first to go if space is short.
+Verdict endingWith(const Sentences& sentences, Verdict verdict) {
+    for (const std::string& sentence : sentences) {
+        if (sentence.empty()) continue;
+        verdict.details.push_back(sentence);
+        verdict.shorter.insert(verdict.shorter.begin(), verdict.text);
+        verdict.text = asParagraph({verdict.text, sentence});
+    }
+    return verdict;
+}
+
 Verdict verdictOnCosts(const ExerciseCheck& check) {
     const std::string headline = check.passed ? "Solved" : "Correct, but not yet within the targets";
     if (check.costs.empty()) return makeVerdict(VerdictKind::Grade, !check.passed, headline, check.feedback);
@@ -96,7 +107,8 @@ class VerdictRules {
         if (auto verdict = known_.state ? std::nullopt : memory()) return *verdict;
         for (const auto rule : {&Self::grade, &Self::mistake, &Self::failure, &Self::learning, &Self::memory,
                                 &Self::consensus, &Self::phones, &Self::subject, &Self::speed})
-            if (auto verdict = (this->*rule)()) return withDominantBottleneck(*std::move(verdict));
+            if (auto verdict = (this->*rule)())
+                return withDominantBottleneck(withStaleness(*std::move(verdict)));
         if (known_.state == RunState::Finished || known_.state == RunState::Stopped)
             return makeVerdict(VerdictKind::None, false, "No measurement",
                                "The run ended before its bottleneck was measured.");
@@ -125,13 +137,12 @@ class VerdictRules {
         if (verdict.kind < Kind::Attack || isAboutSpeed(verdict.kind) || !known_.state ||
             !bottleneckDominates())
             return verdict;
-        for (const std::string& sentence : {known_.bottleneck.cause, known_.bottleneck.cost}) {
-            if (sentence.empty()) continue;
-            verdict.details.push_back(sentence);
-            verdict.shorter.insert(verdict.shorter.begin(), verdict.text);
-            verdict.text = asParagraph({verdict.text, sentence});
-        }
-        return verdict;
+        return endingWith({known_.bottleneck.cause, known_.bottleneck.cost}, std::move(verdict));
+    }
+
+    Verdict withStaleness(Verdict verdict) const {
+        if (!known_.report || verdict.kind < Kind::Attack) return verdict;
+        return endingWith({stalenessSentence(*known_.report)}, std::move(verdict));
     }
 
     Found grade() const {
@@ -237,7 +248,7 @@ class VerdictRules {
         return makeVerdict(Kind::Learning, true, rejects, rejects + ", although none is Byzantine.");
     }
 
-    /// Says first that the run learnt nothing or diverged, and then what may be the cause.
+    /// Says first that the run learnt nothing, diverged or learnt poorly, and then what may be the cause.
     Found learning() const {
         const bool diverged = known_.signs.diverged;
         // A few dozen steps are run for their timing or memory, which then remains the subject.
@@ -247,6 +258,8 @@ class VerdictRules {
         if (diverged && outside_)
             outcome.emplace_back(
                 "The latest losses are infinite or NaN, so they are missing from the curve.");
+        const auto poor = outcome.empty() && known_.report ? poorLearningOf(*known_.report) : std::nullopt;
+        if (poor) outcome.push_back(poor->sentence);
         Found cause = attack();
         if (!cause && sumsGradients(spec_) && !spec_.weights.modelled && (!known_.state || !outcome.empty()))
             cause = makeVerdict(Kind::Learning, !outcome.empty(), "The gradients are summed",
@@ -261,10 +274,15 @@ class VerdictRules {
             return verdict;
         }
         if (diverged) verdict.kind = Kind::Divergence;
-        verdict.headline = diverged                       ? "Training diverged"
-                           : known_.report->data.majority ? "No better than the majority class"
-                                                          : "The model learnt nothing";
-        return verdict;
+        if (diverged)
+            verdict.headline = "Training diverged";
+        else if (poor)
+            verdict.headline = poor->headline;
+        else
+            verdict.headline = known_.report->data.majority ? "No better than the majority class"
+                                                            : "The model learnt nothing";
+        return cause || isOutside(spec_) ? verdict
+                                         : endingWith({suspectsSentence(spec_, !known_.attack)}, verdict);
     }
 
     Found memory() const {

@@ -18,7 +18,7 @@ enum class VerdictKind {
     Failure,
     Attack,
     Divergence,
-    Learning,  ///< the model learns nothing, or the defence rejects honest updates
+    Learning,  ///< the model learns nothing or poorly, or the defence rejects honest updates
     Memory,
     Consensus,
     Phones,
@@ -34,6 +34,10 @@ constexpr auto namesOf(VerdictKind) {
 /// True if the model suffers or does not fit, which settings can remedy.
 constexpr bool isAboutHarm(VerdictKind kind) {
     return kind >= VerdictKind::Attack && kind <= VerdictKind::Memory;
+}
+/// True if training variants of the run can say more.
+constexpr bool isAboutLearning(VerdictKind kind) {
+    return kind >= VerdictKind::Attack && kind <= VerdictKind::Learning;
 }
 /// Compression is there for speed, so its verdict also names the bottleneck.
 constexpr bool isAboutSpeed(VerdictKind kind) {

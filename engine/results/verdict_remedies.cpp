@@ -1,51 +1,27 @@
 #include "engine/results/verdict_remedies.h"
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
-#include <variant>
 
-#include "engine/base/plain_number.h"
 #include "engine/results/learning_checks.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/speed_remedies.h"
-#include "engine/settings/setting_differences.h"
 
 namespace rondo {
 
 namespace {
 
 std::vector<RunRemedy> learningRemedies(const RunSpec& spec, VerdictKind kind) {
-    if (kind != VerdictKind::Attack && kind != VerdictKind::Divergence && kind != VerdictKind::Learning)
-        return {};
-    std::vector<RunRemedy> candidates = learningCandidates(spec);
-    if (kind == VerdictKind::Divergence && !isAttacked(spec) && !isOutside(spec)) {
-        const double rate =
-            std::visit([](const auto& optimizer) { return optimizer.learningRate; }, spec.optimizer);
-        candidates.push_back(
-            {"Divide the learning rate by 10", {"optimizer.learning_rate=" + plainNumber(rate / 10)}});
-    }
+    if (!isAboutLearning(kind)) return {};
+    std::vector<LearningChange> changes = likelyRemedies(spec);
+    if (kind == VerdictKind::Divergence && !isAttacked(spec) && !isOutside(spec))
+        changes.push_back(rateChange(-1));
     std::vector<RunRemedy> remedies;
-    for (RunRemedy& remedy : candidates) {
-        const auto changed = withRemedy(spec, remedy);
-        if (!changed) continue;
-        remedy.spec = *changed;
-        remedies.push_back(std::move(remedy));
-    }
+    for (const LearningChange& change : changes)
+        if (const auto changed = withChanges(spec, {change}))
+            remedies.push_back(
+                {.title = change.title, .set = assignmentsBetween(spec, *changed), .spec = *changed});
     return remedies;
-}
-
-std::vector<std::string> assignmentsBetween(const RunSpec& from, const RunSpec& to) {
-    std::vector<std::string> assignments;
-    for (const auto& [row, before, after] : settingDifferences(from, to)) {
-        if (!after) continue;
-        const bool bare = after->is_string() && !after->get_string().empty();
-        assignments.push_back(row.path + '=' +
-                              (bare                 ? std::string(after->get_string())
-                               : after->is_double() ? plainNumber(after->get_double())
-                                                    : boost::json::serialize(*after)));
-    }
-    return assignments;
 }
 
 std::vector<RunRemedy> remediesThatFit(const ResolvedRun& run) {

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "engine/algorithms/pipeline/schedule_csv.h"
+#include "engine/algorithms/pipeline/schedule_text.h"
 #include "engine/base/version.h"
 #include "engine/spec/layer_words.h"
 
@@ -200,6 +201,12 @@ constexpr std::array kCapabilities{
                }},
     Capability{"imported_schedules", "imported and freely placed pipeline schedules", "algorithm.order",
                usesImportedSchedule},
+    Capability{"plain_backward", "orders that write a whole backward pass as B", "algorithm.order",
+               [](const RunSpec& run) {
+                   const StagesSpec* stages = stagesOf(run);
+                   return stages && stages->schedule == ScheduleChoice::Hand &&
+                          writesBackwardAsB(stages->order);
+               }},
     Capability{"accumulation", "gradient accumulation", "accumulation",
                [](const RunSpec& run) { return run.accumulation > 1; }},
     Capability{"milestones", "learning-rate milestones", "optimizer.milestones",

@@ -28,6 +28,8 @@ constexpr AcceptedName kAcceptedNames[]{
      R"({"server": {"kind": "average"}, "proximal_mu": 0, "correction": "none", "buffer": 0})"},
     {kAlgorithmStem, "SCAFFOLD", "federated", R"({"correction": "scaffold"})"},
     {kAlgorithmStem, "FedNova", "federated", R"({"correction": "fednova"})"},
+    {kPipelineStem, "AFAB", "gpipe"},
+    {kPipelineStem, "ZB1P", "zb_h1"},
     {kPipelineStem, "ScheduleGPipe", "gpipe"},
     {kPipelineStem, "Schedule1F1B", "1f1b"},
     {kPipelineStem, "PipeDream-Flush", "1f1b"},

@@ -117,6 +117,12 @@ void TimesSpec::describe(SpecVisitor& v) {
                        "scale with the size of a batch or micro-batch. If empty, they hold for any size",
                        "samples"},
                       samples, {1, RunLimits::samples});
+    v.optionalInteger(
+        {"stages", "Given for stages",
+         "Number of equal stages for which the forward and backward times are given, so that a "
+         "stage's times follow its share of the layers. If empty, every stage takes these times",
+         "stages"},
+        stages, {1, RunLimits::workers});
     v.optionalReal({"update_ms", "Update", "Time for the optimiser step", "ms"}, updateMs, kMilliseconds);
     v.optionalReal(
         {"message_ms", "Message",

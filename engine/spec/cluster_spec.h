@@ -68,10 +68,12 @@ struct TimesSpec {
     std::vector<LayerTimesSpec> layers;  ///< instead of the first three
     std::optional<std::int64_t> samples =
         {};  ///< for which the passes' times are given; empty for any number
+    /// The passes' times are those of one of this many equal stages. If empty, they hold for any stage.
+    std::optional<std::int64_t> stages = {};
     bool ofStages() const { return forwardMs || backwardInputMs || backwardWeightMs; }
     /// True if a forward pass takes the same time for any number of samples.
     bool isConstantForward() const { return forwardMs && !samples; }
-    bool given() const { return ofStages() || updateMs || messageMs || !layers.empty() || samples; }
+    bool given() const { return ofStages() || updateMs || messageMs || !layers.empty() || samples || stages; }
     void describe(SpecVisitor&);
     bool operator==(const TimesSpec&) const = default;
 };

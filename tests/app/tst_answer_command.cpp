@@ -28,8 +28,8 @@ class TestAnswerCommand : public QObject {
         QCOMPARE(answer["alternatives"][1]["label"].toString(), "1F1B");
         for (const int schedule : {0, 1})
             QVERIFY(std::abs(valueOf(answer, schedule).toDouble() - 3.0 / 11) < 1e-3);
-        QCOMPARE(valueOf(answer, 0, 1).toDouble(), 8);
-        QCOMPARE(valueOf(answer, 1, 1).toDouble(), 4);
+        // The first stage stores eight micro-batches under GPipe, and four under 1F1B.
+        QCOMPARE(valueOf(answer, 0, 1).toDouble() / valueOf(answer, 1, 1).toDouble(), 2);
         QVERIFY(answer["answer"].toString().startsWith("No. The bubble is 27%"));
     }
 

@@ -143,11 +143,11 @@ class TestExamplePage final : public QObject {
         QTest::addColumn<QString>("lead");
         QTest::addColumn<QString>("remedy");
         QTest::newRow("break-sum") << "The model learnt nothing"
-                                   << "Average the gradients";
+                                   << "Explain the accuracy";
         QTest::newRow("zero-does-not-fit") << "The model does not fit"
                                            << "ZeRO stage 3";
         QTest::newRow("krum-rare") << "The model learnt nothing"
-                                   << "Use plain averaging";
+                                   << "Explain the accuracy";
     }
     void theButton_addressesWhatTheVerdictNames() {
         SKIP_UNLESS_EXHAUSTIVE();

@@ -8,6 +8,7 @@
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/pages/lab/accuracy_explainer.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/lab_page.h"
@@ -16,6 +17,7 @@
 #include "ui/run/settings/question_page.h"
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/contrast_slides.h"
+#include "ui/views/comparison/learning_plots.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -267,6 +269,47 @@ class TestOwnDemo final : public QObject {
         QVERIFY2(contrasted.last().contains("per step") || contrasted.last().contains("equally long"),
                  qPrintable(contrasted.last()));
         QCOMPARE(window_->panels().featured().place, PanelPlace::Answer);
+    }
+
+    void aQuestionAboutLearning_isAnsweredWithCurves() {
+        window_->openFile(folder_->write(
+            "rates.json", R"({"run_on": "simulated", "workers": 2, "batch": 8, "data": {"kind": "moons"},
+            "stop": {"steps": 40}, "evaluate_every": 10, "demo": {"question": "Which rate?", "measure": ["test_accuracy"],
+            "controls": [{"path": "batch", "values": [8, 16]}]}})"));
+        QVERIFY(settles() && clickInForm(window_->setup(), "Run all") && settles());
+        const AnswerView& view = window_->panels().get<AnswerView>();
+        QTRY_VERIFY(view.isVisible() && view.showsCurves());
+        const ChartSpec& chart = view.findChild<LearningPlots*>()->overSamples().spec();
+        QCOMPARE(chart.series.size(), 2U);
+        QCOMPARE(qRound(chart.xs.back()), 40 * 2 * 16);
+        QVERIFY(std::isnan(chart.series[0].values.back()) && chart.series[1].values.back() > 0.5);
+        QCOMPARE(textProblems(*window_), QStringList());
+    }
+
+    void aRunThatLearnsNothing_isExplained_andCanBeStoppedAndRepaired() {
+        window_->openFile(folder_->write(
+            "high.json", R"({"run_on": "simulated", "workers": 2, "batch": 32, "stop": {"steps": 100},
+            "data": {"kind": "digits", "train": 1000, "test": 200}, "model": {"kind": "mlp", "hidden": [16]},
+            "optimizer": {"kind": "sgd", "learning_rate": 2, "momentum": 0.9}})"));
+        QVERIFY(run());
+        auto* button = window_->findChild<QToolButton*>("remedyButton");
+        QTRY_COMPARE(button->text(), "Explain the accuracy");
+        button->click();
+        AccuracyExplainer& explainer = *window_->findChild<AccuracyExplainer*>();
+        const AnswerView& view = window_->panels().get<AnswerView>();
+        QVERIFY(view.isVisible() && explainer.isTraining());
+        QTRY_VERIFY(view.figure().detail.contains("to go"));
+        QVERIFY(clickOn(window_->topBar(), "Stop") && !explainer.isTraining());
+        explainer.action().trigger();
+        QTRY_VERIFY_WITH_TIMEOUT(!explainer.isTraining(), 120'000);
+        QVERIFY2(view.figure().wordings.first().startsWith("The learning rate is too high"),
+                 qPrintable(view.figure().wordings.first()));
+        QCOMPARE(window_->kept().entries().size(), 1U);
+        settleLayouts();
+        QCOMPARE(textProblems(*window_), QStringList());
+        QVERIFY(clickOn(*view.findChild<LearningPlots*>(), "Use this"));
+        QTRY_COMPARE_WITH_TIMEOUT(window_->kept().entries().size(), 2U, 60'000);
+        QVERIFY(window_->store().result()->testAccuracy > 0.4 && !view.isVisible());
     }
 
     void aMaximisedPicture_isNarratedUpToItsResult() {

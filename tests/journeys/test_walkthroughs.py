@@ -73,7 +73,7 @@ class Pipelines(Walkthrough):
 
         self.open_example("PipeDream", "What if a pipeline never flushes?")
         self.find("With PipeDream, the bubble is.*", "PresetHint")
-        self.assertRegex(self.run_all(), r"^The bubble almost vanishes, from 43% to 0\.\d%")
+        self.assertRegex(self.run_all(), r"^The bubble falls from 43% to 0\.\d%, and that pays")
         self.screenshot("pipelines-stale")
         self.click("Network")
         self.find(path="/CurveCanvas")

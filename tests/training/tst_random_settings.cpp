@@ -250,8 +250,13 @@ class TestRandomSettings final : public QObject {
         const auto spec = onThreads(simulated.spec);
         if (!spec || !validate(*spec).empty()) return;
         const Report threads = train(*spec).report;
-        if (checkReport(threads))
-            requireEqual("on threads", toJson(simulated), toJson(threads), {"/weights_sha256", "/steps"});
+        if (!checkReport(threads)) return;
+        // A split by time follows the cluster, which threads do not have, and the rounding follows the split.
+        const StagesSpec* stages = stagesOf(*spec);
+        RunSpec alike = *spec;
+        alike.runOn = RunOn::Virtual;
+        const Report expected = stages && stages->cut == CutBy::Time ? train(alike).report : simulated;
+        requireEqual("on threads", toJson(expected), toJson(threads), {"/weights_sha256", "/steps"});
     }
     void checkEquivalent(const TrainingResult& run) {
         const auto plain = plainEquivalent(run.report.spec);

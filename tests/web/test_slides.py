@@ -78,10 +78,10 @@ class Slides(unittest.TestCase):
             self.assertNotIn("Every worker has", said)
 
     def test_a_pipeline_fills_drains_and_ends_on_its_bubble(self):
-        said = self.narration("pipeline-gpipe", "algorithm.micro_batches=6", "batch=96")
+        said = self.narration("pipeline-gpipe", "algorithm.micro_batches=6", "batch=384")
         self.assertEqual([line.split(":")[0] for line in said if ":" in line[:15]], ["Fill", "Fill", "Steady state", "Drain"])
         self.assertLessEqual(len(said), 8)
-        # For 16 samples, a forward pass takes 4 ms and a backward pass 8 ms, so stage 0 idles for 3 · (4 + 8) ms.
+        # For 64 samples, a forward pass takes 4 ms and a backward pass 8 ms, so stage 0 idles for 3 · (4 + 8) ms.
         self.assertIn("idle for 36 ms", " ".join(said))
         self.assertRegex(said[-1], r"33% of a step.*\(p − 1\) / \(m \+ p − 1\) = 33% for p = 4, m = 6")
         self.assertTrue(all("Stage 3" in picture and "fc1" not in picture for picture in self.pictures))

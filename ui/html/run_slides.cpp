@@ -158,7 +158,7 @@ class SlideDeck {
         const bool explains = !why.isEmpty() && wrappedHeight(why, bodyFont(theme_),
                                                               sentenceRoom().width()) <= kSentence.height();
         AnswerView view;
-        view.setSource([this] { return demo_.answer; });
+        view.showOnly(demo_.answer);
         const QRect place(QPoint(kPicture.left(), 8),
                           QPoint(kPicture.right(), explains ? kPicture.bottom() : kSentence.bottom()));
         prepare(view, place);

@@ -49,6 +49,7 @@ RunStyle LineChart::styleOf(const ChartSeries& series) const {
 RunLegend LineChart::legend() const {
     std::vector<RunLegend::Entry> entries;
     entries.reserve(spec_.series.size());
+    if (!spec_.hasLegend) return {};
     for (const ChartSeries& series : spec_.series) entries.push_back({{series.name}, styleOf(series)});
     return {entries, static_cast<double>(width()), 2, theme()};
 }
@@ -91,6 +92,7 @@ void LineChart::paintEvent(QPaintEvent*) {
     paintXAxis(painter, *plot);
     painter.setRenderHint(QPainter::Antialiasing);
     legend().paint(painter, {}, theme());
+    for (const ChartSeries& series : spec_.series) paintBand(painter, *plot, series);
     for (const ChartSeries& series : spec_.series) paintSeries(painter, *plot, series);
 }
 
@@ -110,6 +112,19 @@ void LineChart::paintXAxis(QPainter& painter, const PlotFrame& plot) const {
     }
     painter.drawText(QRectF(plot.area.left(), 0, plot.area.width(), height()),
                      Qt::AlignHCenter | Qt::AlignBottom, spec_.x.title);
+}
+
+void LineChart::paintBand(QPainter& painter, const PlotFrame& plot, const ChartSeries& series) const {
+    QPolygonF band;
+    for (std::size_t i = 0; i < std::min(series.low.size(), series.high.size()); ++i) {
+        if (!valueAt(series, i)) continue;
+        const double x = plot.xOf(positionOn(spec_.x, spec_.xs[i]));
+        band.prepend({x, plot.yOf(positionOn(spec_.y, series.low[i]))});
+        band.append({x, std::max(plot.area.top(), plot.yOf(positionOn(spec_.y, series.high[i])))});
+    }
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(faded(styleOf(series).colour, 45));
+    painter.drawPolygon(band);
 }
 
 void LineChart::paintSeries(QPainter& painter, const PlotFrame& plot, const ChartSeries& series) const {

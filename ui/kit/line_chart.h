@@ -21,9 +21,10 @@ struct AxisSpec {
 
 struct ChartSeries {
     QString name;
-    std::vector<double> values;    ///< one for each x; missing and non-finite values are gaps
-    bool theory = false;           ///< dashed, and without markers
-    std::optional<int> slot = {};  ///< draws it in the style of that run
+    std::vector<double> values;               ///< one for each x; missing and non-finite values are gaps
+    bool theory = false;                      ///< dashed, and without markers
+    std::optional<int> slot = {};             ///< draws it in the style of that run
+    std::vector<double> low = {}, high = {};  ///< a band around the values, if they have one
 };
 
 /// Everything that a LineChart shows.
@@ -32,6 +33,7 @@ struct ChartSpec {
     std::vector<double> xs;  ///< ascending; a few get markers and are also the ticks
     std::vector<ChartSeries> series;
     QString placeholder = {};  ///< shown while there is no value
+    bool hasLegend = true;
 };
 
 /// A chart of a few short series, with its scales, legend, tooltip and table. Thread: GUI only.
@@ -58,6 +60,7 @@ class LineChart : public Themed<QWidget> {
     RunLegend legend() const;
     bool isDense() const;
     void paintXAxis(QPainter& painter, const PlotFrame& plot) const;
+    void paintBand(QPainter& painter, const PlotFrame& plot, const ChartSeries& series) const;
     void paintSeries(QPainter& painter, const PlotFrame& plot, const ChartSeries& series) const;
 
     ChartSpec spec_;

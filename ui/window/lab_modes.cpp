@@ -3,6 +3,7 @@
 #include <QPushButton>
 
 #include "ui/pages/classroom/hosted_class.h"
+#include "ui/pages/lab/accuracy_explainer.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
@@ -33,9 +34,10 @@ LabModes::LabModes(Parts parts)
       answers_(new ExampleAnswers({parts_.form.questionPage(), parts_.document, parts_.controller,
                                    parts_.starter, parts_.kept, parts_.program},
                                   this)),
+      explainer_(new AccuracyExplainer(parts_.store, parts_.focus, parts_.program, this)),
       strip_(new VerdictStrip({parts_.lab, parts_.hint, parts_.panels.get<TopologyView>(), parts_.comparison,
                                *pair_, parts_.kept, *answers_, parts_.starter, parts_.document, parts_.store,
-                               parts_.focus})),
+                               parts_.focus, explainer_->action()})),
       runner_(new ExampleRunner(
           {parts_.form.questionPage(), parts_.hint, parts_.document, parts_.controller, parts_.starter,
            parts_.series, parts_.leftover, parts_.kept, *answers_, parts_.panels.get<CuriousPanel>()},
@@ -45,6 +47,7 @@ LabModes::LabModes(Parts parts)
     connect(&parts_.starter, &RunStarter::starting, this,
             [this](bool /*forComparison*/, bool byUser) { showLiveRun(byUser); });
     connectAnswer();
+    connectExplainer();
     connect(answers_, &ExampleAnswers::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(strip_, &VerdictStrip::agreementChanged, this, [this](FormAgreement agreement) {
@@ -67,6 +70,7 @@ LabModes::LabModes(Parts parts)
 void LabModes::connectAnswer() {
     AnswerView& view = parts_.panels.get<AnswerView>();
     view.setSource([this] {
+        if (explainer_->isShown()) return explainer_->figure();
         return parts_.lab.isCompact() ? figureOfDemo(parts_.document.example(), answers_->grid())
                                       : figureOfRuns(parts_.kept, parts_.focus.liarsHidden());
     });
@@ -81,6 +85,7 @@ void LabModes::connectAnswer() {
     connect(&parts_.panels, &PanelTabs::featureChanged, this, &LabModes::refresh, Qt::QueuedConnection);
 
     const auto showChart = [this, &view] {
+        explainer_->hide();
         view.invalidate();
         refresh();
         if (parts_.panels.offersAnswer()) parts_.panels.feature(QStringLiteral("answer"));
@@ -91,9 +96,32 @@ void LabModes::connectAnswer() {
     });
     connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::chartWanted, this, showChart);
     connect(&parts_.lab, &LabPage::presentingChanged, this, [this](bool on) {
-        if (on) parts_.messages.dismissAll();  // they would cover the narration
+        if (on && parts_.lab.isCompact()) explainer_->hide();  // the last slide has the demo's answer
+        if (on) parts_.messages.dismissAll();                  // they would cover the narration
         if (on && parts_.lab.isCompact()) answers_->runForPresentation();
         refresh();
+    });
+}
+
+void LabModes::connectExplainer() {
+    AnswerView& view = parts_.panels.get<AnswerView>();
+    connect(explainer_, &AccuracyExplainer::changed, this, [this, &view] {
+        parts_.transport.setTrainsInBackground(explainer_->isTraining());
+        view.invalidate();
+        refresh();
+    });
+    connect(explainer_, &AccuracyExplainer::wanted, this, [this] {
+        pair_->leave();
+        parts_.frame.showPlace(Place::Lab);
+        parts_.panels.feature(QStringLiteral("answer"));
+        refresh();
+    });
+    connect(explainer_, &AccuracyExplainer::failed, this,
+            [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
+    connect(parts_.transport.actions().stop, &QAction::triggered, explainer_, &AccuracyExplainer::stop);
+    connect(&view, &AnswerView::rowUsed, this, [this](std::size_t row) {
+        if (const auto remedy = explainer_->remedyIn(row))
+            parts_.comparison.runRemedy(*remedy, VerdictKind::Learning);
     });
 }
 
@@ -203,6 +231,8 @@ void LabModes::describeForm(LabLook& look) const {
     look.cards.fillsStage = showsAnswer && !parts_.controller.busy();
     look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() || parts_.lab.isPresenting()
                                                     : parts_.kept.tickedCount() > 1;
+    look.tabs.offersAnswer |= explainer_->isShown();
+    look.tabs.explains = explainer_->isShown();
     if (!demo.isDemo()) return;
     look.showsFormula = demo.formula || !parts_.lab.isCompact();
     // A user's demo rarely lists panels, and one about speed needs the timeline.

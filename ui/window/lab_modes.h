@@ -13,6 +13,7 @@
 
 namespace rondo::ui {
 
+class AccuracyExplainer;
 class ExampleRunner;
 class Frame;
 class HostedClass;
@@ -51,6 +52,7 @@ class LabModes final : public QObject {
 
     OutsideLab& outside() { return *outside_; }
     ExampleAnswers& answers() { return *answers_; }
+    AccuracyExplainer& explainer() { return *explainer_; }
     RunPair& pair() { return *pair_; }
     /// A function that opens a script or trace as soon as a simulated run has stopped.
     template <class What>
@@ -71,6 +73,7 @@ class LabModes final : public QObject {
     void onReplaced();
     void showDemo(bool isReplaced);
     void connectAnswer();
+    void connectExplainer();
     void showLiveRun(bool byUser);
     void onOutsideShown();
     void resetPanels();
@@ -80,6 +83,7 @@ class LabModes final : public QObject {
     RunPair* const pair_;
     OutsideLab* const outside_;
     ExampleAnswers* const answers_;
+    AccuracyExplainer* const explainer_;
     VerdictStrip* const strip_;
     ExampleRunner* const runner_;
     const std::array<LabMode*, 2> modes_;  ///< above the form, the lowest first

@@ -8,6 +8,7 @@
 #include "ui/pages/course/learn_menu.h"
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/course/student_worksheets.h"
+#include "ui/pages/lab/accuracy_explainer.h"
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
@@ -58,7 +59,7 @@ void MainWindow::makeMenus() {
     (new CheckpointActions(*this, controller_, *starter_, session_))->fillMenu(*run);
     run->addSeparator();
     const auto& [keep, baseline, knee] = comparison_->actions();
-    run->addActions({keep, baseline, knee});
+    run->addActions({keep, baseline, &modes_->explainer().action(), knee});
     QMenu* room = menuBar()->addMenu(tr("&Class"));
     room->setObjectName(QStringLiteral("classMenu"));
     hosted_->fillMenu(*room);

@@ -99,7 +99,8 @@ std::vector<AccountingRule> accountingRules() {
          "kind fraction gflops down_mbit_per_s up_mbit_per_s joules_per_gflop joules_per_mb available "
          "dropout "
          "broken"},
-        {"cluster.times.", "forward_ms backward_input_ms backward_weight_ms update_ms message_ms samples"},
+        {"cluster.times.",
+         "forward_ms backward_input_ms backward_weight_ms update_ms message_ms samples stages"},
         {"cluster.times.layers.", "forward_ms backward_input_ms backward_weight_ms"},
         {"faults.", "kind worker peer at_step factor"},
         {"stop.", "steps rounds"},

@@ -135,6 +135,10 @@ Result<PipelineSchedule> parseOwnNotation(std::string_view text) {
     if (schedule.stages.empty())
         return Problem{"schedule",
                        "the schedule is empty; write one line per stage, or separate stages with \"/\""};
+    if (writesBackwardAsB(text))
+        for (std::vector<PipelineOp>& ops : schedule.stages)
+            for (PipelineOp& op : ops)
+                if (op.pass == Pass::BackwardInput) op.pass = Pass::Backward;
     if (const auto flaw = findIncomplete(schedule, ownNotation(schedule)))
         return Problem{places[static_cast<std::size_t>(flaw->stage)], flaw->what};
     if (placement.empty()) return schedule;
@@ -154,6 +158,15 @@ std::string placementText(const PipelineSchedule& schedule) {
 }
 
 }  // namespace
+
+bool writesBackwardAsB(std::string_view text) {
+    bool hasB = false;
+    for (const ScheduleRow& row : scheduleRows(text)) {
+        if (row.text.find_first_of("Ww") != std::string::npos) return false;
+        hasB |= row.text.find_first_of("Bb") != std::string::npos;
+    }
+    return hasB && !looksLikeCsvSchedule(text);
+}
 
 Result<PipelineSchedule> parseSchedule(std::string_view text) {
     if (!looksLikeCsvSchedule(text)) return parseOwnNotation(text);

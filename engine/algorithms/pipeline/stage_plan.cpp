@@ -1,6 +1,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include "engine/algorithms/pipeline/large_stages.h"
@@ -40,7 +41,11 @@ T valueOr(Result<T> result, const std::string& where) {
 }
 
 std::vector<double> secondsByLayer(const RunSpec& spec, const ModelPlan& model) {
-    // Given times are those of a whole stage, whatever layers it has, so they can't balance layers.
+    if (spec.cluster.times.stages && spec.cluster.times.ofStages()) {
+        std::vector<double> equal(model.layers.size(), 1.0);
+        return equal;
+    }
+    // Other given times are those of a whole stage, whatever layers it has, so they can't balance layers.
     RunSpec plain = spec;
     plain.cluster.times.forwardMs = plain.cluster.times.backwardInputMs =
         plain.cluster.times.backwardWeightMs = plain.cluster.times.updateMs = std::nullopt;
@@ -139,6 +144,21 @@ StagePlan planStages(const RunSpec& spec, const ModelPlan& model) {
     return plan;
 }
 
+std::vector<int> splitPointsBySpeed(const RunSpec& spec, const ModelPlan& model) {
+    const StagePlan plan = planStages(spec, model);
+    const CostModel costs(spec, model);
+    std::vector<double> ofStages(static_cast<std::size_t>(plan.mesh.pipeline), HUGE_VAL);
+    for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
+        double& slowest = ofStages[static_cast<std::size_t>(placeOf(plan.mesh, rank).stage)];
+        slowest = std::min(slowest, costs.speedOf(rank));
+    }
+    std::vector<double> speeds(plan.parts.size());
+    for (std::size_t part = 0; part < speeds.size(); ++part)
+        speeds[part] = ofStages[static_cast<std::size_t>(plan.stageOf(static_cast<int>(part)))];
+    const std::vector<int> begins = cutLayersBySpeed(secondsByLayer(spec, model), speeds);
+    return {begins.begin() + 1, begins.end()};
+}
+
 PartCosts::PartCosts(const RunSpec& spec, const ModelPlan& model, const StagePlan& plan)
     : spec_(spec), model_(model), plan_(plan), costs_(spec, model), shares_(plan.parts.size()) {
     if (plan.mesh.tensor == 1) return;
@@ -172,14 +192,16 @@ PartCosts::Passes PartCosts::of(int part, Rank rank, std::int64_t samples, bool 
 PartCosts::Passes PartCosts::withoutOverhead(int part, Rank rank, std::int64_t samples, bool frozen) const {
     const TimesSpec& times = spec_.cluster.times;
     const double speed = costs_.speedOf(rank);
+    const LayerRange& range = plan_.parts[static_cast<std::size_t>(part)];
     if (costs_.typedIn()) {
+        const double parts = times.stages
+                                 ? static_cast<double>(model_.layers.size()) / (range.end - range.first)
+                                 : plan_.chunks();
         const auto typed = [&](std::optional<double> ms) {
-            return picosecondsOf(ms.value_or(0) * costs_.givenTimeFactor(samples) * 1e-3 / speed /
-                                 plan_.chunks());
+            return picosecondsOf(ms.value_or(0) * costs_.givenTimeFactor(samples) * 1e-3 / speed / parts);
         };
         return {typed(times.forwardMs), typed(times.backwardInputMs), typed(times.backwardWeightMs)};
     }
-    const LayerRange& range = plan_.parts[static_cast<std::size_t>(part)];
     const Share& share = shares_[static_cast<std::size_t>(part)];
     const auto shared = [](Picoseconds whole, double of) {
         return of == 1 ? whole : picosecondsOf(secondsOf(whole) * of);

@@ -58,6 +58,8 @@ int chunksOf(const StagesSpec& stages);
 /// Only for algorithms that divide the model. Throws BadInput naming the setting: more stages than layers, or
 /// an order by hand that is incomplete or can never end.
 StagePlan planStages(const RunSpec& spec, const ModelPlan& model);
+/// The `split_points` that balance the time of the stages on workers of unequal speed. The run must be valid.
+std::vector<int> splitPointsBySpeed(const RunSpec& spec, const ModelPlan& model);
 
 /// The times of a micro-batch's passes on a part of the model, in virtual time; exact to the picosecond on
 /// equal devices. Times given in the settings are those of a whole stage, which its chunks divide.

@@ -117,6 +117,7 @@ RunSpec withTimes(RunSpec spec, const MeasuredLayers& measured) {
     if (!spec.cluster.paced) spec = asSimulation(std::move(spec));
     TimesSpec& times = spec.cluster.times;
     times.forwardMs = times.backwardInputMs = times.backwardWeightMs = std::nullopt;
+    times.stages.reset();
     times.layers = measured.times;
     times.samples = measured.samples;
     return spec;

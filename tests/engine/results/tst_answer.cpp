@@ -46,8 +46,8 @@ class TestAnswer : public QObject {
     void anEqualResult_isAnAnswer() {
         QCOMPARE(answer({Bubble, Activations}, {run("1F1B", {{Bubble, 0.27}, {Activations, 4}}),
                                                 run("GPipe", {{Bubble, 0.27}, {Activations, 8}})}),
-                 "The bubble is 27% with 1F1B, the same as with GPipe. A stage stores up to 4 activations "
-                 "with 1F1B, and 8 with GPipe.");
+                 "The bubble is 27% with 1F1B, the same as with GPipe. A stage stores the activations of up "
+                 "to 4 micro-batches with 1F1B, and 8 with GPipe.");
         QCOMPARE(answer({TestAccuracy}, {run("a", {{TestAccuracy, 0.88}}), run("b", {{TestAccuracy, 0.89}})}),
                  "Test accuracy is 88% with a, about the same as with b (89%).");
     }

@@ -86,7 +86,8 @@ void PanelTabs::choose(const Choice& next) {
         if (panel.setPlots && next.plots != before.plots) panel.setPlots(next.plots);
     if (before.offersAnswer && !next.offersAnswer) leaveAnswer();
     chooseTabs();
-    if (next.alternative != before.alternative || next.offersAnswer != before.offersAnswer)
+    if (next.alternative != before.alternative || next.offersAnswer != before.offersAnswer ||
+        next.explains != before.explains)
         Q_EMIT featureChanged();
 }
 

@@ -48,6 +48,7 @@ class PanelTabs final : public QObject {
         std::optional<QStringList> only;  ///< the panels on offer, instead of those that concern the settings
         bool offersAnswer = false;
         QStringList plots = {};  ///< instead of the usual ones
+        bool explains = false;   ///< the answer is the explanation of a run's accuracy
         bool operator==(const Choice&) const = default;
     };
     void choose(const Choice& next);
@@ -58,6 +59,7 @@ class PanelTabs final : public QObject {
     void feature(const QString& name);
     const Panel& featured() const;
     bool offersAnswer() const { return choice_.offersAnswer; }
+    bool explains() const { return choice_.explains; }
     /// Goes back to the panel that the answer has replaced, if it is featured.
     void leaveAnswer();
     /// The panel other than the topology that was featured last; the curves by default.

@@ -60,6 +60,10 @@ void Transport::setOutside(const std::optional<Outside>& outside) {
     if (std::exchange(outside_, outside) != outside) refresh();
 }
 
+void Transport::setTrainsInBackground(bool on) {
+    if (std::exchange(trainsInBackground_, on) != on) refresh();
+}
+
 void Transport::setAgreement(FormAgreement agreement) {
     agreement_ = agreement;
     refreshStatus();
@@ -221,7 +225,7 @@ void Transport::refreshActions() {
     bar_->runButton()->setIcon(icon(picture, themeOf(*bar_).accentText));  // on a ground of another colour
     run->setEnabled(state != State::Stopping && !watching);
     step->setEnabled(state != State::Stopping && state != State::Preparing && !watching);
-    stop->setEnabled(live || watching || (replay && controller_.busy()));
+    stop->setEnabled(live || watching || trainsInBackground_ || (replay && controller_.busy()));
     stop->setText(state == State::Stopping && live ? tr("Kill") : tr("Stop"));
     reset->setEnabled(!live && !watching && (store_.hasRun() || store_.ended() || replay));
     again->setEnabled(controller_.canReplay() && !(replay && moving));

@@ -29,6 +29,8 @@ class Transport final : public QObject {
     /// Sets the speed now or, during a live run, as soon as that has ended. It applies to all further runs,
     /// until the user chooses another. Each of them speeds up once its first step has been shown.
     void setNextSpeed(double factor);
+    /// Lets Stop be pressed without a run, for training in the background. Whoever has that ends it.
+    void setTrainsInBackground(bool on);
     void setAgreement(FormAgreement agreement);
 
     /// A script or trace, which has no live run to pause or step through.
@@ -68,7 +70,7 @@ class Transport final : public QObject {
     TopBar* bar_;
     QString leftoverRun_;
     std::optional<Outside> outside_;
-    bool lessonRun_ = false, speedInUse_ = false;
+    bool lessonRun_ = false, speedInUse_ = false, trainsInBackground_ = false;
     FormAgreement agreement_ = FormAgreement::Agrees;
     double nextSpeed_ = 0;
     std::pair<QString, double> speedOfRecording_;  ///< its file, and the speed that the user chose for it

@@ -29,7 +29,7 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     : QObject(&parts.lab),
       parts_(parts),
       sideBySide_(tr("Side by side")),
-      button_(new RemedyButton(parts.store, sideBySide_)) {
+      button_(new RemedyButton(parts.store, sideBySide_, parts.explain)) {
     sideBySide_.setToolTip(tr("Shows the two compared runs on one clock"));
     parts_.line.setButton(*button_);
     connect(&sideBySide_, &QAction::triggered, this, &VerdictStrip::showSideBySide);

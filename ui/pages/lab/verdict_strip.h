@@ -38,6 +38,7 @@ class VerdictStrip final : public QObject {
         const SettingsDocument& document;
         const RunStore& store;
         const Focus& focus;
+        QAction& explain;
     };
     explicit VerdictStrip(const Parts& parts);
     RemedyButton& button() const { return *button_; }

@@ -50,7 +50,8 @@ void ViewSwitch::themeChanged() {
 
 void ViewSwitch::refresh() {
     const PanelPlace place = panels_.featured().place;
-    const bool hasAnswer = place == PanelPlace::Answer || (compact_ && panels_.offersAnswer());
+    const bool hasAnswer =
+        place == PanelPlace::Answer || panels_.explains() || (compact_ && panels_.offersAnswer());
     const bool menuOnly = compact_ && !hasAnswer && panels_.featured().place == PanelPlace::Picture &&
                           panels_.alternative().place == PanelPlace::Curves;
     restyle(*others_, "named", menuOnly);
@@ -64,7 +65,7 @@ void ViewSwitch::refresh() {
     choice_->option(1).setVisible(!compact_ || !hasAnswer || place == PanelPlace::Curves ||
                                   panels_.alternative().place != PanelPlace::Curves);
     choice_->option(2).setVisible(hasAnswer);
-    choice_->option(2).setText(compact_ ? tr("Answer") : tr("Chart"));
+    choice_->option(2).setText(compact_ || panels_.explains() ? tr("Answer") : tr("Chart"));
     choice_->option(2).setAccessibleName(tr("Main view: %1").arg(choice_->option(2).text()));
     if (place == PanelPlace::Answer) return choice_->setCurrent(2);
     choice_->setCurrent(place == PanelPlace::Picture ? 0 : 1);

@@ -118,7 +118,7 @@ void JobsPage::makeWorkloads() {
         {tr("A fixed duration"), tr("A run with its own settings"), tr("The Lab's current settings")});
     for (const Preset& preset : findPresets(workloads_.presets)) {
         if (preset.topic != u"data parallel" && preset.topic != u"model parallel" &&
-            preset.topic != u"compression")
+            preset.topic != u"compression" && preset.topic != u"convergence")
             continue;
         const QString name = QFileInfo(preset.file).completeBaseName();
         workload_->addItem(name, name);

@@ -61,8 +61,9 @@ RunSpec baselineOf(const ResolvedRun& run) {
     // The given times are those of one micro-batch on one worker, or in one layer.
     const auto microBatches = static_cast<double>(stagesOf(spec) ? stagesOf(spec)->microBatches : 1);
     const double batchFactor = times.samples ? 1 : microBatches * replicas;
+    const double stages = times.stages ? 1 : static_cast<double>(spec.workers) / replicas;
     for (auto* time : {&times.forwardMs, &times.backwardInputMs, &times.backwardWeightMs})
-        if (*time) **time *= batchFactor * static_cast<double>(spec.workers) / replicas;
+        if (*time) **time *= batchFactor * stages;
     for (LayerTimesSpec& layer : times.layers)
         for (double* time : {&layer.forwardMs, &layer.backwardInputMs, &layer.backwardWeightMs})
             *time *= batchFactor;

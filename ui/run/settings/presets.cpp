@@ -64,12 +64,17 @@ Preset presetOfDemo(const boost::json::value& demo, const RunSpec& settings) {
 }
 
 std::vector<Topic> presetTopics() {
-    return {
-        {"data parallel", QObject::tr("Data parallel")}, {"model parallel", QObject::tr("Model parallel")},
-        {"large models", QObject::tr("Large models")},   {"federated", QObject::tr("Federated")},
-        {"compression", QObject::tr("Compression")},     {"privacy", QObject::tr("Privacy and robustness")},
-        {"inference", QObject::tr("Inference")},         {kClusterTopic, QObject::tr("Shared cluster")},
-        {kOwnCodeTopic, QObject::tr("PyTorch")},         {"mistakes", QObject::tr("Common mistakes")}};
+    return {{"data parallel", QObject::tr("Data parallel")},
+            {"model parallel", QObject::tr("Model parallel")},
+            {"convergence", QObject::tr("Convergence")},
+            {"large models", QObject::tr("Large models")},
+            {"federated", QObject::tr("Federated")},
+            {"compression", QObject::tr("Compression")},
+            {"privacy", QObject::tr("Privacy and robustness")},
+            {"inference", QObject::tr("Inference")},
+            {kClusterTopic, QObject::tr("Shared cluster")},
+            {kOwnCodeTopic, QObject::tr("PyTorch")},
+            {"mistakes", QObject::tr("Common mistakes")}};
 }
 
 QString groupTitle(const QString& group) {

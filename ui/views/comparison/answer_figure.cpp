@@ -1,13 +1,17 @@
 #include "ui/views/comparison/answer_figure.h"
 
 #include <algorithm>
+#include <array>
 
+#include "engine/base/phrases.h"
 #include "engine/lessons/conclusions.h"
+#include "engine/results/learning_curves.h"
 #include "engine/settings/form.h"
 #include "engine/settings/setting_words.h"
 #include "ui/run/settings/key_editors.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/outcome.h"
+#include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
 
@@ -63,6 +67,28 @@ void wordDemoAnswer(AnswerFigure& figure, const Preset& demo, const AnswerColumn
     if (wordings.empty()) wordings = answerWordings(question.measure, extremesOf(runs, question.measure));
     for (const std::string& wording : wordings) figure.wordings << QString::fromStdString(wording);
     if (runs.size() > 1 && !conclusions.refute(demo.why.toStdString(), outcomes)) figure.why = demo.why;
+}
+
+/// A question about learning gets the curves of the alternatives in `chart`.
+void addLearningCurves(AnswerFigure& figure, const ExampleControl& control, const AnswerChart& chart) {
+    std::vector<NamedOutcome> runs;
+    std::vector<LearningFigure::Row> rows;
+    for (std::size_t i = 0; i < chart.entries.size(); ++i) {
+        const std::optional<RunOutcome>& outcome = chart.entries[i].outcome;
+        if (!outcome) continue;
+        const std::string phrase = control.phraseOf(control.values.at(i));
+        runs.push_back({phrase, *outcome});
+        QString name = chart.names.value(static_cast<qsizetype>(i));
+        // A bare number would not say what it counts.
+        if (control.isSlider() || std::ranges::none_of(name, [](QChar sign) { return sign.isLetter(); }))
+            name = phrase.empty() ? tr("%1 %2").arg(QString::fromStdString(control.label), name)
+                                  : QString::fromStdString(capitalised(listOfChanges(std::array{phrase})));
+        rows.push_back({name, *outcome, {chart.summary(i)}});
+    }
+    const auto metric = curveMetricFor(chart.measure, runs);
+    if (!metric) return;
+    figure.curves = {*metric, std::move(rows)};
+    figure.detail = QString::fromStdString(tradeOffSentence(runs));
 }
 
 /// Makes the second control the horizontal axis, with a line for each alternative of the first.
@@ -161,7 +187,24 @@ AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid) {
     chart.entries = quoted;
     chart.chosen = grid.chosen;
     figure.series = {chart};
+    addLearningCurves(figure, first, chart);
     if (question.controls.size() > 1) addOtherColumns(figure, question.controls[1], grid);
+    return figure;
+}
+
+AnswerFigure figureOfExplanation(const Explanation& explanation) {
+    AnswerFigure figure{.wordings = leadingSentences(QString::fromStdString(explanation.headline())),
+                        .detail = QString::fromStdString(explanation.details())};
+    const auto listOf = [](const std::vector<std::string>& texts) {
+        QStringList list;
+        for (const std::string& text : texts) list << QString::fromStdString(text);
+        return list;
+    };
+    const auto table = explanation.table();
+    figure.curves.heads = listOf(table.front());
+    for (std::size_t line = 1; const auto& [label, outcome, remedy] : explanation.variants)
+        figure.curves.rows.push_back({QString::fromStdString(label), outcome, listOf(table[line++]).mid(1),
+                                      remedy ? QString::fromStdString(remedy->title) : QString()});
     return figure;
 }
 

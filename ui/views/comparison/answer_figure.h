@@ -1,10 +1,24 @@
 #pragma once
 
+#include "engine/results/explanation.h"
 #include "ui/run/settings/answer_chart.h"
 #include "ui/run/settings/presets.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
+
+/// The learning curves of some runs, with a legend or a table.
+struct LearningFigure {
+    struct Row {
+        QString name;
+        RunOutcome outcome;
+        QStringList cells;  ///< its results
+        QString use = {};   ///< what its button does; empty for none
+    };
+    Metric metric = Metric::TestAccuracy;
+    std::vector<Row> rows = {};
+    QStringList heads = {};  ///< of the names and cells; without any, a legend has them
+};
 
 /// What the large chart of an answer shows: a sentence, and a line or a group of bars for each series.
 struct AnswerFigure {
@@ -15,6 +29,9 @@ struct AnswerFigure {
     /// All have the same measure and names. The run on the screen is the chosen entry of one of them.
     std::vector<AnswerChart> series = {};
     QStringList seriesNames = {};
+    LearningFigure curves = {};  ///< shown first, if it has rows
+    QString detail = {};         ///< follows the sentence
+    QString placeholder = {};    ///< instead of the usual one, while there is nothing to draw
 };
 
 /// The results of a demo: a column for each value of its second control, or a single one, with an entry for
@@ -26,6 +43,8 @@ struct AnswerGrid {
 };
 
 AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid);
+
+AnswerFigure figureOfExplanation(const Explanation& explanation);
 
 /// A bar for each ticked run of the Compare tab.
 AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack);

@@ -7,23 +7,39 @@
 
 #include "ui/kit/chart_text.h"
 #include "ui/kit/controls.h"
+#include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
+#include "ui/views/comparison/learning_plots.h"
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
 
 AnswerView::AnswerView()
-    : sentence_(new FittingLabel(this)), save_(styledButton(tr("Save image…"), ButtonStyle::Link, this)) {
+    : sentence_(new FittingLabel(this)),
+      detail_(new FittingLabel(this)),
+      save_(styledButton(tr("Save image…"), ButtonStyle::Link, this)),
+      choice_(new SegmentedControl(tr("Chart"), {tr("Curves"), tr("Results")}, this)),
+      curves_(new LearningPlots(this)) {
     setAccessibleName(tr("Chart of the answer"));
     sentence_->setObjectName(QStringLiteral("answerSentence"));
     sentence_->setWordWrap(true);
     sentence_->setAlignment(Qt::AlignLeft | Qt::AlignTop);
+    detail_->setObjectName(QStringLiteral("answerDetail"));
+    detail_->setWordWrap(true);
+    detail_->setAlignment(Qt::AlignLeft | Qt::AlignTop);
+    choice_->setCurrent(0);
     auto* head = new QHBoxLayout;
     head->addWidget(sentence_, 1);
+    head->addWidget(choice_, 0, Qt::AlignTop);
     head->addWidget(save_, 0, Qt::AlignTop);
     auto* column = new QVBoxLayout(this);
     column->addLayout(head);
-    column->addStretch(1);
+    column->addWidget(detail_);
+    column->addWidget(curves_, 1);
+    column->addStretch(0);
+    column->setSpacing(0);
+    connect(choice_, &SegmentedControl::chosen, this, &AnswerView::present);
+    connect(curves_, &LearningPlots::rowUsed, this, &AnswerView::rowUsed);
     // It is the first entry of every panel's context menu.
     connect(save_, &QPushButton::clicked, this, [this] {
         if (!actions().isEmpty()) actions().front()->trigger();
@@ -37,7 +53,7 @@ void AnswerView::setSource(std::function<AnswerFigure()> source) {
 
 void AnswerView::invalidate() {
     figure_.reset();
-    if (isVisible()) showSentence();
+    if (isVisible()) present();
 }
 
 const AnswerFigure& AnswerView::figure() const {
@@ -45,13 +61,32 @@ const AnswerFigure& AnswerView::figure() const {
     return *figure_;
 }
 
-void AnswerView::mirror(const AnswerView& shown) {
-    setSource([figure = shown.figure()] { return figure; });
+void AnswerView::showOnly(const AnswerFigure& figure) {
+    isCopy_ = true;
+    AnswerFigure copy = figure;
+    for (LearningFigure::Row& row : copy.curves.rows) row.use.clear();
+    setSource([copy] { return copy; });
     layout()->activate();
 }
 
+void AnswerView::mirror(const AnswerView& shown) {
+    choice_->setCurrent(shown.choice_->current());
+    showOnly(shown.figure());
+}
+
+bool AnswerView::showsCurves() const {
+    return !figure().curves.rows.empty() && (choice_->current() == 0 || figure().series.empty());
+}
+
+void AnswerView::present() {
+    choice_->setVisible(!isCopy_ && !figure().curves.rows.empty() && !figure().series.empty());
+    curves_->setVisible(showsCurves());
+    if (showsCurves()) curves_->present(figure().curves);
+    showSentence();
+}
+
 void AnswerView::themeChanged() {
-    layout()->setContentsMargins(theme().space(4), theme().space(3), theme().space(3), 0);
+    layout()->setContentsMargins(theme().space(4), theme().space(3), theme().space(3), theme().space(2));
     save_->setVisible(!theme().sparse);
     if (isVisible()) showSentence();
 }
@@ -59,8 +94,15 @@ void AnswerView::themeChanged() {
 /// A long sentence gets smaller type before it gets a shorter wording.
 void AnswerView::showSentence() {
     const QStringList& wordings = figure().wordings;
-    const int room =
-        width() - theme().space(8) - (save_->isHidden() ? 0 : save_->sizeHint().width() + theme().space(2));
+    int room = width() - theme().space(8);
+    const QString& detail = figure().detail;
+    const int mostDetail = (theme().sparse ? 2 : 3) * QFontMetrics(bodyFont(theme())).lineSpacing() + 2;
+    detail_->setFixedHeight(std::min(mostDetail, qRound(wrappedHeight(detail, bodyFont(theme()), room))) +
+                            theme().space(1));
+    detail_->setWordings(leadingSentences(detail));
+    detail_->setVisible(!detail.isEmpty());
+    for (const QWidget* control : std::initializer_list<QWidget*>{choice_, save_})
+        if (!control->isHidden()) room -= control->sizeHint().width() + theme().space(2);
     const auto heightIn = [&](TextStyle style) {
         return wrappedHeight(wordings.value(0), fontOf(theme(), style), room);
     };
@@ -75,18 +117,29 @@ void AnswerView::showSentence() {
 }
 
 void AnswerView::paintEvent(QPaintEvent* /*event*/) {
+    if (showsCurves()) return;
     QPainter painter(this);
-    const QRectF box = QRectF(rect()).adjusted(theme().space(4), theme().space(4) + sentence_->height(),
-                                               -theme().space(4), -theme().space(2));
+    int top = theme().space(3) + std::max(sentence_->height(), choice_->isHidden() ? 0 : choice_->height());
+    if (!detail_->isHidden()) top += detail_->height();
+    const QRectF box = QRectF(rect()).adjusted(theme().space(4), top + theme().space(1), -theme().space(4),
+                                               -theme().space(2));
+    const QString& placeholder = figure().placeholder;
     if (figure().series.empty())
-        return paintPlaceholder(painter, box, {tr("The chart appears once two runs can be compared.")},
-                                theme());
+        return paintPlaceholder(
+            painter, box,
+            {placeholder.isEmpty() ? tr("The chart appears once two runs can be compared.") : placeholder},
+            theme());
     paintAnswerPlots(painter, box, figure(), theme());
 }
 
 Sheet AnswerView::sheet() const {
     const AnswerFigure& all = figure();
-    if (all.series.empty()) return {};
+    if (all.series.empty()) {
+        Sheet table{all.curves.heads, {}};
+        for (const LearningFigure::Row& row : all.curves.rows)
+            table.rows.push_back(QStringList{row.name} + row.cells);
+        return table;
+    }
     const bool hasSeries = !all.seriesTitle.isEmpty();
     Sheet sheet{{all.entriesTitle.isEmpty() ? tr("Run") : all.entriesTitle}, {}};
     if (hasSeries) sheet.header << all.seriesTitle;

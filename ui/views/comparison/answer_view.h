@@ -10,9 +10,11 @@ class QPushButton;
 namespace rondo::ui {
 
 class FittingLabel;
+class LearningPlots;
+class SegmentedControl;
 
 /// The answer as a large chart below its sentence: a plot for each metric, with theory and the range of the
-/// seeds beside the measured values. Thread: GUI only.
+/// seeds beside the measured values. An answer about learning has its curves first. Thread: GUI only.
 class AnswerView final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -22,21 +24,33 @@ class AnswerView final : public Themed<QWidget> {
     void invalidate();
     const AnswerFigure& figure() const;
 
+    /// Leaves out the controls, for a slide.
+    void showOnly(const AnswerFigure& figure);
     void mirror(const AnswerView& shown);
     QSize pictureSize() const { return {54 * theme().fontPixels, 30 * theme().fontPixels}; }
     Sheet sheet() const;
+    bool showsCurves() const;
+
+  Q_SIGNALS:
+    /// "Use this" was pressed in this row of the figure's curves.
+    void rowUsed(std::size_t row);
 
   private:
     void themeChanged() override;
-    void showEvent(QShowEvent* /*event*/) override { showSentence(); }
+    void showEvent(QShowEvent* /*event*/) override { present(); }
     void resizeEvent(QResizeEvent* /*event*/) override { showSentence(); }
     void paintEvent(QPaintEvent* event) override;
+    void present();
     void showSentence();
 
     std::function<AnswerFigure()> source_;
     mutable std::optional<AnswerFigure> figure_;
     FittingLabel* sentence_;
+    FittingLabel* detail_;
     QPushButton* save_;
+    SegmentedControl* choice_;  ///< of curves or final values
+    LearningPlots* curves_;
+    bool isCopy_ = false;  ///< for a picture, so it has no controls
 };
 
 /// The plots of a figure with their legend, without its sentence.

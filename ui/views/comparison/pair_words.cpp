@@ -121,7 +121,7 @@ QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString
     using enum Metric;
     QStringList different, same;
     for (const Metric metric : {TestAccuracy, LatencyP95, RequestsPerSecond, Seconds, PeakMemory, Bubble,
-                                Activations, Epsilon, Traffic, Steps}) {
+                                Epsilon, Traffic, Steps}) {
         if (!a.metrics[metric] || !b.metrics[metric] || !a.outcome()[metric] || !b.outcome()[metric])
             continue;
         if ((metric == Seconds && (isRealJob(a.spec.origin) || isRealJob(b.spec.origin))) ||

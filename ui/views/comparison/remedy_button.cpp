@@ -10,8 +10,8 @@
 
 namespace rondo::ui {
 
-RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide)
-    : store_(store), sideBySide_(sideBySide), all_(new QMenu(this)) {
+RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide, QAction& explain)
+    : store_(store), sideBySide_(sideBySide), explain_(explain), all_(new QMenu(this)) {
     setObjectName(QStringLiteral("remedyButton"));
     setProperty("framed", true);
     setFocusPolicy(Qt::StrongFocus);
@@ -20,7 +20,8 @@ RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide)
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state) search();
     });
-    connect(&sideBySide, &QAction::changed, this, &RemedyButton::present);
+    for (const QAction* action : {&sideBySide, &explain})
+        connect(action, &QAction::changed, this, &RemedyButton::present);
     present();
 }
 
@@ -36,6 +37,7 @@ void RemedyButton::search() {
                              store_.all<RunBranched>().empty() && !isOutside(store_.spec());
     const auto& report = store_.result();
     if (!report || store_.state() == RunState::Failed || !predictable || kind_ == VerdictKind::None) return;
+    if (isAboutLearning(kind_)) return;  // the explanation trains those remedies before it offers them
     const bool onClass =
         isAboutSpeed(kind_) && !report->measuredClass.remedies.empty() && report->measuredClass.hasLinks();
     job_.start(
@@ -87,6 +89,13 @@ void RemedyButton::present() {
             {error.isEmpty() ? tr("Simulate this class") : tr("Simulate this class (%1)").arg(error),
              tr("Puts the measured links and speeds into the settings, as a simulated cluster."),
              [this] { Q_EMIT simulationWanted(); }, true});
+    }
+    if (explain_.isEnabled() && kind_ != VerdictKind::None) {
+        // An attack may have been repelled, and then the comparison with the run before says more.
+        const bool isUrgent =
+            isAboutLearning(kind_) && (kind_ != VerdictKind::Attack || !sideBySide_.isEnabled());
+        offers.insert(isUrgent ? offers.begin() : offers.end(),
+                      {explain_.text(), explain_.toolTip(), [this] { explain_.trigger(); }, isUrgent});
     }
     setEnabled(!offers.empty());
     if (parentWidget()) setVisible(!offers.empty());

@@ -12,13 +12,14 @@
 namespace rondo::ui {
 
 /// The one button beside a verdict. It offers the first of these that applies, and its menu has the rest: the
-/// simulation of a class, two runs side by side, and a remedy for the finished run in the store. Among
-/// remedies it prefers the best that costs nothing. It is hidden while there is no offer. Thread: GUI only.
+/// explanation of a run that learns badly, the simulation of a class, two runs side by side, and a remedy for
+/// the finished run in the store. Among remedies it prefers the best that costs nothing. It is hidden while
+/// there is no offer. Thread: GUI only.
 class RemedyButton final : public QToolButton {
     Q_OBJECT
   public:
-    /// The action is on offer while it is enabled. It must outlive the button.
-    RemedyButton(const RunStore& store, QAction& sideBySide);
+    /// The actions are on offer while they are enabled. They must outlive the button.
+    RemedyButton(const RunStore& store, QAction& sideBySide, QAction& explain);
     /// What the verdict on the run leads with. The remedies address that alone.
     void setVerdict(VerdictKind kind);
     /// For a trace whose files are at hand.
@@ -40,7 +41,7 @@ class RemedyButton final : public QToolButton {
     void present();
 
     const RunStore& store_;
-    QAction& sideBySide_;
+    QAction &sideBySide_, &explain_;
     QMenu* all_;
     VerdictKind kind_ = VerdictKind::None;
     std::vector<Offer> remedies_;

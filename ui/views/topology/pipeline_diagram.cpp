@@ -69,6 +69,9 @@ class PipelineDiagram final : public Diagram {
 
     QStringList legend() const override {
         if (scene_.theme.sparse) return {tr("Slab: one stored micro-batch · hatched: idle time")};
+        const TimesSpec& times = scene_.spec().cluster.times;
+        if (scene_.editable && !layout().handles.empty() && times.ofStages() && !times.stages)
+            return {tr("Every stage takes the given times, so the split has no effect on them")};
         if (scene_.editable && !layout().handles.empty())
             return {tr("Drag a handle onto a layer to move the boundary between two stages")};
         if (formsV())

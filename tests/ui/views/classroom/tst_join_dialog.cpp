@@ -365,7 +365,7 @@ class TestJoinDialog final : public QObject {
         QTRY_COMPARE(window->place(), Place::Class);
         window->showPlace(Place::Home);
         window->worker().giveUp("It broke");
-        QVERIFY(test::clickOn(window->messages(), "Show class"));
+        QVERIFY(test::clickOn(window->messages(), "Show machines"));
         QTRY_VERIFY(card(*window, "joinCard").isVisible());
     }
 

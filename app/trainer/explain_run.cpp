@@ -1,0 +1,83 @@
+#include "app/trainer/explain_run.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "app/trainer/sweep_runs.h"
+#include "engine/base/quantity.h"
+#include "engine/base/result.h"
+#include "engine/base/terminal.h"
+#include "engine/base/text_columns.h"
+#include "engine/results/ablation.h"
+
+namespace rondo::cli {
+
+namespace {
+
+/// False after Ctrl-C.
+bool trainVariants(Ablation& ablation, const std::vector<Ablation::Run>& runs, bool quiet) {
+    std::vector<RunSpec> specs(runs.size());
+    std::ranges::transform(runs, specs.begin(), &Ablation::Run::spec);
+    std::size_t ended = 0;
+    runSweep(
+        specs, {},
+        [&](std::size_t run) { return runs[run].label + ", seed " + std::to_string(specs[run].seed); }, quiet,
+        [&](std::size_t run, const Report& report) {
+            if (report.status == RunState::Stopped) return;
+            RunOutcome outcome = RunOutcome::of(report);
+            outcome.spec = specs[run];
+            ablation.add(outcome);
+            ++ended;
+        });
+    return ended == runs.size();
+}
+
+std::optional<Explanation> explainByAblation(const Report& report, bool quiet) {
+    Ablation ablation(report);
+    if (!quiet) {
+        const double seconds = report.wallSeconds * static_cast<double>(ablation.runsLeft());
+        std::fprintf(stderr, "Explaining the accuracy takes about %zu simulated runs, and up to %s.\n",
+                     ablation.runsLeft(), quantityText(seconds, Quantity::Time).c_str());
+    }
+    bool hasToldFirst = quiet;
+    for (auto runs = ablation.nextRuns(); !runs.empty(); runs = ablation.nextRuns()) {
+        if (const auto first = hasToldFirst ? std::nullopt : ablation.explanation()) {
+            std::fprintf(stderr, "%s\n", first->headline().c_str());
+            hasToldFirst = true;
+        }
+        if (!trainVariants(ablation, runs, quiet)) break;
+    }
+    return ablation.explanation();
+}
+
+}  // namespace
+
+std::optional<Explanation> explainRun(const Report& report, bool quiet) {
+    std::string why = report.status == RunState::Stopped ? "The run was stopped." : whyNotExplainable(report);
+    try {
+        if (auto explanation = why.empty() ? explainByAblation(report, quiet) : std::nullopt)
+            return explanation;
+    } catch (const BadInput& bad) {
+        why = std::string("The run cannot be simulated: ") + bad.what();
+    }
+    if (why.empty()) why = "It was stopped before every suspect had been tested.";
+    std::fprintf(stderr, "rondo-cli: --explain: %s\n", withoutCommands(why).c_str());
+    return std::nullopt;
+}
+
+std::string explanationText(const Explanation& explanation) {
+    std::vector<std::vector<std::string>> lines = explanation.table();
+    lines.front().emplace_back("To use it");
+    for (std::size_t line = 1; const Explanation::Variant& variant : explanation.variants) {
+        std::string options;
+        for (const std::string& assignment :
+             variant.remedy ? variant.remedy->set : std::vector<std::string>())
+            options += (options.empty() ? "--set " : " --set ") + assignment;
+        lines[line++].push_back(options);
+    }
+    const std::string details = explanation.details();
+    return '\n' + explanation.headline() + '\n' + (details.empty() ? "" : details + '\n') + '\n' +
+           inColumns(lines, 1);
+}
+
+}  // namespace rondo::cli
