@@ -38,6 +38,14 @@ class OwnDemo(Journey):
         self.rondo.wait()
         self.probe.unlink()
 
+    def has_both_alternatives(self):
+        """Looks at the slide after the question. The other alternative is read in the background."""
+        self.xdotool("key", "Next")
+        first = self.find("(Forward|Backward) pass.*", "narration")["text"]
+        self.xdotool("key", "Prior")
+        self.find(re.escape(QUESTION), "slideQuestion")
+        return first.startswith("Backward")
+
     def test_from_a_new_experiment_to_the_lecture(self):
         self.make_demo(self.home / "demo.json")
         file = self.home.rename(self.folder / "stick") / "demo.json"
@@ -60,22 +68,24 @@ class OwnDemo(Journey):
         self.find(re.escape(QUESTION), "slideQuestion")
         self.assertEqual(self.widgets(path="TopBar|AlternativeBars|PresetHint"), [])
         self.xdotool("key", "space")
-        self.find("Forward pass.*", "narration")
+        self.find("(Forward|Backward) pass.*", "narration")  # a beginning that both alternatives share is shortened
         self.click("1", "AlternativeBars")  # the keys must not stay with this control
         self.find("Press Page Down.*", "narration")
+        self.find("Repeat with 3 seeds")  # all alternatives have run
+        self.until(self.has_both_alternatives, "the story of two alternatives")
         said = []
-        while "Every worker has the new parameters" not in said:
+        while "Change a control to ask again" not in said:
             self.xdotool("key", ("Next", "Right", "space", "Down")[len(said) % 4])
             said.append(self.find(".+", "#narration$")["text"])
             self.assertLess(len(said), 20, said)
-            if said[-1].startswith("Push") and not said[-2].startswith("Push"):
+            if said[-1].startswith("Push") and sum(line.startswith("Push") for line in said) == 1:
                 self.screenshot("demo-slide")
-        self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said[:-1])),
-                         ["Forward pass", "Backward pass", "Push", "Update", "Pull"])
-        self.xdotool("key", "Next")
+        self.assertLessEqual({"Backward pass", "Push", "Pull"}, {line.split(":")[0] for line in said})
+        self.assertEqual(said.count("Every worker has the new parameters"), 2, said)
+        self.assertRegex(said[-2], "servers.*faster|faster.*servers")
         self.find(".*1 server.*2 servers.*4 servers.*", "answerSentence")
         self.xdotool("key", "Next", "Prior", "Left")
-        self.find(re.escape(said[-2]), "narration")
+        self.find(re.escape(said[-3]), "narration")
         self.xdotool("key", "Escape")
         self.find("Run", "TopBar")
         self.xdotool("key", "alt+1")

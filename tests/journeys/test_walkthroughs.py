@@ -57,7 +57,8 @@ class Pipelines(Walkthrough):
 
     def run_all(self):
         self.click("Run all")
-        self.find("Repeat with 3 seeds")
+        while (button := self.find("Repeat with 3 seeds|Cancel .*", "questionPage")["text"]).startswith("Cancel"):
+            self.until(lambda: not self.widgets(re.escape(button), "questionPage"), "the next run")
         return self.find(".+", "answerSentence")["text"]
 
     def test_from_the_bubble_to_stale_weights(self):
