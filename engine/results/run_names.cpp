@@ -476,7 +476,8 @@ RunNames::Named RunNames::shortened(Named run) const {
     }
     const std::string text = brief.text();
     const bool isTaken = text.empty() || std::ranges::count(runs_, text, &Named::text) > 0;
-    return isTaken ? run : brief;
+    if (!isTaken) run = std::move(brief);
+    return run;
 }
 
 void RunNames::distinguish(Named& earlier, const Named& newcomer) const {
