@@ -42,6 +42,11 @@ class ManagedJourney(Journey):
         for entry in entries:
             self.click(entry, "QAction")
 
+    def open_file(self, file):
+        self.until(lambda: self.focused("QFileDialog.*QLineEdit"), "the focus in the file's name")
+        self.xdotool("type", "--delay", 2, file)
+        self.xdotool("key", "Return")
+
 
 class Logins(ManagedJourney):
     def test_enter_trusts_no_key_and_sends_no_empty_password(self):
@@ -90,11 +95,16 @@ class Logins(ManagedJourney):
         self.expect("QMessageBox", "Cancel", "Cancel")
         self.leave("QMessageBox")
 
-        self.xdotool("key", "ctrl+n")
+        endless = self.home / "endless.json"  # A short run could finish before the click on Pause.
+        endless.write_text('{"run_on": "virtual", "workers": 2, "stop": {"steps": 100000000}}')
+        self.xdotool("key", "ctrl+o")
+        self.open_file(endless)
+        self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")
         self.click("Run", "TopBar")
         self.expect("placeQuestion", "class's machines", "On the class's machines")
         self.leave("placeQuestion")
         self.click("Pause", "TopBar")
+        self.find("Paused.*", "TopBar")
         self.choose("f", "Quit.*")
         self.expect("QMessageBox", "Keep training", "Keep training")
         self.screenshot("quit-question")
@@ -135,11 +145,6 @@ class Others(ManagedJourney):
         self.expect("QMessageBox", "Cancel", "Cancel")
         self.leave("QMessageBox")
         self.assertEqual(len(self.recordings()), 1)
-
-    def open_file(self, file):
-        self.until(lambda: self.focused("QFileDialog.*QLineEdit"), "the focus in the file's name")
-        self.xdotool("type", "--delay", 2, file)
-        self.xdotool("key", "Return")
 
     def test_dialogs_about_files(self):
         (self.home / "net.py").write_text("from torch import nn\nclass Net(nn.Linear):\n    pass\n")
