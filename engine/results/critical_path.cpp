@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "engine/events/pass_messages.h"
+
 namespace rondo {
 
 namespace {
@@ -24,12 +26,12 @@ template <class Event>
 Nanoseconds endOf(const Event* event) {
     return event->stamp.at;
 }
-/// The last that had ended by then, and had begun before.
-template <class Event>
-const Event* lastBy(const std::vector<const Event*>& events, Nanoseconds moment) {
+/// The last of the `wanted` events that had ended by then.
+template <class Event, class Wanted>
+const Event* lastBy(const std::vector<const Event*>& events, Nanoseconds moment, Wanted wanted) {
     auto after = std::upper_bound(events.begin(), events.end(), moment + kRounding,
                                   [](Nanoseconds time, const Event* event) { return time < endOf(event); });
-    while (after != events.begin() && (*(after - 1))->begin >= moment) --after;
+    while (after != events.begin() && !wanted(**(after - 1))) --after;
     return after == events.begin() ? nullptr : *(after - 1);
 }
 
@@ -53,9 +55,10 @@ class Tracer {
         }
     }
 
-    std::vector<PathPart> from(Nanoseconds end) {
+    std::vector<PathPart> from(Nanoseconds end, std::optional<Rank> last) {
         now_ = end;
         startAtLast();
+        rank_ = last.value_or(rank_);
         // Each turn goes back in time, or else to another event, of which there are so many.
         for (std::size_t turns = 0; now_ > begin_ && turns < kMostParts; ++turns) stepBack();
         if (now_ > begin_) add({.kind = PathPart::Kind::Idle, .rank = rank_}, begin_);
@@ -66,12 +69,24 @@ class Tracer {
   private:
     static constexpr std::size_t kMostParts = 20'000;
 
+    const Span* lastWork(const OfRank& events) const {
+        return lastBy(events.work, now_, [this](const Span& span) { return span.begin < now_; });
+    }
+
+    /// A pipeline's pass waits only for its own input, whose message may take no time.
+    const Message* lastMessage(const OfRank& events) const {
+        return lastBy(events.came, now_, [this](const Message& message) {
+            if (!next_ || next_->microBatch == kNone || !isOfPass(message)) return message.begin < now_;
+            return message.begin <= now_ && isPassOf(message, next_->phase, next_->step, next_->microBatch);
+        });
+    }
+
     /// The rank whose work or message ended last.
     void startAtLast() {
         Nanoseconds latest{-1};
         for (const auto& [rank, events] : ranks_) {
-            const Span* work = lastBy(events.work, now_);
-            const Message* came = lastBy(events.came, now_);
+            const Span* work = lastWork(events);
+            const Message* came = lastMessage(events);
             for (const Nanoseconds end : {work ? endOf(work) : latest, came ? endOf(came) : latest})
                 if (end > latest) latest = end, rank_ = rank;
         }
@@ -79,8 +94,8 @@ class Tracer {
 
     void stepBack() {
         const OfRank& events = ranks_[rank_];
-        const Span* work = lastBy(events.work, now_);
-        const Message* came = lastBy(events.came, now_);
+        const Span* work = lastWork(events);
+        const Message* came = lastMessage(events);
         const Nanoseconds worked = work ? endOf(work) : begin_, received = came ? endOf(came) : begin_;
         // A message that came while the rank computed didn't hold it up.
         const Nanoseconds cause = std::clamp(std::max(worked, received), begin_, now_);
@@ -93,6 +108,7 @@ class Tracer {
         if (now_ - cause > kRounding || cause == begin_)
             return add({.kind = PathPart::Kind::Idle, .rank = rank_}, cause);
         if (received > worked) return follow(*came);
+        if (work->phase != Phase::Load) next_ = work;
         add({.kind = PathPart::Kind::Computes, .rank = rank_, .phase = work->phase}, work->begin);
     }
 
@@ -115,6 +131,7 @@ class Tracer {
             return add(part, endOf(before));
         part.latency = std::min(latency_, message.stamp.at - message.begin);
         rank_ = message.from;
+        next_ = nullptr;
         sends_ = true;
         add(part, message.begin);
     }
@@ -131,16 +148,18 @@ class Tracer {
     std::map<Rank, OfRank> ranks_;
     Nanoseconds now_{0};
     Rank rank_{0};
-    bool sends_ = false;  ///< it begins to send now
+    const Span* next_ = nullptr;  ///< its work that follows on the path
+    bool sends_ = false;          ///< it begins to send now
     std::vector<PathPart> path_;
 };
 
 }  // namespace
 
 std::vector<PathPart> criticalPath(std::span<const Span> spans, std::span<const Message> messages,
-                                   Nanoseconds begin, Nanoseconds end, Nanoseconds latency) {
+                                   Nanoseconds begin, Nanoseconds end, Nanoseconds latency,
+                                   std::optional<Rank> last) {
     if (end <= begin) return {};
-    return Tracer(spans, messages, begin, latency).from(end);
+    return Tracer(spans, messages, begin, latency).from(end, last);
 }
 
 std::vector<Blame> blameIn(std::span<const PathPart> path) {

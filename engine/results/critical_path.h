@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -27,9 +28,11 @@ struct PathPart {
 };
 
 /// From `begin` to `end` of a step; the parts add up to it. `spans` and `messages`: all that touch it, in any
-/// order. `latency`: of a link, where it is known. Cost: n log n for n of them.
+/// order. `latency`: of a link, where it is known. The path ends on the rank `last`, or else on the one that
+/// finished last. Cost: n log n for n of them.
 std::vector<PathPart> criticalPath(std::span<const Span> spans, std::span<const Message> messages,
-                                   Nanoseconds begin, Nanoseconds end, Nanoseconds latency);
+                                   Nanoseconds begin, Nanoseconds end, Nanoseconds latency,
+                                   std::optional<Rank> last = {});
 
 /// A worker that computes, or a link, and its share of the path.
 struct Blame {

@@ -75,6 +75,7 @@ void checkDemoShape(json::value demo, Problems& problems) {
                    {"picture"},
                    {"show", Texts},
                    {"plots", Texts, kMaxPlots},
+                   {"goals", Texts},
                    {"lesson", Text, kMaxParagraph},
                    {"speed", Number},
                    {"samples", Boolean},

@@ -79,7 +79,10 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
     const bool stepsOverlap = traits.synchrony != Synchrony::Synchronous || !traits.flushes;
     const std::int64_t period = std::min(
         traits.stepsPerRound, std::max<std::int64_t>(1, spec.stop.steps.value_or(traits.stepsPerRound)));
-    const std::int64_t steps = !stepsOverlap ? period : ranks <= 256 ? 4 : 2;
+    // A pipeline without flushes is traced until one step lies between filling and draining.
+    const std::int64_t overlappingSteps =
+        ranks <= 256 ? std::max<std::int64_t>(4, 2 * drainingSteps(spec) + 2) : 2;
+    const std::int64_t steps = stepsOverlap ? overlappingSteps : period;
     preview.trace = traceSteps(run, steps, true);
     if (!preview.trace) {
         preview.prediction = predictQuickly(run, std::nullopt);
@@ -236,6 +239,12 @@ SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction
 
 Prediction previewPrediction(const ResolvedRun& run) {
     return cachedPreview(run)->prediction;
+}
+
+std::int64_t drainingSteps(const RunSpec& spec) {
+    const StagesSpec* stages = stagesOf(spec);
+    if (!stages || stages->flushes()) return 0;
+    return (meshOf(spec).pipeline - 1 + stages->microBatches - 1) / stages->microBatches;
 }
 
 std::optional<double> meanStepSeconds(const Prediction& prediction) {

@@ -37,6 +37,9 @@ SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction
 /// Throws like predict().
 Prediction previewPrediction(const ResolvedRun& run);
 
+/// How many steps at the end of a run drain a pipeline without flushes; as many fill it. 0 for other runs.
+std::int64_t drainingSteps(const RunSpec& spec);
+
 /// The predicted seconds of an average step, if the prediction has times.
 std::optional<double> meanStepSeconds(const Prediction& prediction);
 

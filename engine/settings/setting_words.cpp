@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
+#include "engine/base/random.h"
 #include "engine/base/text.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -256,6 +258,10 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
         std::holds_alternative<PipelineAlgorithm>(spec.algorithm) && !serves(spec))
         return counted(value.get_int64(), "stage");
     const std::string text = value.is_string() ? std::string(value.get_string()) : prettyPrint(value);
+    if (row.path == "algorithm.schedule" && text == "manual") return "a manual schedule";
+    // An order is too long for a sentence, so a checksum tells it from others.
+    if (row.path == "algorithm.order")
+        return formatText("order #%04x", static_cast<unsigned>(seedFor(0, text) & 0xffffU));
     std::string shown = asCommonNoun(valueName(row, value));
     for (const auto& [path, option, pattern] : kSettingPhrases) {
         if (path != row.path || (!option.empty() && option != text)) continue;

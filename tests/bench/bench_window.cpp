@@ -1,6 +1,6 @@
 // Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit or a lesson's
 // control to its repainted preview, each against its limit. Run it by hand, alone on the machine:
-// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|replay|runs [ROW]]
+// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|replay|schedules|runs [ROW]]
 #include <QApplication>
 #include <QElapsedTimer>
 #include <QThread>
@@ -13,6 +13,7 @@
 #include <functional>
 #include <vector>
 
+#include "engine/algorithms/pipeline/schedule_edits.h"
 #include "engine/model/named_models.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/window/example_input.h"
@@ -20,6 +21,7 @@
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/planner/planner_place.h"
 #include "ui/run/sources/preview_job.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace {
@@ -238,6 +240,35 @@ void measureEdits(MainWindow& window) {
     window.document().undoStack().undo();
 }
 
+/// From moving a pass among 8 stages and 32 micro-batches to its repainted prediction, above two other
+/// schedules.
+void measureMoves() {
+    const test::WindowFolder folder(test::kEngine);
+    const auto window = folder.open(false);
+    window->show();
+    RunSpec spec = newExperiment();
+    spec.workers = 8;
+    spec.batch = 128;
+    spec.model = MlpModel{std::vector<std::int64_t>(7, 128)};
+    spec.algorithm = PipelineAlgorithm{{.schedule = ScheduleChoice::GPipe, .microBatches = 32}};
+    window->document().load(spec);
+    window->panels().feature("schedules");
+    const auto isComplete = [jobs = window->findChildren<PreviewJob*>()] {
+        return std::ranges::none_of(jobs, &PreviewJob::pending);
+    };
+    waitFor(isComplete);
+    PipelineSchedule order = *makeSchedule(ScheduleKind::GPipe, 8, 32);
+    std::vector<double> times;
+    for (std::size_t from = 32; from > 12; --from)
+        times.push_back(millisecondsUntilPainted([&] {
+            order = withMovedPass(order, 7, from, from - 1);
+            Q_EMIT window->panels().get<ScheduleBoard>().timeline().orderEdited(order);
+            waitFor(isComplete);
+        }));
+    std::puts("schedules");
+    printTimes("moves", times, kEditLimitMs);
+}
+
 void runForAWhile(MainWindow& window) {
     QEventLoop loop;
     QObject::connect(&window.controller(), &RunController::runEnded, &loop, &QEventLoop::quit);
@@ -256,6 +287,7 @@ int main(int argc, char** argv) {
     if (isWanted("examples")) measureExamples();
     if (isWanted("lessons")) measureLessons();
     if (isWanted("replay")) measureReplays();
+    if (isWanted("schedules")) measureMoves();
     if (!isWanted("runs")) return 0;
     const std::pair<const char*, const char*> runs[]{
         {"ring of 8", R"({"workers": 8})"},

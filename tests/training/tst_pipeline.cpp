@@ -1,10 +1,14 @@
 // Pipelines that flush: the weights of the model in one piece, the bubble and activations of their schedule.
 #include <QRegularExpression>
 #include <QTest>
+#include <random>
 
+#include "engine/algorithms/pipeline/schedule_check.h"
+#include "engine/algorithms/pipeline/schedule_edits.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
+#include "engine/results/step_preview.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -43,6 +47,21 @@ double playedBubble(ScheduleChoice schedule, int stages, int microBatches, doubl
     return playSchedule(*makeSchedule(static_cast<ScheduleKind>(schedule), stages, microBatches, chunks),
                         PassTimes{29.718, 29.444, 19.927, messageMs})
         ->bubbleRate;
+}
+
+/// GPipe after random moves, of which those that deadlock are taken back.
+PipelineSchedule drawnOrder(std::mt19937& random) {
+    const auto below = [&random](std::size_t count) { return random() % count; };
+    const auto stages = static_cast<int>(2 + below(3));
+    PipelineSchedule order = *makeSchedule(ScheduleKind::GPipe, stages, 2 << below(3));
+    order = withSplitBackward(order, below(2) == 0);
+    for (int tries = 0; tries < 400; ++tries) {
+        const std::size_t passes = order.stages.front().size(), from = below(passes), to = below(passes);
+        const auto stage = static_cast<int>(below(order.stages.size()));
+        const PipelineSchedule moved = withMovedPass(order, stage, from, to);
+        if (!findDeadlock(moved, ownNotation(moved))) order = moved;
+    }
+    return order;
 }
 
 }  // namespace
@@ -106,6 +125,26 @@ class TestPipeline : public QObject {
         stagesIn(spec).microBatches = 2;
         stagesIn(spec).order = "F0 F1 B0 B1 W1 W0 / F0 BW0 F1 BW1";
         compareWeights(trainSmooth(spec), trainSmooth(unsplit(spec)), 1e-6);
+    }
+
+    void ordersFromRandomMoves_trainToTheWeightsOfGPipe_inTheirPredictedTime_data() {
+        QTest::addColumn<unsigned>("seed");
+        for (unsigned seed = 1; seed <= 48; ++seed) QTest::addRow("seed %u", seed) << seed;
+    }
+    void ordersFromRandomMoves_trainToTheWeightsOfGPipe_inTheirPredictedTime() {
+        SKIP_UNLESS_SAMPLED(8);
+        QFETCH(unsigned, seed);
+        std::mt19937 random(seed);
+        const PipelineSchedule order = drawnOrder(random);
+        RunSpec spec = withOrder(pipelineSpec(RunOn::Virtual, ScheduleChoice::GPipe), order);
+        stagesIn(spec).recompute = random() % 3 == 0;
+        const TrainingResult gpipe = trainSmooth(withSchedule(spec, ScheduleChoice::GPipe));
+        const TrainingResult simulated = trainSmooth(spec);
+        compareWeights(simulated, gpipe, 1e-6);
+        const double predicted = previewPrediction(resolveRun(spec)).seconds.value();
+        QVERIFY2(std::abs(simulated.report.seconds / predicted - 1) < 0.01, stagesIn(spec).order.c_str());
+        spec.runOn = RunOn::Threads;
+        compareWeights(trainSmooth(spec), gpipe, 1e-6);
     }
 
     void importedOrder_trainsWhereverItsPartsAre() {

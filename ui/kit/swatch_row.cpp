@@ -23,6 +23,11 @@ void paintSwatchSquare(QPainter& painter, const QRectF& box, const Swatch& swatc
         painter.fillRect(QRectF(box.right() - dash, top, dash, 2), swatch.colour);
         return;
     }
+    if (swatch.look == Swatch::Look::Outlined) {
+        painter.setPen(QPen(swatch.colour, 2));
+        painter.setBrush(Qt::NoBrush);
+        return painter.drawRoundedRect(box.adjusted(1, 1, -1, -1), 2, 2);
+    }
     painter.setPen(Qt::NoPen);
     painter.setBrush(swatch.colour);
     painter.drawRoundedRect(box, 3, 3);

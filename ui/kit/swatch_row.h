@@ -10,7 +10,7 @@ namespace rondo::ui {
 
 /// An entry of a legend: a small coloured square and its name.
 struct Swatch {
-    enum class Look { Solid, Hatched, Dashed };
+    enum class Look { Solid, Hatched, Dashed, Outlined };
     QString name;
     QColor colour;
     Look look = Look::Solid;

@@ -16,6 +16,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
@@ -202,6 +203,7 @@ void LabModes::showDemo(bool isReplaced) {
     const Preset demo = hidesDemo_ ? Preset() : parts_.document.example();
     parts_.kept.setQuestion(demo.problems.empty() ? demo.question : ExampleQuestion());
     parts_.form.setExample(demo, isReplaced);
+    parts_.panels.get<ScheduleBoard>().setGoals(demo.goals);
     parts_.hint.set(demo);
     if (isReplaced) runner_->reset();
 }
@@ -210,6 +212,7 @@ void LabModes::showDemo(bool isReplaced) {
 /// started, and makes room for the other cards meanwhile.
 void LabModes::showLiveRun(bool byUser) {
     if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveAnswer();
+    if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveStage();
     if (byUser) parts_.lab.unfoldTabsForRun();
 }
 
@@ -228,7 +231,8 @@ void LabModes::describeForm(LabLook& look) const {
     const bool classFirst = parts_.document.validSpec().runOn == RunOn::Lab || !demo.isDemo();
     look.note = (parts_.starter.note() + ' ' + (classFirst ? parts_.hosted.note() : QString())).trimmed();
     const bool showsAnswer = parts_.panels.featured().place == PanelPlace::Answer;
-    look.cards.fillsStage = showsAnswer && !parts_.controller.busy();
+    look.cards.fillsStage =
+        (showsAnswer && !parts_.controller.busy()) || parts_.panels.featured().place == PanelPlace::Stage;
     look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() || parts_.lab.isPresenting()
                                                     : parts_.kept.tickedCount() > 1;
     look.tabs.offersAnswer |= explainer_->isShown();

@@ -138,6 +138,7 @@ class MainWindow final : public QMainWindow {
     void openPlan(const RunSpec& settings);
     void connectWindow();
     void connectPanels();
+    void connectSchedules();
     void showStatus(const QString& text);
     void onStarting(bool showsLab);
 

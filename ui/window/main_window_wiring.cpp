@@ -2,6 +2,7 @@
 #include <QStatusBar>
 #include <QTabBar>
 
+#include "engine/algorithms/pipeline/schedule_edits.h"
 #include "engine/settings/setting_differences.h"
 #include "ui/pages/classroom/class_questions.h"
 #include "ui/pages/classroom/hosted_class.h"
@@ -37,7 +38,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
-#include "ui/views/panels/race_panel.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
@@ -259,6 +260,28 @@ void MainWindow::connectWindow() {
     hideAttack();
 }
 
+void MainWindow::connectSchedules() {
+    auto* board = &panels_->get<ScheduleBoard>();
+    auto* timeline = &panels_->get<TimelineView>();
+    timeline->setEditable();
+    timeline->offerSchedules();
+    connect(timeline, &TimelineView::orderEdited, this, [this](const PipelineSchedule& order) {
+        document_.changeTo(withOrder(document_.validSpec(), order), "algorithm.order");
+    });
+    connect(board, &ScheduleBoard::settingsEdited, this, [this](RunSpec next, bool typing) {
+        next.name = document_.validSpec().name;
+        document_.changeTo(next, "algorithm.order", typing);
+    });
+    connect(timeline, &TimelineView::schedulesWanted, this, [this, board] {
+        panels_->feature(QStringLiteral("schedules"));
+        board->setFocus();
+    });
+    connect(board, &ScheduleBoard::saveWanted, pictures_,
+            [this](const QString& name, const QByteArray& bytes) {
+                pictures_->askAndSave(tr("schedule"), name, bytes);
+            });
+}
+
 void MainWindow::connectPanels() {
     const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
     inspector_ = new Inspector({store_, focus_, controller_, document_}, panels_->get<TopologyView>(),
@@ -293,12 +316,7 @@ void MainWindow::connectPanels() {
         panels_->get<SweepPanel>().sweep(axis);
         panels_->feature(QStringLiteral("sweep"));
     });
-    auto* race = &panels_->get<RacePanel>();
-    connect(race, &RacePanel::saveWanted, pictures_, [this](const QString& name, const QByteArray& bytes) {
-        pictures_->askAndSave(tr("schedule"), name, bytes);
-    });
-    connect(race, &RacePanel::trainingWanted, comparison_, &Comparison::runSchedules);
-    connect(race, &RacePanel::enlargeWanted, lab_, [this, race](bool on) { lab_->makeRoomFor(*race, on); });
+    connectSchedules();
     for (const Panel& panel : panels_->table()) connectToModel(*panel.widget, controller_);
     auto* measurement = new LayerMeasurement(places_.engine.file, document_, this);
     measurement->serve(form_->stages());

@@ -248,7 +248,7 @@ void showShortcuts(QWidget& window) {
         {tr("Ctrl+1 to Ctrl+0"), tr("Show the timeline or another panel; View → Panels lists them all")},
         {tr("Ctrl+3, then arrow keys, End"),
          tr("Step the playhead by message, phase or step, or release it")},
-        {tr("Schedules: Left, Right, Return"), tr("Move the time cursor, or play")},
+        {tr("Schedules: Alt+Left, Alt+Right"), tr("Move the selected pass; comma and full stop select one")},
         {tr("Ctrl+N, Ctrl+O, Ctrl+S, Ctrl+Shift+S"), tr("New, open, save, save as")},
         {tr("Ctrl+B"), tr("Branch from the time cursor")},
         {tr("Ctrl+R"), tr("Go to Runs, where Return opens, F2 renames and Del deletes")},

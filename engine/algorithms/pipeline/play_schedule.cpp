@@ -190,8 +190,10 @@ class ScheduleSimulation {
             for (int s = awaitedBy(stage).stage; s != stage; s = awaitedBy(s).stage)
                 if (blockedSince(s) < blockedSince(first)) first = s;
         std::string what = notation.name(blocker(first), first) + " can never begin: it waits for ";
+        std::vector<ScheduleWait> waits;
         for (int s = first;;) {
             const Awaited awaited = awaitedBy(s);
+            waits.push_back({s, blocker(s), awaited.stage, awaited.op});
             what += notation.name(awaited.op, awaited.stage) + " of " + notation.holder + " " +
                     std::to_string(awaited.stage);
             if (awaited.missing) {
@@ -206,7 +208,7 @@ class ScheduleSimulation {
             if (s == first) break;
             what += ", which waits for ";
         }
-        return {first, spansOf(first).size(), what};
+        return {first, spansOf(first).size(), what, waits};
     }
 
     /// Orders for a V are usually printed without their placement, and deadlock in a loop.

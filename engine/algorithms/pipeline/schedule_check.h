@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/algorithms/pipeline/schedule.h"
 
@@ -21,10 +22,20 @@ struct ScheduleNotation {
 /// Rondo's own: "BW3.1".
 ScheduleNotation ownNotation(const PipelineSchedule& schedule);
 
+/// An operation that cannot begin, and the one that it waits for.
+struct ScheduleWait {
+    int stage = 0;
+    PipelineOp blocked;
+    int awaitedStage = 0;
+    PipelineOp awaited;
+};
+
 struct ScheduleFlaw {
     int stage = 0;
     std::optional<std::size_t> index;  ///< in the stage's list; empty if an operation is missing
     std::string what;
+    std::vector<ScheduleWait> waits =
+        {};  ///< of a deadlock: each waits for the stage of the next, in a circle
 };
 
 /// The first operation that a stage leaves out, does twice, or has beyond those of the other stages. The cost

@@ -15,7 +15,9 @@
 #include "ui/kit/plot_frame.h"
 #include "ui/tr.h"
 #include "ui/views/collectives/chunk_subject.h"
-#include "ui/views/schedules/schedule_painter.h"
+#include "ui/views/timeline/ideal_schedule.h"
+#include "ui/views/timeline/lane_painter.h"
+#include "ui/views/timeline/schedule_marks.h"
 
 namespace rondo::ui {
 
@@ -91,14 +93,27 @@ class WordPainter {
         const auto made =
             makeSchedule(*kind, kStages, parts.value(1).toInt(), kind == ScheduleKind::Interleaved ? 2 : 1);
         if (!made) return false;
-        const RaceTrack track = RaceTrack::of(*made, *playSchedule(*made, PassTimes{}), 1);
+        StagePlan plan;
+        plan.schedule = *made;
+        const auto ideal = IdealSchedule::of(plan, StageTimes::even(kStages, made->chunks, {}), 1);
+        if (!ideal) return false;
+        const IdealSchedule::Step& step = ideal->step(0);
+        const TimeWindow window{0, static_cast<double>(step.length) * 1e-9};
         painter_.setRenderHint(QPainter::Antialiasing, false);
-        SchedulePainter lanes(theme_);
+        LanePainter lanes(theme_, 0);
+        std::vector<ScheduleMarks::StageLane> rows;
         for (int stage = 0; stage < kStages; ++stage) {
-            const QRectF row = lane(tr("Stage %1").arg(stage), stage, kStages, 3.8);
-            lanes.paint(painter_, track, stage, {0, track.end()}, row);
+            const QRectF row = lane(tr("Stage %1").arg(stage), stage, kStages, 3.8).toRect();
+            const auto xOf = [&](std::int64_t ns) {
+                return std::round(row.left() + window.xOf(static_cast<double>(ns) * 1e-9, row.width()));
+            };
+            const auto index = static_cast<std::size_t>(stage);
+            const auto [begin, end] = step.times[index];
+            lanes.paintWaiting(painter_, QRectF(xOf(begin), row.top(), xOf(end) - xOf(begin), row.height()));
+            lanes.paintSpans(painter_, step.stages[index].spans, window, row);
+            rows.push_back({stage, step.stages[index].spans, row});
         }
-        lanes.paintMarks(painter_, *made, {0, track.end()});
+        ScheduleMarks(*made).paint(painter_, rows, window, theme_);
         return true;
     }
 

@@ -38,7 +38,6 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
     connect(&kept_, &KeptRuns::changed, this, &Comparison::refresh);
     connect(&document_, &SettingsDocument::changed, this, &Comparison::refresh);
     connect(&series_, &RunSeries::ended, this, &Comparison::onSeriesEnded);
-    connect(&series_, &RunSeries::advanced, this, &Comparison::showInForm);
     connect(&series_, &RunSeries::kept, this, [this] {
         if (series_.underWay()) results_.push_back(*kept_.entryOf(store_));
     });
@@ -47,42 +46,6 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
 
 const ResolvedRun& Comparison::compared() const {
     return store_.hasRun() ? store_.resolved() : document_.resolved();
-}
-
-void Comparison::runSchedules(std::vector<RunSpec> runs) {
-    if (!starter_.mayBegin() || series_.underWay())
-        return messages_.show(Severity::Information,
-                              tr("The schedules can be trained once the current run has ended."));
-    QStringList refusals;
-    std::erase_if(runs, [&](const RunSpec& spec) {
-        const Problems problems = validate(document_.resolved().with(spec));
-        if (!problems.empty())
-            refusals << tr("%1 cannot be trained: %2")
-                            .arg(QString::fromStdString(spec.name), QString::fromStdString(textOf(problems)));
-        return !problems.empty();
-    });
-    wantsPair_ = !runs.empty() && runVariants(std::move(runs));
-    if (refusals.isEmpty()) return;
-    const auto warn = [this, refusals] { messages_.show(Severity::Warning, refusals.join(u'\n')); };
-    if (!series_.underWay()) return warn();
-    connect(&series_, &RunSeries::ended, this, warn,
-            Qt::SingleShotConnection);  // each start clears the messages
-}
-
-bool Comparison::runVariants(std::vector<RunSpec> specs) {
-    inForm_ = document_.validSpec();
-    formFollows_ = specs.size() <= kept_.room();
-    if (!series_.run(std::move(specs))) return false;
-    Q_EMIT started();
-    return true;
-}
-
-/// An edit during the series belongs to the next run, so it is never overwritten.
-void Comparison::showInForm(RunSpec spec) {
-    if (!formFollows_ || inForm_ != document_.validSpec() || !document_.problems().empty()) return;
-    spec.name = document_.validSpec().name;
-    if (spec != document_.validSpec()) document_.changeTo(spec, "algorithm");
-    inForm_ = document_.validSpec();
 }
 
 void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
@@ -120,7 +83,6 @@ void Comparison::simulateClass() {
 /// Timelines explain a difference in speed. Runs that differ only in what they learn stay with their curves.
 void Comparison::onSeriesEnded() {
     const bool wantsPair = std::exchange(wantsPair_, false);
-    formFollows_ = false;
     refresh();
     const std::vector<KeptRuns::Entry> runs = std::exchange(results_, {});
     if (runs.size() != 2 || store_.state() != RunState::Finished || !runs[1].run->isIn(store_)) return;

@@ -11,8 +11,8 @@ class QWidget;
 
 namespace rondo::ui {
 
-/// The actions for comparing runs: keep the run that is shown, train its baseline, try a remedy or several
-/// schedules, answer requests under a growing load. Thread: GUI only.
+/// The actions for comparing runs: keep the run that is shown, train its baseline, try a remedy,
+/// answer requests under a growing load. Thread: GUI only.
 class Comparison final : public QObject {
     Q_OBJECT
   public:
@@ -27,8 +27,6 @@ class Comparison final : public QObject {
     void runRemedy(const RunRemedy& remedy, VerdictKind kind);
     /// Puts the measured cluster of the finished run into the form.
     void simulateClass();
-    /// Runs and keeps these variants of the form's settings. Invalid ones are left out, with a warning.
-    void runSchedules(std::vector<RunSpec> runs);
     /// Call it when RunStarter::mayBegin() may have changed.
     void refresh();
 
@@ -41,9 +39,7 @@ class Comparison final : public QObject {
     void pairFinished(int a, int b);
 
   private:
-    bool runVariants(std::vector<RunSpec> specs);
     void runUnderLoad();
-    void showInForm(RunSpec spec);
     void onSeriesEnded();
     const ResolvedRun& compared() const;
 
@@ -54,8 +50,6 @@ class Comparison final : public QObject {
     SettingsDocument& document_;
     MessageBar& messages_;
     Actions actions_;
-    RunSpec inForm_;                        ///< what the series has last put into the form
-    bool formFollows_ = false;              ///< the runs of the series under way
     std::vector<KeptRuns::Entry> results_;  ///< that it compares
     bool wantsPair_ = false;                ///< even if they are equally fast
 };

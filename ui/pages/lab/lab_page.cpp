@@ -23,7 +23,6 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr double kTallBottomFraction = 0.68;
 constexpr const char *kRightFractionKey = "lab/right", *kBottomFractionKey = "lab/bottom";
 
 std::optional<double> secondFraction(const QSplitter& splitter) {
@@ -202,7 +201,6 @@ LabPage::Proportions& LabPage::proportions() {
 }
 
 void LabPage::onDragged() {
-    tallBottom_ = false;
     Proportions& now = proportions();
     now = {secondFraction(*columns_).value_or(now.right), secondFraction(*rows_).value_or(now.bottom)};
     session_.keep(kRightFractionKey, usual_.right);
@@ -242,7 +240,7 @@ bool LabPage::hasRoomForRightColumn() const {
 void LabPage::sizeCards() {
     formCard_->setFixedWidth(std::max(leftCardWidth(), formCardWidth(*this, theme())));
     setSecondFraction(*columns_, proportions().right);
-    setSecondFraction(*rows_, tallBottom_ ? kTallBottomFraction : proportions().bottom);
+    setSecondFraction(*rows_, proportions().bottom);
 }
 
 void LabPage::resizeEvent(QResizeEvent*) {
@@ -278,13 +276,6 @@ void LabPage::updateCompactness() {
 void LabPage::enlarge(std::optional<PanelPlace> place) {
     enlarged_ = place;
     showCards();
-}
-
-void LabPage::makeRoomFor(const QWidget& panel, bool on) {
-    if (centreCard_->isAncestorOf(&panel))
-        return enlarge(on ? std::optional(PanelPlace::Picture) : std::nullopt);
-    tallBottom_ = on;
-    sizeCards();
 }
 
 void LabPage::fillCards(bool curvesInCentre) {

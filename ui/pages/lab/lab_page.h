@@ -91,8 +91,6 @@ class LabPage final : public Themed<QWidget> {
     /// the user is working with the card.
     void unfoldTabsForRun();
     void foldTabsAfterRun();
-    /// Gives the card that holds this panel more room, or takes that room back.
-    void makeRoomFor(const QWidget& panel, bool on);
     /// The widgets that Tab stops at, in reading order.
     std::vector<QWidget*> tabStops() const;
 
@@ -146,8 +144,8 @@ class LabPage final : public Themed<QWidget> {
         projectedQuestion_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
-    bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false, hadQuestion_ = false,
-         predicts_ = true, presents_ = false, unfoldedForRun_ = false;
+    bool compact_ = false, showsOtherRun_ = false, hadQuestion_ = false, predicts_ = true, presents_ = false,
+         unfoldedForRun_ = false;
     QAction formShown_, metricsShown_;
 };
 

@@ -25,10 +25,10 @@
 #include "ui/views/panels/client_panel.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/compression_panel.h"
-#include "ui/views/panels/race_panel.h"
 #include "ui/views/panels/results_view.h"
 #include "ui/views/panels/serving_panel.h"
 #include "ui/views/panels/staleness_panel.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -88,7 +88,7 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
         return new ServingPanel(store, kept, actions.knee);
     };
     const auto compression = [&store, &kept](Focus&) { return new CompressionPanel(store, kept); };
-    const auto schedules = [](Focus&) { return new RacePanel; };
+    const auto schedules = [](Focus&) { return new ScheduleBoard; };
     const auto classes = [&room](Focus&) { return new ClassPanel(room); };
     const auto hasWeights = [](const RunSpec& spec) { return !spec.weights.modelled; };
     std::vector<Panel> panels;
@@ -105,8 +105,7 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("timeline", tr("Timeline"), Lower, ofRun<TimelineView>(store));
     add("serving", tr("Serving"), Lower, serving);
     add("clients", tr("Clients"), Lower, ofRun<ClientPanel>(store));
-    add("schedules", tr("Schedules"), Lower, schedules,
-        [](const RunSpec& spec) { return RacePanel::concerns(spec) && !StepPartsView::concerns(spec); });
+    add("schedules", tr("Schedules"), Stage, schedules);
     add("consensus", tr("Consensus"), Lower, withPrevious(kept, ofRun<ConsensusView>(store)));
     add("staleness", tr("Staleness"), Lower, ofRun<StalenessPanel>(store));
     add("compression", tr("Compression"), Lower, compression);

@@ -29,6 +29,7 @@ enum class PanelPlace {
     Curves,   ///< to the right of it: the first panel for a training run, the second for a serving run
     Lower,    ///< a tab of the bottom card
     Class,    ///< the Class place
+    Stage,    ///< nowhere: asking for it features it, and it then takes the room of the other cards
     Answer    ///< nowhere: it is only ever featured
 };
 

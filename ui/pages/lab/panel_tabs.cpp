@@ -53,7 +53,8 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
       featured_(&table_.front()) {
     for (const Panel& panel : table_) {
         panel.widget->setProperty("view", panel.name);
-        if (panel.place == PanelPlace::Picture || panel.place == PanelPlace::Answer)
+        if (panel.place == PanelPlace::Picture || panel.place == PanelPlace::Stage ||
+            panel.place == PanelPlace::Answer)
             centre_->addWidget(panel.widget);
         if (panel.place == PanelPlace::Curves) curves_->addWidget(panel.widget);
         if (panel.place != PanelPlace::Lower) continue;
@@ -119,6 +120,10 @@ void PanelTabs::leaveAnswer() {
     if (featured_->place == PanelPlace::Answer) feature(QLatin1String(beforeAnswer_->name));
 }
 
+void PanelTabs::leaveStage() {
+    if (featured_->place == PanelPlace::Stage) feature({});
+}
+
 const Panel& PanelTabs::alternative() const {
     if (!alternative_ && !choice_.alternative.isEmpty()) return *find(choice_.alternative);
     return current(alternative_ ? *alternative_
@@ -134,7 +139,8 @@ std::vector<const Panel*> PanelTabs::featurable() const {
 }
 
 QWidget* PanelTabs::inFront(const Panel& panel) const {
-    if (panel.place == PanelPlace::Picture || featured_->place == PanelPlace::Answer)
+    const bool hidesOthers = featured_->place == PanelPlace::Answer || featured_->place == PanelPlace::Stage;
+    if (panel.place == PanelPlace::Picture || panel.place == PanelPlace::Stage || hidesOthers)
         return featured().widget;
     return lower_->indexOf(panel.widget) < 0 ? current(panel).widget : lower_->currentWidget();
 }
@@ -240,6 +246,7 @@ void PanelTabs::setFeatured(const Panel& panel) {
         lower_->removeTab(lower_->indexOf(panel.widget));
         centre_->setCurrentIndex(centre_->addWidget(panel.widget));
     }
+    if (panel.place == PanelPlace::Stage) centre_->setCurrentWidget(panel.widget);
     if (panel.place == PanelPlace::Answer) {
         beforeAnswer_ = &previous;
         centre_->setCurrentWidget(panel.widget);
@@ -279,6 +286,10 @@ void PanelTabs::toFront(const QString& name) {
     const Panel& panel = *find(name);
     if (choice_.only && !concernsRun(panel)) return;
     if (panel.place != PanelPlace::Class) leaveAnswer();
+    if (panel.place == PanelPlace::Stage)
+        feature(name);
+    else if (panel.place != PanelPlace::Class)
+        leaveStage();
     if (panel.showSection) panel.showSection(name);
     if (panel.place == PanelPlace::Picture) feature({});
     if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();

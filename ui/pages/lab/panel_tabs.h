@@ -62,6 +62,8 @@ class PanelTabs final : public QObject {
     bool explains() const { return choice_.explains; }
     /// Goes back to the panel that the answer has replaced, if it is featured.
     void leaveAnswer();
+    /// Goes back to the topology, if the featured panel takes the room of the other cards.
+    void leaveStage();
     /// The panel other than the topology that was featured last; the curves by default.
     const Panel& alternative() const;
     /// The panels that concern the run and can be featured.

@@ -74,7 +74,6 @@ void RunSeries::runNext() {
         return;
     }
     starter_.runForComparison(runs_[next_++]);
-    Q_EMIT advanced(starter_.latest());
 }
 
 void RunSeries::onRunEnded() {

@@ -30,8 +30,6 @@ class RunSeries final : public QObject {
 
   Q_SIGNALS:
     void kept(const QString& name);
-    /// The next run of a series has started.
-    void advanced(const rondo::RunSpec& spec);
     /// A series has ended.
     void ended();
 

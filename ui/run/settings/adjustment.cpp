@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/algorithms/graph.h"
+#include "engine/algorithms/pipeline/schedule_edits.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/functions.h"
@@ -154,6 +155,13 @@ void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     if (stages->schedule == ScheduleChoice::Interleaved && old->schedule != stages->schedule)
         stages->chunks = std::max<std::int64_t>(2, stages->chunks);
 
+    // An order holds only for its own numbers of stages and micro-batches.
+    const bool isReshaped =
+        meshOf(before).pipeline != meshOf(next).pipeline || old->microBatches != stages->microBatches;
+    if (isReshaped && checked.problems.empty() && !old->order.empty() && stages->order == old->order) {
+        next = withSchedule(next, ScheduleChoice::OneFOneB);
+        return;
+    }
     const bool needsOrder = stages->schedule == ScheduleChoice::Hand && stages->order.empty() &&
                             old->schedule != ScheduleChoice::Hand;
     const bool needsPoints = stages->cut == CutBy::Hand && stages->cutAt.empty() && old->cut != CutBy::Hand;
@@ -161,10 +169,7 @@ void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     const StagePlan plan = planStages(before, checked.run.model());
     for (std::size_t part = 1; needsPoints && part < plan.parts.size(); ++part)
         stages->cutAt.push_back(plan.parts[part].first);
-    if (!needsOrder) return;
-    stages->order = toText(plan.schedule);
-    stages->order.pop_back();
-    std::ranges::replace(stages->order, '\n', '/');
+    if (needsOrder) stages->order = orderText(plan.schedule);
 }
 
 /// Choosing a GPT or Llama as the model brings the strategy "large model", and choosing another one ends it.

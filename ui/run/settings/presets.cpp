@@ -41,7 +41,8 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .next = text("next"),
             .partOf = text("part_of"),
             .formula = entry[QLatin1String("formula")].toBool(true),
-            .plots = list("plots")};
+            .plots = list("plots"),
+            .goals = list("goals")};
 }
 
 }  // namespace
@@ -60,6 +61,10 @@ Preset presetOfDemo(const boost::json::value& demo, const RunSpec& settings) {
             preset.problems.push_back(
                 {"demo.plots", "there is no plot \"" + name.toStdString() + "\"; use one of " +
                                    plotNames().join(QStringLiteral(", ")).toStdString()});
+    for (const QString& name : preset.goals)
+        if (name != u"memory" && name != u"bubble")
+            preset.problems.push_back(
+                {"demo.goals", "there is no goal \"" + name.toStdString() + "\"; use memory or bubble"});
     return preset;
 }
 

@@ -129,7 +129,7 @@ void QuestionPage::showTexts() {
     whyBox_->setVisible(hasWhy && !chart_.isWithheld);
     next_->setText(explains_ ? tr("Try next: %1").arg(nextQuestion_)
                              : tr("Try next: move one of the controls."));
-    next_->setVisible(!nextQuestion_.isEmpty() && !theme().sparse);
+    next_->setVisible(!nextQuestion_.isEmpty() && !theme().sparse && (explains_ || example_.goals.isEmpty()));
     nextExample_->setVisible(!next_->isHidden() && explains_);
     hint_->setVisible(!example_.hint.isEmpty() && (!hasWhy || !theme().sparse));
     for (SummaryRow* row : {edit_, present_}) row->setVisible(!isEditing_ && !theme().sparse);

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "engine/results/step_preview.h"
 #include "ui/run/sources/event_pump.h"
 #include "ui/run/store/run_forks.h"
 
@@ -12,11 +13,11 @@ namespace rondo::ui {
 
 const StepPoint& typicalStep(const RunStore& store) {
     // With a server, the last step has only the final replies, because no computation follows them.
-    // Asynchronous workers finish one after another.
+    // Asynchronous workers finish one after another, and a pipeline without flushes drains.
     const AlgorithmTraits traits = traitsOf(store.spec());
-    const std::size_t drained = traits.servers == 0 || traits.hasClients() ? 0
-                                : traits.lockStep()                        ? 1
-                                                                           : store.steps().size() / 2;
+    auto drained = static_cast<std::size_t>(drainingSteps(store.spec()));
+    if (traits.servers > 0 && !traits.hasClients())
+        drained = traits.lockStep() ? 1 : store.steps().size() / 2;
     const std::span<const StepPoint> own = ownSteps(store);
     double instant = own[own.size() - 1 - std::min(drained, own.size() - 1)].begin;
     for (const FaultHappened& fault : store.faults())

@@ -11,30 +11,12 @@
 #include "ui/kit/phases.h"
 #include "ui/kit/rank_words.h"
 #include "ui/run/store/run_forks.h"
+#include "ui/run/store/store_path.h"
 #include "ui/views/charts/time_split_bar.h"
 #include "ui/views/timeline/shown_ranks.h"
 #include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {
-
-namespace {
-
-/// Spans of a step, from all lanes.
-std::vector<Span> spansIn(const RunStore& store, Nanoseconds begin, Nanoseconds end) {
-    std::vector<Span> spans;
-    for (const SpanLane& lane : store.lanes())
-        for (const LaneSpan& one : lane.visible(begin.count(), end.count())) {
-            Span& span = spans.emplace_back();
-            span.stamp.rank = Rank{lane.rank()};
-            span.stamp.at = Nanoseconds{one.end};
-            span.begin = Nanoseconds{one.begin};
-            span.lane = lane.lane();
-            span.phase = one.phase;
-        }
-    return spans;
-}
-
-}  // namespace
 
 WhyView::WhyView(const RunStore& store, Focus& focus, QWidget* parent)
     : Themed(parent),
@@ -97,13 +79,7 @@ void WhyView::measureSplits() {
 
 void WhyView::traceStep(const StepPoint& step) {
     step_ = step.step;
-    const Nanoseconds begin{nsOf(step.begin)}, end{nsOf(step.seconds)};
-    std::vector<Message> messages;
-    for (const Message& message : store_.messages())
-        if (message.stamp.at > begin && message.begin < end) messages.push_back(message);
-    const std::vector<Span> spans = spansIn(store_, begin, end);
-    const double microseconds = store_.virtualTime() ? store_.spec().cluster.link.latencyUs : 0;
-    path_ = criticalPath(spans, messages, begin, end, Nanoseconds{std::llround(1000 * microseconds)});
+    path_ = criticalPathIn(store_, nsOf(step.begin), nsOf(step.seconds));
     blame_ = blameIn(path_);
 }
 

@@ -5,16 +5,38 @@
 #include "ui/kit/number_text.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
+#include "ui/views/timeline/pass_chains.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/timeline_parts.h"
 
 namespace rondo::ui {
 
+void paintTimelineArrow(QPainter& painter, QPointF tail, QPointF tip, const QColor& colour,
+                        const Theme& theme) {
+    painter.setPen(QPen(theme.panel, 4));
+    painter.drawLine(tail, tip);
+    painter.setPen(QPen(colour, 2));
+    painter.drawLine(tail, tip);
+    const QPointF way = tip - tail;
+    const double length = std::hypot(way.x(), way.y());
+    if (length < 1) return;
+    const QPointF along = way / length, across(-along.y(), along.x());
+    painter.setBrush(colour);
+    painter.setPen(Qt::NoPen);
+    painter.drawPolygon(QPolygonF({tip, tip - along * 8 + across * 4, tip - along * 8 - across * 4}));
+    painter.drawEllipse(tail, 3, 3);
+}
+
 void ChosenSpan::choose(std::optional<PlacedSpan> span) {
     span_ = span;
     sent_.reset();
     received_.reset();
+    chain_.clear();
     if (!span_) return;
+    if (stages_.history().isStage(span_->rank) && span_->lane == Lane::Compute) {
+        if (isPass(span_->span.phase)) chain_ = wayOfMicroBatch(*scene_.store, stages_.history(), *span_);
+        if (span_->span.phase == Phase::Wait) chain_ = chainBehind(*scene_.store, *span_);
+    }
     if (const Message* message = sentBy(*scene_.store, *span_)) sent_ = *message;
     if (const Message* message = receivedBy(*scene_.store, *span_)) received_ = *message;
 }
@@ -38,6 +60,9 @@ QStringList ChosenSpan::wordings() const {
     const QString what = span.phase == Phase::Wait && lane ? rank + u' ' + waitWords(*lane, span, names)
                                                            : tr("%1: %2, %3").arg(rank, name, duration);
     QString withKeys = what + u'.';
+    if (span.phase == Phase::Wait && chain_.size() > 1)
+        return {tr("%1. The highlighted passes must run first.").arg(what), what};
+    if (const QString age = stages_.weightAgeWords(*span_); !age.isEmpty()) withKeys += u' ' + age;
     if (received_)
         withKeys += tr(" Press [ for its message from %1.").arg(rankWord(received_->from.value, names));
     if (sent_) withKeys += tr(" Press ] for its message to %1.").arg(rankWord(sent_->to.value, names));
@@ -56,30 +81,44 @@ void ChosenSpan::paintMessage(QPainter& painter, const Message& message) const {
     const auto place = [&](Nanoseconds when, double y) {
         return QPointF(std::clamp(scene_.xOf(secondsOf(when)), -1e5, 1e5), y);
     };
-    const QPointF tail = place(message.begin, from.center().y()),
-                  tip = place(message.stamp.at, to.center().y());
-    painter.setPen(QPen(scene_.theme.panel, 4));
-    painter.drawLine(tail, tip);
-    painter.setPen(QPen(scene_.theme.accent, 2));
-    painter.drawLine(tail, tip);
-    const QPointF way = tip - tail;
-    const double length = std::hypot(way.x(), way.y());
-    if (length < 1) return;
-    const QPointF along = way / length, across(-along.y(), along.x());
-    painter.setBrush(scene_.theme.accent);
-    painter.setPen(Qt::NoPen);
-    painter.drawPolygon(QPolygonF({tip, tip - along * 8 + across * 4, tip - along * 8 - across * 4}));
-    painter.drawEllipse(tail, 3, 3);
+    paintTimelineArrow(painter, place(message.begin, from.center().y()),
+                       place(message.stamp.at, to.center().y()), scene_.theme.accent, scene_.theme);
 }
 
-void ChosenSpan::paint(QPainter& painter) const {
+/// Fades all other spans, and draws an arrow wherever the chain changes its stage.
+void ChosenSpan::paintChain(QPainter& painter) const {
+    const QRect lanes = scene_.lanes();
+    QRegion others(lanes);
+    for (const PlacedSpan& pass : chain_)
+        others -= scene_.placeOf(pass).intersected(QRectF(lanes)).toAlignedRect();
+    for (const QRect& part : others) painter.fillRect(part, faded(scene_.theme.panel, 165));
+    std::optional<QRectF> previous;
+    for (const PlacedSpan& pass : chain_) {
+        const QRectF box = scene_.placeOf(pass);
+        const bool isBranch = pass.span.phase == Phase::BackwardWeight && span_->span.phase != Phase::Wait;
+        if (box.isNull() || isBranch) continue;  // nothing waits for the weight gradients of a micro-batch
+        const auto point = [](double x, const QRectF& of) {
+            return QPointF(std::clamp(x, -1e5, 1e5), of.center().y());
+        };
+        if (previous && previous->top() != box.top())
+            paintTimelineArrow(painter, point(previous->right(), *previous), point(box.left(), box),
+                               scene_.theme.accent, scene_.theme);
+        previous = box;
+    }
+}
+
+void ChosenSpan::paint(QPainter& painter, bool explains) const {
     if (!span_) return;
     const QRect lanes = scene_.lanes();
     painter.save();
     painter.setClipRect(lanes);
     painter.setRenderHint(QPainter::Antialiasing, true);
-    if (received_) paintMessage(painter, *received_);
-    if (sent_) paintMessage(painter, *sent_);
+    if (explains && chain_.size() > 1) {
+        paintChain(painter);
+    } else if (explains) {
+        if (received_) paintMessage(painter, *received_);
+        if (sent_) paintMessage(painter, *sent_);
+    }
     painter.setRenderHint(QPainter::Antialiasing, false);
     const QRectF place = scene_.placeOf(*span_);
     if (!place.isNull() && place.right() >= lanes.left() && place.left() <= lanes.right()) {

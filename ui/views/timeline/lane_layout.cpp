@@ -18,7 +18,8 @@ void addRowsOf(const RankLanes& rank, const RankBand& band, int fontPixels, std:
         return taken;
     };
     const int memory = take(std::clamp(band.height / 4, 7, 40), fontPixels + 5);
-    const int ideal = memory > 0 ? take(std::clamp(band.height / 7, 6, 12), 2 * fontPixels - 2) : 0;
+    const int ideal =
+        memory > 0 && rank.ideal ? take(std::clamp(band.height / 7, 6, 12), 2 * fontPixels - 2) : 0;
     rows.push_back({rank.rank, Lane::Compute, band.top + ideal, lane, ideal, memory});
     if (rank.network)
         rows.push_back(

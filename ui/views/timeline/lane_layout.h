@@ -28,6 +28,7 @@ struct RankLanes {
     int rank = 0;
     bool network = false;  ///< it has a communication lane below its compute lane
     bool stage = false;    ///< of a pipeline: with its ideal schedule above and its memory below
+    bool ideal = true;     ///< false where the ideal schedule would only repeat the lane
 };
 
 /// The parts of a row.

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <utility>
 
+#include "engine/results/step_preview.h"
 #include "engine/spec/origin_traits.h"
 
 namespace rondo::ui {
@@ -30,7 +32,6 @@ std::size_t stepsToShow(const RunStore& store) {
     if (isRealJob(store.spec().origin)) return kTracedSteps;  // a stall may lie in any of them
 
     const AlgorithmTraits traits = traitsOf(store.spec());
-    if (!traits.flushes) return 2;
     if (traits.shardsModel() || traits.sharding) return 1;
     if (traits.stepsPerRound > 1) return static_cast<std::size_t>(2 * traits.stepsPerRound);
     // Each round samples other clients, and each of them needs a lane.
@@ -74,6 +75,7 @@ TimeWindow latestSteps(const RunStore& store, std::optional<double> playhead) {
     if (serves(store.spec())) return latestBatches(store);
     std::span<const StepPoint> steps = store.steps();
     if (steps.empty()) return {0, std::max(store.duration(), TimeWindow::kShortest)};
+    if (const auto steady = store.over() && !playhead ? steadyStep(store) : std::nullopt) return *steady;
     if (playhead) steps = steps.first(*stepIndexAt(steps, *playhead) + 1);
     if (!playhead && isThinned(store.spec().origin)) steps = latestTimedSteps(store);
     const StepPoint& last = steps.back();
@@ -86,6 +88,26 @@ TimeWindow latestSteps(const RunStore& store, std::optional<double> playhead) {
     const double begin = beginOnFirstLane(store, steps[steps.size() - std::min(count, steps.size())]);
     const double end = open ? store.reached() : last.seconds;
     return {begin, std::max(end, begin + TimeWindow::kShortest)};
+}
+
+std::optional<TimeWindow> steadyStep(const RunStore& store) {
+    const std::int64_t draining = drainingSteps(store.spec());
+    const bool brokeOff =
+        store.over() && store.state() != RunState::Finished && store.state() != RunState::Stopped;
+    if (traitsOf(store.spec()).flushes || brokeOff || store.lanes().empty()) return {};
+    const std::span<const LaneSpan> spans = store.lanes().front().spans();
+    const auto endOf = [&spans](std::int64_t step) -> std::optional<double> {
+        for (const LaneSpan& span : spans | std::views::reverse)
+            if (span.step == step && (isPass(span.phase) || span.phase == Phase::Update))
+                return static_cast<double>(span.end) * 1e-9;
+        return std::nullopt;
+    };
+    const auto isScheduled = [](const LaneSpan& span) { return isPass(span.phase); };
+    const auto last = std::find_if(spans.rbegin(), spans.rend(), isScheduled);
+    if (last == spans.rend() || last->step < 2 * draining) return {};
+    const auto begin = endOf(last->step - draining - 1), end = endOf(last->step - draining);
+    if (!begin || !end) return {};
+    return TimeWindow{*begin, *end};
 }
 
 std::optional<TimeWindow> stepsAtFirstFault(const RunStore& store, int rank) {

@@ -16,4 +16,8 @@ TimeWindow latestSteps(const RunStore& store, std::optional<double> playhead);
 /// steps are forgotten.
 std::optional<TimeWindow> stepsAtFirstFault(const RunStore& store, int rank);
 
+/// For a pipeline without flushes, its last step before it drains, on the first stage. Empty for other runs,
+/// and for one that is too short to fill the pipeline.
+std::optional<TimeWindow> steadyStep(const RunStore& store);
+
 }  // namespace rondo::ui

@@ -8,6 +8,7 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/text_size.h"
 #include "ui/tr.h"
+#include "ui/views/timeline/latest_steps.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/shown_ranks.h"
 #include "ui/views/timeline/timeline_parts.h"
@@ -45,20 +46,40 @@ std::span<const Swatch> swatchesWithin(double width, std::span<const Swatch> leg
 
 }  // namespace
 
-void TimelineHead::paint(QPainter& painter, const QStringList& selection) {
+void TimelineHead::paint(QPainter& painter, const Remark& selection) {
     tips_.clear();
     overview_ = link_ = {};
     QRectF free = scene_.head();
-    if (scene_.predicted) paintPredictedChip(painter, free);
-    if (scene_.legendLines > 0) {
-        paintLegendLines(painter);
-    } else if (selection.isEmpty()) {
+    paintTitle(painter, free);
+    if (scene_.predicted && !scene_.isStacked) paintPredictedChip(painter, free);
+    if (scene_.legendLines > 0) paintLegendLines(painter);
+    if (!selection.wordings.isEmpty()) {
+        const Note remark{selection.wordings, selection.inkIn(scene_.theme), {}};
+        const double needed = cachedTextWidth(remark.wordings.front(), captionFont(scene_.theme));
+        QRectF beside = free.adjusted(0, 0, -needed - scene_.theme.space(4), 0);
+        if (scene_.figures)
+            for (const Note& note : notes()) paintNote(painter, beside, note);
+        free.setLeft(beside.left());
+        return paintNote(painter, free, remark);
+    }
+    // The figures of a schedule matter more than its legend.
+    if (scene_.figures)
+        for (const Note& note : notes()) paintNote(painter, free, note);
+    if (scene_.legendLines == 0) {
         placeNavigation(free);
         paintLegend(painter, free);
         paintNavigation(painter);
     }
-    if (!selection.isEmpty()) return paintNote(painter, free, {selection, scene_.theme.text, {}});
-    for (const Note& note : notes()) paintNote(painter, free, note);
+    if (!scene_.figures)
+        for (const Note& note : notes()) paintNote(painter, free, note);
+}
+
+void TimelineHead::paintTitle(QPainter& painter, QRectF& free) const {
+    if (scene_.title.isEmpty()) return;
+    painter.setFont(titleFont(scene_.theme));
+    painter.setPen(scene_.theme.text);
+    drawCachedText(painter, free, Qt::AlignVCenter, scene_.title);
+    free.setLeft(free.left() + cachedTextWidth(scene_.title, painter.font()) + scene_.theme.space(3));
 }
 
 std::vector<Swatch> TimelineHead::legend() const {
@@ -78,14 +99,28 @@ std::vector<Swatch> TimelineHead::legend() const {
     return swatches;
 }
 
+void TimelineHead::addPredictedNotes(std::vector<Note>& notes) const {
+    const QColor& ink = scene_.theme.text;
+    const RunStore& store = *scene_.store;
+    const QString notice =
+        store.notices().empty() ? QString() : QString::fromStdString(store.notices().front().text);
+    if (const auto steady = steadyStep(store)) {
+        const QString time = durationText(steady->length());
+        notes.push_back({{tr("One step of the steady state: %1").arg(time), time}, ink, notice});
+    } else {
+        notes.push_back({predictedWordings(store, scene_.end()), ink, notice});
+    }
+    if (!scene_.figures || scene_.theme.sparse) return;
+    const QString peak = bytesText(static_cast<double>(scene_.figures->peakBytes()));
+    notes.push_back({{tr("Peak activations: %1").arg(peak), peak},
+                     ink,
+                     tr("The most that any stage stores for its backward passes")});
+}
+
 std::vector<TimelineHead::Note> TimelineHead::notes() const {
     const Theme& theme = scene_.theme;
     std::vector<Note> notes;
-    if (scene_.predicted) {
-        const auto& notices = scene_.store->notices();
-        notes.push_back({predictedWordings(*scene_.store, scene_.end()), theme.text,
-                         notices.empty() ? QString() : QString::fromStdString(notices.front().text)});
-    }
+    if (scene_.predicted) addPredictedNotes(notes);
     const bool isNarrated = scene_.grows || scene_.marksBubble;  // the narration ends with the bubble
     if (const auto bubble = scene_.verdict.shares.bubble; bubble && !isNarrated) {
         QStringList wordings{tr("Bubble %1").arg(shortPercentText(*bubble))};
@@ -94,6 +129,9 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
                 tr("%1, theory %2").arg(wordings.front(), shortPercentText(*scene_.textbookBubble)));
         notes.insert(notes.begin(), {wordings, theme.text, scene_.bubbleMeaning});
     }
+    if (const QString name = stages_.equalSchedule(); !name.isEmpty())
+        notes.insert(notes.begin(),
+                     {{tr("Same order as %1").arg(name), tr("Equals %1").arg(name)}, theme.accent, {}});
     // In real time, the lanes are those of the workers that train the clients.
     const qint64 clients = scene_.names().clients ? scene_.store->clients().count() : 0;
     const qint64 all = std::max<qint64>(std::ssize(ranksWithSpans(*scene_.store)), clients);
@@ -149,6 +187,7 @@ void TimelineHead::paintLegend(QPainter& painter, QRectF& free) {
     const std::vector<Swatch> all = legend();
     auto shown = swatchesWithin(free.width(), all, theme);
     if (shown.size() < all.size()) {
+        if (free.width() < theme.space(7)) return;
         const QRectF more = free.adjusted(free.width() - theme.space(7), 0, 0, 0);
         free.setRight(more.left());
         shown = swatchesWithin(free.width(), all, theme);

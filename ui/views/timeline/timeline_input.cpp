@@ -9,6 +9,7 @@
 
 #include "ui/kit/controls.h"
 #include "ui/run/store/step_history.h"
+#include "ui/views/timeline/pass_chains.h"
 #include "ui/views/timeline/shown_ranks.h"
 #include "ui/views/timeline/timeline_view.h"
 
@@ -38,6 +39,8 @@ void TimelineView::mousePressEvent(QMouseEvent* event) {
         drag_ = Drag::Overview;
         moveOverviewTo(event->pos().x());
     } else {
+        const bool isPlainClick = event->button() == Qt::LeftButton && event->modifiers() == Qt::NoModifier;
+        pressedPass_ = isPlainClick ? gripAt(event->pos()) : std::nullopt;
         drag_ = event->modifiers() & Qt::ShiftModifier ? Drag::Area : Drag::Pan;
     }
 }
@@ -51,8 +54,16 @@ void TimelineView::mouseMoveEvent(QMouseEvent* event) {
             break;
         case Drag::Pan:
             if (moved.manhattanLength() < 4 && scene_.window == windowPressed_) break;
+            if (pressedPass_) {
+                drag_ = Drag::Pass;
+                grip_ = pressedPass_;
+                return dragPass(event->pos());
+            }
             setCursor(Qt::ClosedHandCursor);
             moveTo(windowPressed_.panned(-moved.x() * windowPressed_.length() / scene_.lanes().width()));
+            break;
+        case Drag::Pass:
+            dragPass(event->pos());
             break;
         case Drag::Area:
             update();
@@ -66,6 +77,7 @@ void TimelineView::mouseMoveEvent(QMouseEvent* event) {
 void TimelineView::hoverAt(QPoint point) {
     const bool onControl = head_.link().contains(point) || head_.overview().contains(point);
     setCursor(onControl ? Qt::PointingHandCursor : Qt::ArrowCursor);
+    if (gripAt(point)) setCursor(Qt::OpenHandCursor);
     const bool inTime =
         scene_.lanes().contains(point) || scene_.links().contains(point) || scene_.ruler().contains(point);
     if (inTime && run_.hasRun() && !scene_.predicted)
@@ -88,6 +100,8 @@ void TimelineView::mouseReleaseEvent(QMouseEvent* event) {
     const bool still = (event->pos() - pressed_).manhattanLength() < 4;
     if (ended == Drag::Pan && still) {
         clickAt(event->pos());
+    } else if (ended == Drag::Pass) {
+        dropPass();
     } else if (ended == Drag::Area) {
         // A click with Shift removes the area.
         selectArea(still ? std::nullopt : area_.between(pressed_.x(), event->pos().x()));
@@ -111,6 +125,10 @@ void TimelineView::clickAt(QPoint point) {
     const LaneRow* row = scene_.rowAt(point.y());
     const LaneSpan* span = spanAtPoint(scene_, point);
     if (span) return select({row->rank, row->lane, *span});
+    const SpanLane* lane = row && stages().isStage(row->rank) ? scene_.laneOf(*row) : nullptr;
+    if (lane && row->lane == Lane::Compute && scene_.lanes().contains(point) &&
+        scene_.partAt(point.y()) == RowPart::Lane)
+        if (const auto gap = gapAt(*lane, nsOf(scene_.secondsAt(point.x() + 0.5)))) return select(*gap);
     choose({});
     if (row)
         focus_.selectRank(row->rank);
@@ -148,6 +166,16 @@ void TimelineView::openMenuByKey() {
 
 void TimelineView::keyPressEvent(QKeyEvent* event) {
     if (isMenuKey(*event)) return openMenuByKey();
+    if (drag_ == Drag::Pass) {
+        if (event->key() != Qt::Key_Escape) return;
+        drag_ = Drag::None;
+        move_ = {};
+        return dropPass();
+    }
+    const bool isSideways = event->key() == Qt::Key_Left || event->key() == Qt::Key_Right;
+    if (isSideways && event->modifiers() & Qt::AltModifier &&
+        moveChosenPass(event->key() == Qt::Key_Left ? -1 : 1))
+        return;
     // A bracket may take AltGr, which some platforms report as Ctrl and Alt.
     const bool bracket = event->key() == Qt::Key_BracketLeft || event->key() == Qt::Key_BracketRight;
     const bool plain =
@@ -230,6 +258,7 @@ void TimelineView::selectArea(std::optional<TimeWindow> area) {
 }
 
 void TimelineView::choose(std::optional<PlacedSpan> span) {
+    if (!remark_.wordings.isEmpty()) say({});
     if (!span && !chosen_.span()) return;
     chosen_.choose(span);
     update();
@@ -295,6 +324,10 @@ void TimelineView::stepBy(int by) {
 }
 
 void TimelineView::goBy(int by) {
+    // A prediction has no steps to go through.
+    const SpanLane* lane = laneOf(*scene_.store, focus_.rank().value_or(0), Lane::Compute);
+    if (!chosen_.span() && scene_.predicted && lane && !lane->spans().empty())
+        return goTo({lane->rank(), Lane::Compute, by > 0 ? lane->spans().front() : lane->spans().back()});
     if (!chosen_.span()) return stepBy(by);
     if (const auto next = neighbourOf(*scene_.store, *chosen_.span(), by)) goTo(*next);
 }

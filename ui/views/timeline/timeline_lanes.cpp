@@ -94,6 +94,7 @@ void TimelineLanes::draw(QPainter& painter) {
     stages_.paintBehindLanes(painter, *painter_);
     drawSpans(painter);
     if (stages_.history().any()) paintMarksOfPipelines(painter, scene_, stages_.history());
+    stages_.paintOverLanes(painter);
     drawEndedLanes(painter);
     drawForgotten(painter);
     paintFaultsOnLanes(painter, scene_);

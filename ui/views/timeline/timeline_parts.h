@@ -24,8 +24,8 @@ class TimelineHead {
     TimelineHead(const TimelineScene& scene, const TimelineStages& stages) : scene_(scene), stages_(stages) {}
 
     /// `selection` describes the selected span, from its longest wording to its shortest. It replaces the
-    /// notes.
-    void paint(QPainter& painter, const QStringList& selection);
+    /// legend, and the notes unless there is room for both.
+    void paint(QPainter& painter, const Remark& selection);
     std::vector<Swatch> legend() const;
     // Both are empty if they weren't painted.
     QRectF overview() const { return overview_; }
@@ -39,7 +39,9 @@ class TimelineHead {
         QString tip;
     };
     std::vector<Note> notes() const;
+    void addPredictedNotes(std::vector<Note>& notes) const;
     // Each of these paints at one end of `free` and takes its space from it.
+    void paintTitle(QPainter& painter, QRectF& free) const;
     void paintPredictedChip(QPainter& painter, QRectF& free) const;
     void paintLegend(QPainter& painter, QRectF& free);
     void paintNote(QPainter& painter, QRectF& free, const Note& note);
@@ -92,6 +94,9 @@ QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x);
 /// also shows the time of the cursor.
 void paintRuler(QPainter& painter, const TimelineScene& scene);
 
+/// The remark on a well of its own, below the ruler.
+void paintFooter(QPainter& painter, const TimelineScene& scene, const Remark& remark);
+
 /// The selected interval, with a table of each rank's compute, transfer and waiting time in it.
 class TimelineArea {
   public:
@@ -113,27 +118,36 @@ class TimelineArea {
     std::optional<TimeWindow> window_;
 };
 
-/// The span that was clicked or reached with the keys, and the messages that it received and sent.
+/// The span that was clicked or reached with the keys, and the messages that it received and sent. In a
+/// pipeline, a pass brings its micro-batch's way through the stages, and a gap the passes that it waits for.
 class ChosenSpan {
   public:
-    explicit ChosenSpan(const TimelineScene& scene) : scene_(scene) {}
+    ChosenSpan(const TimelineScene& scene, const TimelineStages& stages) : scene_(scene), stages_(stages) {}
 
     const std::optional<PlacedSpan>& span() const { return span_; }
     void choose(std::optional<PlacedSpan> span);
+    const std::vector<PlacedSpan>& chain() const { return chain_; }
     /// The span at the other end of the message that it sent (`forth`) or received.
     std::optional<PlacedSpan> alongMessage(bool forth) const;
     /// From the longest to the shortest; empty if no span is selected.
     QStringList wordings() const;
-    /// A frame around the span, and an arrow for each message.
-    void paint(QPainter& painter) const;
+    /// A frame around the span and, if `explains`, its chain or an arrow for each message.
+    void paint(QPainter& painter, bool explains) const;
 
   private:
     void paintMessage(QPainter& painter, const Message& message) const;
+    void paintChain(QPainter& painter) const;
 
     const TimelineScene& scene_;
+    const TimelineStages& stages_;
+    std::vector<PlacedSpan> chain_;
     std::optional<PlacedSpan> span_;
     std::optional<Message> sent_, received_;
 };
+
+/// A line with a head at `tip`, which stays visible on spans of any colour.
+void paintTimelineArrow(QPainter& painter, QPointF tail, QPointF tip, const QColor& colour,
+                        const Theme& theme);
 
 /// The span at a point of the widget; nullptr in a gap and outside of the lanes.
 const LaneSpan* spanAtPoint(const TimelineScene& scene, QPoint point);

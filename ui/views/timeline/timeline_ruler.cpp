@@ -86,6 +86,27 @@ void labelSteps(RulerLabels& labels, const TimelineScene& scene, std::span<const
 
 }  // namespace
 
+void paintFooter(QPainter& painter, const TimelineScene& scene, const Remark& remark) {
+    if (scene.footerHeight == 0) return;
+    const Theme& theme = scene.theme;
+    QRectF well(theme.space(2), scene.widget.height() - scene.footerHeight,
+                scene.widget.width() - 2 * theme.space(2), scene.footerHeight - theme.space(1));
+    QColor ground = theme.raised;
+    if (remark.tone == Remark::Tone::Good) ground = mixed(theme.panel, theme.good, 0.2);
+    if (remark.tone == Remark::Tone::Bad) ground = theme.faultSoft;
+    painter.save();
+    painter.setRenderHint(QPainter::Antialiasing);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(ground);
+    painter.drawRoundedRect(well, theme.space(1), theme.space(1));
+    well.adjust(theme.space(2), 0, -theme.space(2), 0);
+    painter.setFont(theme.sparse ? captionFont(theme) : bodyFont(theme));
+    painter.setPen(remark.inkIn(theme));
+    drawCachedText(painter, well, Qt::AlignVCenter,
+                   firstFitting(remark.wordings, painter.font(), well.width()));
+    painter.restore();
+}
+
 void paintRuler(QPainter& painter, const TimelineScene& scene) {
     if (!scene.hasRuler()) return;
     painter.setFont(captionFont(scene.theme));

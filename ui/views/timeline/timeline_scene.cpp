@@ -23,15 +23,25 @@ int rulerHeightOf(const TimelineScene& scene) {
 
 }  // namespace
 
+QColor Remark::inkIn(const Theme& theme) const {
+    if (tone == Tone::Hint) return theme.mutedText;
+    return tone == Tone::Bad ? theme.faultText : theme.text;
+}
+
+int TimelineScene::peaksWidth() const {
+    return figures && widget.width() >= 40 * theme.fontPixels ? 8 * theme.fontPixels : 0;
+}
+
 QRect TimelineScene::head() const {
-    return {theme.space(2), 0, widget.width() - 2 * theme.space(2), chartHeadHeight(theme)};
+    return {theme.space(2), 0, widget.width() - 2 * theme.space(2) - buttonWidth, chartHeadHeight(theme)};
 }
 
 QRect TimelineScene::lanes() const {
     const int top = head().height() * (1 + legendLines),
-              bottom =
-                  widget.height() - rulerHeightOf(*this) - 3 - trackHeight * static_cast<int>(tracks.size());
-    return {gutter, top, std::max(1, widget.width() - theme.space(2) - gutter), std::max(1, bottom - top)};
+              bottom = widget.height() - footerHeight - rulerHeightOf(*this) - 3 -
+                       trackHeight * static_cast<int>(tracks.size());
+    return {gutter, top, std::max(1, widget.width() - theme.space(2) - gutter - peaksWidth()),
+            std::max(1, bottom - top)};
 }
 
 QRect TimelineScene::links() const {

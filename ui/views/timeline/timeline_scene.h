@@ -12,12 +12,22 @@
 #include "ui/run/store/lane_sums.h"
 #include "ui/views/timeline/lane_layout.h"
 #include "ui/views/timeline/message_path.h"
+#include "ui/views/timeline/schedule_figures.h"
 #include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {
 
+/// A sentence about the selection or an edit, from its longest wording to its shortest.
+struct Remark {
+    enum class Tone { Hint, Plain, Good, Bad };
+    QStringList wordings = {};
+    Tone tone = Tone::Plain;
+    QColor inkIn(const Theme& theme) const;
+};
+
 /// What all parts of the timeline are drawn from: the run, its visible part, and the areas of the widget.
-/// From top to bottom these are the head with the legend, the lanes, the links' traffic and the ruler.
+/// From top to bottom these are the head with the legend, the lanes, the links' traffic, the ruler and
+/// a footer.
 struct TimelineScene {
     const QWidget& widget;
     const Focus& focus;
@@ -41,15 +51,25 @@ struct TimelineScene {
     std::bitset<kPhases> phases;  ///< that the legend lists
     int gutter = 0;               ///< width of the names at the left
     int legendLines = 0;          ///< below the head, in a narrow image
-    bool lanesChanged = true;     ///< they have to be drawn again
+    QString title;                ///< of a schedule among others
+    bool isStacked = false;       ///< below another timeline, whose ruler it shares
+    int buttonWidth = 0;          ///< at the right end of the head
+    int footerHeight = 0;
+    std::optional<ScheduleFigures>
+        figures;                    ///< of a predicted pipeline, where schedules are built or compared
+    std::int64_t fullBarBytes = 0;  ///< the scale of the stages' peaks at the right, unless one is larger
+    bool lanesChanged = true;       ///< they have to be drawn again
 
     QRect head() const;
     QRect lanes() const;  ///< without the gutter
     QRect links() const;  ///< likewise
     std::optional<NetworkLink> trackAt(int y) const;
     /// A low timeline on a projector has no ruler, and gives its height to the lanes.
-    bool hasRuler() const { return !theme.sparse || exported || widget.height() >= 12 * theme.fontPixels; }
+    bool hasRuler() const {
+        return !isStacked && (!theme.sparse || exported || widget.height() >= 12 * theme.fontPixels);
+    }
     QRect ruler() const;
+    int peaksWidth() const;  ///< to the right of the lanes
 
     double end() const;  ///< run seconds of the latest event, at least TimeWindow::kShortest
     double xOf(double seconds) const;

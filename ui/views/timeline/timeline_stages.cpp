@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 
+#include "engine/algorithms/pipeline/schedule_edits.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/pass_words.h"
@@ -27,6 +28,9 @@ QString storedPeakText(const QString& count) {
 void TimelineStages::reset() {
     history_.emplace(*scene_.store);
     history_->reset();
+    equalSchedule_.clear();
+    if (!history_->any() || stagesOf(scene_.store->spec())->schedule != ScheduleChoice::Hand) return;
+    if (const auto named = namedScheduleOf(history_->plan().schedule)) equalSchedule_ = scheduleName(*named);
 }
 
 bool TimelineStages::follow() {
@@ -57,6 +61,12 @@ void TimelineStages::addSwatches(std::vector<Swatch>& legend) const {
     if (scene_.layout.rows.empty()) return;
     const Theme& theme = scene_.theme;
     if (history_->any()) ScheduleMarks(history_->plan().schedule).addSwatches(legend, theme);
+    if (outlinesPath()) legend.push_back({tr("Critical path"), pathColour(), Swatch::Look::Outlined});
+    if (history_->any() && history_->plan().streams()) {
+        if (!scene_.phases.test(static_cast<std::size_t>(Phase::Update)))
+            legend.push_back(phaseSwatch(Phase::Update, scene_.nameOf(Phase::Update), theme));
+        legend.push_back({tr("−2: weights are 2 updates old"), Qt::transparent});
+    }
     const LaneRow& row = scene_.layout.rows.front();
     if (row.memory == 0) return;
     legend.push_back({tr("Stored activations"), memoryColour()});

@@ -72,7 +72,10 @@ QString laneTipAt(const TimelineScene& scene, const TimelineStages& stages, cons
     if (const auto before = lane.forgottenBefore(); before && nsOf(seconds) < *before)
         return forgottenWords();
     if (isDrawnInColumns(scene, lane)) return columnTip(scene, lane, seconds);
-    if (const LaneSpan* span = spanAtPoint(scene, point)) return singleSpanTip(scene, lane, *span);
+    if (const LaneSpan* span = spanAtPoint(scene, point))
+        return (singleSpanTip(scene, lane, *span) + u'\n' +
+                stages.weightAgeWords({lane.rank(), lane.lane(), *span}))
+            .trimmed();
     return stages.idleTip(lane, seconds);
 }
 

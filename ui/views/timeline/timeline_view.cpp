@@ -37,7 +37,7 @@ TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
       lanes_(scene_, stages_),
       head_(scene_, stages_),
       area_(scene_),
-      chosen_(scene_) {
+      chosen_(scene_, stages_) {
     setFocusPolicy(Qt::StrongFocus);
     setMouseTracking(true);
     setAttribute(Qt::WA_OpaquePaintEvent);
@@ -77,13 +77,18 @@ void TimelineView::setPreparing(bool on) {
     if (std::exchange(isPreparing_, on) != on) update();
 }
 
-void TimelineView::mirror(const TimelineView& shown) {
+void TimelineView::prepareExport() {
     scene_.exported = true;
-    if (width() < 60 * scene_.theme.fontPixels) scene_.legendLines = 2;
     invites_ = false;
+    predictor_.finish();
+    layoutLanes();
+}
+
+void TimelineView::mirror(const TimelineView& shown) {
+    if (width() < 60 * scene_.theme.fontPixels) scene_.legendLines = 2;
     setShowsPredictions(shown.showsPredictions_);
     shown_.mirror(shown.shown_);
-    predictor_.finish();
+    prepareExport();
     addedLinks_ = shown.addedLinks_;
     if (!shown.predictor_.pending()) busiestLink_ = shown.busiestLink_;
     layoutLanes();
@@ -112,11 +117,14 @@ void TimelineView::onShownChanged() {
 }
 
 void TimelineView::showStore(const RunStore& store) {
+    const std::optional<ScheduleFigures> before = std::exchange(scene_.figures, {});
     scene_.network = &store;
     scene_.store = &store.byClient();
     scene_.sums = std::make_unique<AreaSums>(*scene_.store);
     scene_.predicted = &store != &run_;
     scene_.verdict = scene_.predicted ? prediction_->verdict : SpeedVerdict(verdicts_->verdict());
+    if (scene_.predicted && (isEditable_ || !scene_.title.isEmpty()) && !traitsOf(store.spec()).represented)
+        scene_.figures = ScheduleFigures::of(*prediction_);
     scene_.textbookBubble = textbookBubble(store.resolved());
     scene_.bubbleMeaning = bubbleMeaning(store.resolved());
     settledUntil_ = 0;
@@ -129,8 +137,9 @@ void TimelineView::showStore(const RunStore& store) {
     findBusiestLink();
     addSelectedLink();
     layoutLanes();
-    follow();
+    showEdited(before);
     showBottleneckFault();
+    Q_EMIT shownChanged();
 }
 
 std::vector<int> TimelineView::ranksToShow() const {
@@ -186,7 +195,7 @@ void TimelineView::layoutTracks() {
     constexpr int kMaxTracks = 6;
     std::vector<NetworkLink>& tracks = scene_.tracks;
     tracks.clear();
-    if (!busiestLink_) return;
+    if (!busiestLink_ || !scene_.title.isEmpty()) return;
     const int height = scene_.lanes().height(), line = scene_.theme.fontPixels;
     const int lowest = 2 * QFontMetrics(captionFont(scene_.theme)).height() + scene_.theme.space(1);
     const auto ranks = static_cast<int>(ranksWithSpans(*scene_.store).size());
@@ -209,6 +218,9 @@ void TimelineView::layoutTracks() {
 }
 
 void TimelineView::layoutLanes() {
+    placeButton();
+    const bool hasFooter = isEditable_ && !scene_.title.isEmpty() && !scene_.exported;
+    scene_.footerHeight = hasFooter ? 2 * scene_.theme.fontPixels + scene_.theme.space(1) : 0;
     layoutTracks();
     scene_.gutter = rankNamesWidth(scene_, stages_);
     if (partner_) {
@@ -217,8 +229,8 @@ void TimelineView::layoutLanes() {
     }
     std::vector<RankLanes> ranks;
     for (const int rank : ranksToShow())
-        ranks.push_back(
-            {rank, laneOf(*scene_.store, rank, Lane::Communication) != nullptr, stages().isStage(rank)});
+        ranks.push_back({rank, laneOf(*scene_.store, rank, Lane::Communication) != nullptr,
+                         stages().isStage(rank), !scene_.figures});
     scene_.layout = LaneLayout::of(ranks, scene_.lanes().height(), scene_.theme.fontPixels);
     lanesLaidOut_ = scene_.store->lanes().size();
     scene_.lanesChanged = true;
@@ -295,7 +307,13 @@ void TimelineView::followNow() {
         const bool isLive = !run_.virtualTime() && !run_.over() && run_.state() == RunState::Running;
         if (!isLive || head->mode != Playhead::Mode::Replay) playhead = head->seconds;
     }
-    setWindow(scene_.predicted ? TimeWindow{0, scene_.end()} : latestSteps(run_, playhead));
+    if (!scene_.predicted) return setWindow(latestSteps(run_, playhead));
+    const TimeWindow step = predictedStep();
+    setWindow({step.begin, std::max(step.end, step.begin + minAxisSeconds_)});
+}
+
+TimeWindow TimelineView::predictedStep() const {
+    return steadyStep(*scene_.store).value_or(TimeWindow{0, scene_.end()});
 }
 
 void TimelineView::showBottleneckFault() {
@@ -323,6 +341,7 @@ void TimelineView::setWindow(TimeWindow window) {
     // The span of the tool tip is no longer under the pointer.
     if (std::exchange(tipShown_, false)) QToolTip::hideText();
     update();
+    Q_EMIT windowChanged();
 }
 
 void TimelineView::shareTimeAxisWith(TimelineView& other) {
@@ -331,7 +350,7 @@ void TimelineView::shareTimeAxisWith(TimelineView& other) {
 }
 
 double TimelineView::axisEnd() const {
-    return std::max(scene_.end(), partner_ ? partner_->scene_.end() : 0);
+    return std::max({scene_.end(), minAxisSeconds_, partner_ ? partner_->scene_.end() : 0});
 }
 
 void TimelineView::moveTo(TimeWindow window) {
@@ -363,13 +382,19 @@ void TimelineView::paintEvent(QPaintEvent* event) {
         paintPlaceholder(painter, rect(), {emptyNote()}, scene_.theme);
     } else {
         lanes_.paint(painter);
-        if (event->rect().top() < scene_.lanes().top()) head_.paint(painter, chosen_.wordings());
+        if (event->rect().top() < scene_.lanes().top())
+            head_.paint(painter, scene_.footerHeight > 0 ? Remark() : remark());
+        stages_.paintPeaks(painter);
+        paintFooter(painter, scene_, remark());
         paintLinkTracks(painter, scene_, event->rect());
         if (event->rect().bottom() >= scene_.ruler().top()) paintRuler(painter, scene_);
         paintSelection(painter);
         paintCursor(painter);
         if (scene_.marksBubble) stages_.paintBubbleMarks(painter);
-        chosen_.paint(painter);
+        if (drag_ == Drag::Pass && grip_)
+            mover_.paintDrag(painter, *grip_);
+        else
+            chosen_.paint(painter, remark_.wordings.isEmpty());
         if (drag_ == Drag::Area)
             area_.paintBand(painter, std::min(pressed_.x(), dragged_.x()),
                             std::max(pressed_.x(), dragged_.x()));

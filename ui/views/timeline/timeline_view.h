@@ -9,7 +9,10 @@
 #include "ui/run/store/shown_run.h"
 #include "ui/run/store/verdict_feed.h"
 #include "ui/views/timeline/latest_steps.h"
+#include "ui/views/timeline/pass_mover.h"
 #include "ui/views/timeline/timeline_parts.h"
+
+class QPushButton;
 
 namespace rondo::ui {
 
@@ -25,7 +28,9 @@ namespace rondo::ui {
 /// up, a click selects a span. Keys: F shows the interval, then all; W/S zoom and A/D pan (by their place on
 /// the keyboard); Up and Down select a rank; `,` and `.` go to the previous and next span of a lane, or
 /// without a selected span to the previous and next step; `[` and `]` follow a message to its sender and its
-/// receiver; Home goes to the start, End to the latest steps, and Esc clears the selection. Thread: GUI only.
+/// receiver; Home goes to the start, End to the latest steps, and Esc clears the selection. If it is
+/// editable, dragging a pass of a predicted pipeline moves it, as do Alt+Left and Alt+Right. Thread: GUI
+/// only.
 class TimelineView final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -37,6 +42,22 @@ class TimelineView final : public Themed<QWidget> {
     /// Whether the empty timeline invites the user to press Run.
     void setInvites(bool toRun);
     void setPreparing(bool on);
+    /// Lets the user move the passes of a predicted pipeline. Whoever owns the settings applies
+    /// orderEdited().
+    void setEditable();
+    /// Adds a button for pipelines, which emits schedulesWanted().
+    void offerSchedules();
+    /// Makes this one of several predicted schedules. A stacked one lies below another.
+    void setTitle(const QString& title, bool isStacked);
+    /// Gives it the scales of other predicted schedules: the longest step, and the most activations.
+    void setScales(double seconds, std::int64_t bytes);
+    /// What a prediction shows unless the user zooms, before setScales() widens it.
+    TimeWindow predictedStep() const;
+    const std::optional<ScheduleFigures>& figures() const { return scene_.figures; }
+    /// What it says about the selection or an edit.
+    Remark remark() const;
+    /// Leaves out the controls, and waits for a prediction that is under way.
+    void prepareExport();
     /// Shows the same time and selection as `shown`, without controls, for an exported image.
     void mirror(const TimelineView& shown);
     QSize pictureSize() const;
@@ -56,6 +77,9 @@ class TimelineView final : public Themed<QWidget> {
     void selectArea(std::optional<TimeWindow> area);
     /// The selected span.
     const std::optional<PlacedSpan>& chosen() const { return chosen_.span(); }
+    const std::vector<PlacedSpan>& chain() const { return chosen_.chain(); }
+    const TimelineStages& marks() const { return stages_; }
+    const RunStore& shownStore() const { return *scene_.store; }
     const StageHistory& stages() const { return stages_.history(); }
     /// See TimelineScene.
     QRectF placeOf(int rank, Lane lane, RowPart part = RowPart::Lane) const {
@@ -73,6 +97,11 @@ class TimelineView final : public Themed<QWidget> {
 
   Q_SIGNALS:
     void followingChanged(bool following);
+    void windowChanged();
+    /// Another run or prediction is on the screen.
+    void shownChanged();
+    void orderEdited(const rondo::PipelineSchedule& order);
+    void schedulesWanted();
     /// The context menu of the selected rank was asked for.
     void menuWanted(const QPoint& globalPlace);
 
@@ -91,7 +120,7 @@ class TimelineView final : public Themed<QWidget> {
     void contextMenuEvent(QContextMenuEvent* event) override;
 
   private:
-    enum class Drag { None, Pan, Area, Overview };
+    enum class Drag { None, Pan, Area, Overview, Pass };
 
     void onChanged(const RunStore::Changes& changes);
     void onShownChanged();
@@ -129,6 +158,17 @@ class TimelineView final : public Themed<QWidget> {
     bool actOnKey(int key);
     void openMenuByKey();
 
+    // Editing a schedule.
+    std::optional<PassMover::Grip> gripAt(QPoint point) const;
+    void dragPass(QPoint point);
+    void dropPass();
+    bool moveChosenPass(int places);
+    void commitMove(const PassMover::Move& move);
+    void showEdited(const std::optional<ScheduleFigures>& before);
+    void describeChange(const ScheduleFigures& before, const ScheduleFigures& after);
+    void say(const Remark& remark);
+    void placeButton();
+
     QString emptyNote() const;
     void paintCursor(QPainter& painter) const;
     void paintSelection(QPainter& painter) const;
@@ -147,6 +187,16 @@ class TimelineView final : public Themed<QWidget> {
     TimelineHead head_;
     TimelineArea area_;
     ChosenSpan chosen_;
+    PassMover mover_{scene_, stages_};
+    PreviewJob trial_{*this};              ///< predicts the order under the pointer
+    std::optional<PassMover::Grip> grip_;  ///< the pass that is dragged, or was moved last
+    std::optional<PassMover::Grip> pressedPass_;
+    PassMover::Move move_;      ///< where the pointer would drop it
+    std::string awaitedOrder_;  ///< of the latest move, until its prediction is shown
+    Remark remark_;
+    QPushButton* schedules_ = nullptr;
+    double minAxisSeconds_ = 0;
+    bool isEditable_ = false;
     std::optional<NetworkLink> busiestLink_;
     std::vector<NetworkLink> addedLinks_;  ///< the latest is last
     std::size_t lanesLaidOut_ = 0;

@@ -284,7 +284,7 @@ class TestHomePage final : public QObject {
         QSignalSpy chosen(home_.get(), &HomePage::presetChosen);
         press(Qt::Key_Return);
         QCOMPARE(chosen.size(), 1);
-        QCOMPARE(chosen[0][0].value<Preset>().title, "Frozen layers");
+        QCOMPARE(chosen[0][0].value<Preset>().title, "Activation recomputation");
         QWidget* focused = QApplication::focusWidget();
         QCOMPARE(focused->visibleRegion().boundingRect(), focused->rect());
     }

@@ -19,12 +19,10 @@
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/panels/compression_panel.h"
 #include "ui/views/panels/message_bar.h"
-#include "ui/views/panels/race_panel.h"
-#include "ui/views/panels/race_setup.h"
 #include "ui/views/panels/results_view.h"
 #include "ui/views/panels/serving_panel.h"
 #include "ui/views/panels/staleness_panel.h"
-#include "ui/views/schedules/schedule_view.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_lower_tabs {
@@ -51,7 +49,7 @@ class tst_lower_tabs : public QObject {
         press(Qt::Key_5);
         QVERIFY(pane<StalenessPanel>()->isVisible());
         press(Qt::Key_7);
-        QVERIFY(pane<RacePanel>()->isVisible());
+        QVERIFY(pane<ScheduleBoard>()->isVisible());
         press(Qt::Key_0);
         QVERIFY(pane<AskPanel>()->isVisible());
         press(Qt::Key_1, Qt::ShiftModifier);
@@ -59,7 +57,7 @@ class tst_lower_tabs : public QObject {
         press(Qt::Key_2, Qt::ShiftModifier);
         QVERIFY(pane<ServingPanel>()->isVisible());
         press(Qt::Key_1);
-        QVERIFY(pane<TimelineView>()->isVisible());
+        QVERIFY(window_->panels().get<TimelineView>().isVisible());
     }
 
     void results_haveATabOnceThereIsARun_andKeysForTheirSections() {
@@ -96,21 +94,18 @@ class tst_lower_tabs : public QObject {
             QVERIFY2(named.contains(tabs->tabText(i)), qPrintable(tabs->tabText(i)));
     }
 
-    void schedules_followTheForm_andCanHaveMoreRoom() {
-        press(Qt::Key_7);
-        auto* race = pane<RacePanel>();
-        QCOMPARE(window_->focusWidget(), static_cast<QWidget*>(&race->view()));
+    void schedules_followTheForm_andGiveTheirRoomBack() {
         window_->document().change("workers", 3, false);
         window_->document().change("algorithm",
                                    boost::json::object{{"kind", "pipeline"}, {"micro_batches", 8}}, false);
-        QCOMPARE(race->setup().settings().stages, 3);
-        const int before = race->height();
-        for (auto* one : race->findChildren<QToolButton*>())
-            if (one->text() == QLatin1String("Enlarge")) one->click();
-        QTRY_VERIFY(race->height() > before + 80);
-        for (auto* one : race->findChildren<QToolButton*>())
-            if (one->text() == QLatin1String("Enlarge")) one->click();
-        QTRY_COMPARE(race->height(), before);
+        press(Qt::Key_7);
+        const auto* board = pane<ScheduleBoard>();
+        QCOMPARE(window_->focusWidget(), static_cast<QWidget*>(&board->timeline()));
+        QTRY_VERIFY(board->timeline().figures());
+        QCOMPARE(board->timeline().figures()->activationBytes.size(), 3U);
+        QVERIFY(!window_->panels().tabs()->isVisible());
+        press(Qt::Key_1);
+        QTRY_VERIFY(!board->isVisible() && window_->panels().get<TimelineView>().isVisible());
     }
 
     void window_fitsASmallScreenInEveryTheme_data() {

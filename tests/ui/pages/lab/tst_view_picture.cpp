@@ -38,7 +38,7 @@
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
-#include "ui/views/panels/race_panel.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_view_picture {
@@ -361,7 +361,7 @@ class TestViewPicture final : public QObject {
         look([&] { menu().saveTable(panelNamed("compare")); });
         look([&] { Q_EMIT static_cast<ComparisonPanel*>(panelNamed("compare").widget)->exportWanted(); });
         look([&] {
-            Q_EMIT static_cast<RacePanel*>(panelNamed("schedules").widget)->saveWanted("a.svg", "b");
+            Q_EMIT static_cast<ScheduleBoard*>(panelNamed("schedules").widget)->saveWanted("a.svg", "b");
         });
         const QString folder = QFileInfo(folder_->path("last.csv")).absolutePath();
         QCOMPARE(folders,

@@ -1,21 +1,13 @@
-// Schedules in a V in the window: their pictures, and importing and exporting them. The pictures are kept in
-// <build>/tests/screenshots.
+// Schedules in a V in the window: their pictures, which are kept in <build>/tests/screenshots.
 #include <QApplication>
 #include <QDir>
-#include <QLabel>
-#include <QMenu>
-#include <QSignalSpy>
-#include <QTemporaryFile>
 #include <QTest>
 
-#include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/results/step_preview.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
-#include "ui/views/panels/race_panel.h"
-#include "ui/views/panels/race_setup.h"
-#include "ui/views/schedules/schedule_view.h"
+#include "ui/views/schedules/schedule_board.h"
 #include "ui/views/timeline/message_path.h"
 #include "ui/views/timeline/schedule_marks.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -35,20 +27,6 @@ QString auditedPicture(QWidget& widget, const QString& name) {
     return test::textProblems(widget).join('\n');
 }
 
-void importText(RacePanel& panel, const std::string& text) {
-    QTemporaryFile file;
-    QVERIFY(file.open());
-    file.write(text.c_str());
-    file.close();
-    panel.importFile(file.fileName());
-}
-
-bool says(const QWidget& widget, const QString& words) {
-    return std::ranges::any_of(widget.findChildren<QLabel*>(), [&](const QLabel* label) {
-        return !label->isHidden() && label->text().contains(words);
-    });
-}
-
 }  // namespace
 
 class TestVPictures : public QObject {
@@ -61,23 +39,24 @@ class TestVPictures : public QObject {
         Focus focus;
         TimelineView timeline(store, focus);
         TopologyView diagram(store, focus);
-        RacePanel race;
+        ScheduleBoard board;
         timeline.resize(1366, 300);
         diagram.resize(700, 400);
-        race.resize(1366, 330);
-        for (QWidget* view : std::initializer_list<QWidget*>{&timeline, &diagram, &race}) view->show();
+        board.resize(1366, 600);
+        for (QWidget* view : std::initializer_list<QWidget*>{&timeline, &diagram, &board}) view->show();
         store.apply(test::PipelineRun(ScheduleChoice::DualPipeV).all(2));
         timeline.zoomToAll();
-        race.setup().setSettings(
-            {.racers = {ScheduleChoice::OneFOneB, ScheduleChoice::ZbV, ScheduleChoice::DualPipeV}});
+        board.setPreview(resolveRun(test::PipelineRun().spec));
+        board.compareWith({ScheduleChoice::ZbV, ScheduleChoice::DualPipeV});
+        QTRY_VERIFY(board.compared().at(0)->figures() && board.compared().at(1)->figures());
         for (const auto& [theme, name] : themes) {
             setTheme(timeline, *theme);
             setTheme(diagram, *theme);
-            setTheme(race, *theme);
+            setTheme(board, *theme);
             QCoreApplication::processEvents();
             QString problems = auditedPicture(timeline, "timeline_" + name);
             problems += auditedPicture(diagram, "diagram_" + name);
-            problems += auditedPicture(race.view(), "race_" + name);
+            problems += auditedPicture(board, "board_" + name);
             QCOMPARE(problems, QString());
         }
     }
@@ -118,27 +97,6 @@ class TestVPictures : public QObject {
         QVERIFY(marks.isPaired(0, {.phase = Phase::BackwardInput, .microBatch = 1, .chunk = 1}));
         QVERIFY(!marks.isPaired(0, {.phase = Phase::Forward, .microBatch = 1, .chunk = 1}));
         QVERIFY(!ScheduleMarks(*makeSchedule(ScheduleKind::Interleaved, 2, 4, 2)).any());
-    }
-
-    void importedSchedule_joinsTheRace_andIsExportedUnchanged() {
-        RacePanel panel;
-        panel.show();
-        const std::string csv = *toCsv(*makeSchedule(ScheduleKind::DualPipeV, 3, 7));
-        importText(panel, "0UNSHARD," + csv);
-        QVERIFY(says(panel, "Ignored 1 communication action"));
-        for (const Racer& racer : panel.view().racers()) QCOMPARE(racer.schedule.stageCount(), 3);
-
-        importText(panel, "0F0,0X0");
-        QVERIFY(says(panel, "row 1 (rank 0), column 2: 0X0"));
-
-        const QSignalSpy saved(&panel, &RacePanel::saveWanted);
-        for (QMenu* menu : panel.findChildren<QMenu*>(Qt::FindDirectChildrenOnly)) {
-            Q_EMIT menu->aboutToShow();
-            for (QAction* action : menu->actions())
-                if (action->text() == u"Custom as PyTorch CSV…") action->trigger();
-        }
-        QCOMPARE(saved.size(), 1);
-        QCOMPARE(saved[0][1].toByteArray().toStdString(), csv);
     }
 };
 
