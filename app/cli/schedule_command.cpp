@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <charconv>
+#include <cstdio>
 #include <iostream>
 #include <numeric>
 
@@ -251,6 +252,8 @@ int scheduleCommand(const ScheduleOptions& options) {
     if (!csv) throw BadInput(Problem{"--csv", csv.problems().front().what});
     int code = options.svg.empty() ? kDone : draw(options, outcome);
     if (!options.csv.empty() && !writeFile(options.csv, *csv)) code = kRunFailed;
+    if (const std::string why = whyPyTorchFails(outcome.order); !why.empty() && !options.csv.empty())
+        std::fprintf(stderr, "warning: %s\n", why.c_str());
     print(options.json ? jsonOf(outcome) : textOf(outcome));
     return code;
 }

@@ -283,4 +283,15 @@ Result<std::string> toCsv(const PipelineSchedule& schedule) {
     return text;
 }
 
+std::string whyPyTorchFails(const PipelineSchedule& schedule) {
+    const int last = schedule.partCount() - 1, stage = schedule.stageOf(last);
+    int next = 0;
+    for (const PipelineOp& op : schedule.stages[static_cast<std::size_t>(stage)])
+        if (op.pass == Pass::Forward && schedule.partOf(op, stage) == last && op.microBatch != next++)
+            return "PyTorch cannot train this order: it needs the last stage's forward passes in the order "
+                   "of their "
+                   "micro-batches";
+    return {};
+}
+
 }  // namespace rondo

@@ -37,4 +37,7 @@ Result<ImportedSchedule> importSchedule(std::string_view text);
 /// without a flush, which are refused.
 Result<std::string> toCsv(const PipelineSchedule& schedule);
 
+/// Why PyTorch would load this schedule, but fail to train with it; empty if no reason is known.
+std::string whyPyTorchFails(const PipelineSchedule& schedule);
+
 }  // namespace rondo

@@ -296,6 +296,8 @@ void ScheduleBoard::fillExportMenu() {
     });
     entry->setEnabled(static_cast<bool>(csv));
     if (!csv) entry->setToolTip(QString::fromStdString(csv.error()));
+    if (const std::string why = whyPyTorchFails(schedule()); !why.empty())
+        menu.addAction(QString::fromStdString(why))->setEnabled(false);
     menu.addActions(actions());
 }
 

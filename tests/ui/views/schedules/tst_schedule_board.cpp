@@ -165,6 +165,10 @@ class TestScheduleBoard : public QObject {
         Q_EMIT menu->aboutToShow();
         menu->actions().front()->trigger();
         QCOMPARE(saved.at(0).at(1).toByteArray().toStdString(), csv);
+        QVERIFY(!menu->actions().back()->text().contains("cannot train"));
+        import("F0 F1 B0 B1 / F1 F0 B0 B1");
+        Q_EMIT menu->aboutToShow();
+        QVERIFY(menu->actions().back()->text().contains("cannot train"));
     }
 
     void selections_showTheWayOfAMicroBatch_andWhatAGapWaitsFor() {
