@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -66,13 +67,18 @@ std::string settingsFile(const std::string& written) {
 }
 
 boost::json::value loadUnchecked(const SettingsOptions& options) {
-    static std::map<std::string, Result<boost::json::value>> read;  // a pipe can be read only once
-    if (!read.contains(options.file)) {
+    // A pipe can be read only once.
+    static std::map<std::pair<std::string, bool>, Result<boost::json::value>> read;
+    std::error_code unknown;
+    const bool earlierNames = std::ranges::count(options.assignments, kEarlierNames) > 0 &&
+                              std::filesystem::is_directory(options.file, unknown);
+    const std::pair key(options.file, earlierNames);
+    if (!read.contains(key)) {
         const std::string file = settingsFile(options.file);
-        const auto forData = settingsForData(file);
-        read.emplace(options.file, forData ? Result<boost::json::value>(*forData) : loadJson(file));
+        const auto forData = settingsForData(file, earlierNames);
+        read.emplace(key, forData ? Result<boost::json::value>(*forData) : loadJson(file));
     }
-    auto json = read.at(options.file);
+    auto json = read.at(key);
     if (!json) throw BadInput(json.problems());
     if (isJobsDocument(*json))
         throw BadInput(

@@ -3,6 +3,7 @@
 #include <boost/json/value.hpp>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "app/command_line/options.h"
 #include "engine/spec/run_spec.h"
@@ -32,6 +33,9 @@ int carryOut(const Command& command);
 /// All that a terminal program does: parses the command line and carries the command out. Returns the exit
 /// code.
 int runProgram(int argc, char** argv);
+
+/// The assignment with which a folder of data is read as by Rondo 0.6.
+inline constexpr std::string_view kEarlierNames = "data.earlier_names=true";
 
 /// The settings with the changes of --set, validated. Throws BadInput.
 RunSpec load(const SettingsOptions& options);

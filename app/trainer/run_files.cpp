@@ -16,6 +16,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/example_versions.h"
 #include "engine/training/checkpoint/model_data.h"
+#include "engine/training/checkpoint/resume.h"
 
 namespace rondo::cli {
 
@@ -42,11 +43,18 @@ std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file) {
 
 std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& settings,
                                             const CheckpointOptions& checkpoints) {
-    if (!checkpoints.resume.empty())
-        if (const auto saved = readCheckpointSettings(checkpoints.resume))
-            if (const auto earlier =
-                    earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
-                return {earlier->spec, earlier->note};
+    if (checkpoints.resume.empty()) return {load(settings), {}};
+    const auto saved = readCheckpointSettings(checkpoints.resume);
+    if (!saved) return {load(settings), {}};
+    if (const auto earlier = earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
+        return {earlier->spec, earlier->note};
+    // The folder may have had other clients under the earlier reading of its names.
+    SettingsOptions asEarlier = settings;
+    asEarlier.assignments.emplace_back(kEarlierNames);
+    for (const SettingsOptions& options : {settings, asEarlier})
+        if (const auto spec = runSpecFrom(loadUnchecked(options));
+            spec && resumeProblems({.spec = *saved}, *spec).empty())
+            return {*spec, {}};
     return {load(settings), {}};
 }
 

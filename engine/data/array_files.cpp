@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
+#include <set>
 
 #include "engine/base/typed_input.h"
-#include "engine/data/client_files.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/file_problem.h"
+#include "engine/data/folder_layout.h"
 
 namespace rondo {
 
@@ -18,9 +20,9 @@ const NpyPlace* arrayCalled(const std::vector<NpyPlace>& arrays, std::string_vie
     return found == arrays.end() ? nullptr : &*found;
 }
 
-/// Finds the arrays to learn from and, if they are there, those for the test, by their usual names.
-std::vector<ArrayPair> pairsAmong(const std::vector<NpyPlace>& arrays, const std::string& path,
-                                  bool isTestFile = false) {
+/// Finds the arrays to learn from and, if they are there, those for the test, by their usual names. Empty if
+/// they have other names.
+std::vector<ArrayPair> pairsAmong(const std::vector<NpyPlace>& arrays, const std::string& path) {
     // A .npy file that the path names itself is the samples, and its labels lie beside it.
     const auto named = std::find_if(arrays.begin(), arrays.end(), [&](const NpyPlace& one) {
         return one.entry.empty() && one.file == path;
@@ -38,7 +40,6 @@ std::vector<ArrayPair> pairsAmong(const std::vector<NpyPlace>& arrays, const std
                              {"features", "labels"},
                              // As savez() calls them if they are given without names.
                              {"arr_0", "arr_1", "arr_2", "arr_3"}};
-    if (isTestFile) known.push_back({"x_test", "y_test"});
     if (!own.empty()) {
         std::erase_if(known, [&](const Names& names) { return !sameName(names[0], own); });
         for (const std::string& labels : {own + "_labels", std::string("labels"), std::string("y")})
@@ -56,6 +57,10 @@ std::vector<ArrayPair> pairsAmong(const std::vector<NpyPlace>& arrays, const std
     if (!own.empty())
         refuseFile(path,
                    "has no labels file; put " + own + "_labels.npy, labels.npy or y.npy in the same folder");
+    return {};
+}
+
+[[noreturn]] void refuseArrayNames(const std::vector<NpyPlace>& arrays, const std::string& path) {
     std::vector<std::string> names;
     names.reserve(arrays.size());
     for (const NpyPlace& array : arrays) names.push_back(array.name());
@@ -63,22 +68,48 @@ std::vector<ArrayPair> pairsAmong(const std::vector<NpyPlace>& arrays, const std
                          "; Rondo needs x and y, or x_train, y_train, x_test and y_test");
 }
 
-ArrayFiles arraysOfClients(const std::vector<ClientFile>& files, const std::string& folder) {
-    if (!whyNoClients(files).empty())
-        refuseFile(folder,
-                   "is read as one .npz file for each client, but the names of its files do not fit. Use "
-                   "names such as east.npz, or east/train.npz with east/test.npz");
-    ArrayFiles found{.pairs = {}, .note = noteOnUnusedFiles(files)};
-    for (const ClientFile& file : files)
-        if (file.role == ClientFile::Role::Train) found.clients.push_back(file.client);
-    std::ranges::sort(found.clients);
-    found.clients.erase(std::ranges::unique(found.clients).begin(), found.clients.end());
-    for (const ClientFile& file : files) {
-        if (file.role == ClientFile::Role::Unused) continue;
-        const bool isTest = file.role == ClientFile::Role::Test;
+constexpr std::array<std::string_view, 2> kArrayEndings{".npz", ".npy"};
+
+/// The array of an .npy file, or the first of an archive.
+NpyPlace onlyArrayOf(const std::string& file) {
+    return file.ends_with(".npy") ? NpyPlace{file, {}} : findArrays(file).at(0);
+}
+
+bool holdsOneArray(const std::string& file) {
+    return file.ends_with(".npy") || findArrays(file).size() == 1;
+}
+
+/// The pairs in one archive of a folder. Arrays such as x_val and y_val provide a test set too.
+std::vector<ArrayPair> pairsInArchive(const DataFile& archive, bool earlierNames) {
+    const std::vector<NpyPlace> arrays = findArrays(archive.path);
+    std::vector<ArrayPair> pairs = pairsAmong(arrays, archive.path);
+    if (!pairs.empty() && (pairs.back().isTest || earlierNames)) return pairs;
+    std::vector<DataFile> entries;
+    entries.reserve(arrays.size());
+    for (const NpyPlace& array : arrays) entries.push_back({array.entry, array.name() + ".npy"});
+    const bool hasTraining = !pairs.empty();
+    for (const DataFile& entry : layoutOfFiles(entries, {.needsTraining = false}).files) {
+        const bool isTest = entry.role == DataFile::Role::Test;
+        if (entry.client.empty() && (isTest || (entry.role == DataFile::Role::Train && !hasTraining)))
+            pairs.push_back({{archive.path, entry.path}, {archive.path, entry.labelsPath}, isTest});
+    }
+    const bool lacksTraining =
+        archive.role == DataFile::Role::Train && std::ranges::all_of(pairs, &ArrayPair::isTest);
+    if (pairs.empty() || lacksTraining) refuseArrayNames(arrays, archive.path);
+    return pairs;
+}
+
+ArrayFiles arraysOfFolder(const DataFolder& folder, bool earlierNames) {
+    ArrayFiles found{{}, folder.clients, folder.notes(), folder.warnings};
+    for (const DataFile& file : folder.files) {
+        if (file.role == DataFile::Role::Unused) continue;
         const auto client = std::ranges::lower_bound(found.clients, file.client) - found.clients.begin();
-        for (ArrayPair pair : pairsAmong(findArrays(file.path), file.path, isTest)) {
-            pair.isTest = pair.isTest || isTest;
+        const std::vector<ArrayPair> pairs =
+            file.labelsPath.empty()
+                ? pairsInArchive(file, earlierNames)
+                : std::vector{ArrayPair{onlyArrayOf(file.path), onlyArrayOf(file.labelsPath)}};
+        for (ArrayPair pair : pairs) {
+            pair.isTest = pair.isTest || file.role == DataFile::Role::Test;
             if (!file.client.empty()) pair.client = static_cast<std::int32_t>(client);
             found.pairs.push_back(std::move(pair));
         }
@@ -87,13 +118,60 @@ ArrayFiles arraysOfClients(const std::vector<ClientFile>& files, const std::stri
     return found;
 }
 
+/// Arrays with the usual names at the top of a folder are its data, whatever else it has.
+DataFolder withUsualArrays(const DataFolder& layout, const std::vector<ArrayPair>& usual, bool addsTests) {
+    const auto nameOf = [](const NpyPlace& place) {
+        return std::filesystem::path(place.file).filename().string();
+    };
+    DataFolder folder;
+    std::set<std::string> taken;
+    for (const ArrayPair& pair : usual) {
+        folder.files.push_back({pair.samples.file,
+                                nameOf(pair.samples),
+                                {},
+                                pair.isTest ? DataFile::Role::Test : DataFile::Role::Train,
+                                pair.labels.file,
+                                nameOf(pair.labels)});
+        taken.insert({nameOf(pair.samples), nameOf(pair.labels)});
+    }
+    for (DataFile file : layout.files) {
+        if (taken.contains(file.name)) continue;
+        const bool isTest = file.role == DataFile::Role::Test && file.client.empty() && !usual.back().isTest;
+        if (isTest && !addsTests)
+            folder.warnings.push_back(
+                "The files are read as in Rondo 0.6, so " + file.name +
+                " is not used. In a new run without data.earlier_names, it is test data");
+        if (!isTest || !addsTests) file.role = DataFile::Role::Unused;
+        folder.files.push_back(std::move(file));
+    }
+    return folder;
+}
+
 }  // namespace
 
-ArrayFiles findArrayFiles(const std::string& path) {
+ArrayFiles findArrayFiles(const std::string& path, bool earlierNames) {
     const std::vector<NpyPlace> arrays = findArrays(path);
-    const std::vector<ClientFile> archives = clientFilesIn(path, std::array<std::string_view, 1>{".npz"});
-    if (arrays.empty() && !archives.empty()) return arraysOfClients(archives, path);
-    return {pairsAmong(arrays, path)};
+    const std::vector<ArrayPair> usual = pairsAmong(arrays, path);
+    const std::vector<DataFile> files = dataFilesIn(path, kArrayEndings);
+    if (files.empty() && usual.empty()) refuseArrayNames(arrays, path);
+    if (files.empty()) return {usual};
+    LayoutRules rules{.arePair = [](const std::string& features, const std::string& labels) {
+        return holdsOneArray(features) && holdsOneArray(labels);
+    }};
+    if (!usual.empty())
+        return arraysOfFolder(withUsualArrays(layoutOfFiles(files, rules), usual, !earlierNames),
+                              earlierNames);
+    rules.earlierNames = earlierNames;
+    const DataFolder folder =
+        layoutOfFiles(earlierNames ? dataFilesIn(path, std::span(kArrayEndings).first(1)) : files, rules);
+    if (!folder.has(DataFile::Role::Train) && !folder.has(DataFile::Role::Test))
+        refuseArrayNames(arrays, path);
+    if (!folder.problem.empty()) refuseFile(path, folder.problem);
+    return arraysOfFolder(folder, earlierNames);
+}
+
+bool hasArrayFiles(const std::string& folder) {
+    return !dataFilesIn(folder, kArrayEndings).empty();
 }
 
 }  // namespace rondo

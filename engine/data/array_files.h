@@ -17,11 +17,14 @@ struct ArrayPair {
 
 struct ArrayFiles {
     std::vector<ArrayPair> pairs;           ///< the first is for training
-    std::vector<std::string> clients = {};  ///< of a folder with an .npz file for each (client_files.h)
-    std::string note = {};
+    std::vector<std::string> clients = {};  ///< of a folder (folder_layout.h)
+    std::vector<std::string> notes = {}, warnings = {};
 };
 
 /// Finds the training arrays and any test arrays by their usual names. Throws BadInput.
-ArrayFiles findArrayFiles(const std::string& path);
+ArrayFiles findArrayFiles(const std::string& path, bool earlierNames = false);
+
+/// True if the folder or its subfolders have .npy or .npz files.
+bool hasArrayFiles(const std::string& folder);
 
 }  // namespace rondo

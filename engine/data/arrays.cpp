@@ -21,6 +21,7 @@
 #include "engine/data/npy.h"
 #include "engine/data/overview.h"
 #include "engine/data/private_data.h"
+#include "engine/data/repeated_samples.h"
 #include "engine/data/sample_summary.h"
 
 namespace rondo {
@@ -176,7 +177,7 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
                  std::size_t minClasses = 2) {
     constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
     ArraySet set;
-    static_cast<ArrayFiles&>(set) = findArrayFiles(resolvedPath(data.path));
+    static_cast<ArrayFiles&>(set) = findArrayFiles(resolvedPath(data.path), data.earlierNames);
     std::vector<ArrayLabels> labels;
     bool bytes = true;
     for (const ArrayPair& pair : set.pairs) {
@@ -340,8 +341,17 @@ std::pair<std::vector<ArrayRow>, std::vector<ArrayRow>> chooseRows(const ArraySe
                     "under differential privacy, one client's size must not decide which samples of the "
                     "others are used; give the .npz files test arrays, and set data.train to 0"});
     if (set.hasTest() && !limited) return {all, set.rows(true)};
-    SampleChoice chosen = drawSamples(
-        count, set.hasTest() ? 0 : heldBackOf(count, data.test, data.path, "sample"), data.train, seed);
+    SampleChoice chosen =
+        drawSamples(count, set.hasTest() ? 0 : heldBackOf(count, data.test, data.path, "sample"), 0, seed);
+    if (data.groupCopies && !set.hasTest()) {
+        requirePublicRows(data.use);
+        std::vector<double> values(static_cast<std::size_t>(SampleShape{set.layout.dims}.features()));
+        keepCopiesTogether(chosen, [&](std::uint32_t i) {
+            set.samples[all[i].pair].read(all[i].row * values.size(), values);
+            return hashOfBytes(std::as_bytes(std::span(values)));
+        });
+    }
+    if (limited) chosen.train.resize(std::min(chosen.train.size(), static_cast<std::size_t>(data.train)));
     if (hasClients && !set.hasTest())
         keepOneRowPerClient(chosen, set.clients.size(), [&](std::uint32_t i) {
             return static_cast<std::size_t>(set.pairs[all[i].pair].client);
@@ -372,7 +382,9 @@ Dataset NpyData::load(const LoadOptions& options) const {
             data.schema.clientFolders = set.clients;
             data.schema.notes.push_back("The files are read as the clients " + listOfNames(set.clients));
         }
-        if (!set.note.empty()) data.schema.notes.push_back(set.note);
+        data.drewTest = !set.hasTest();
+        std::ranges::copy(set.notes, std::back_inserter(data.schema.notes));
+        data.schema.warnings = set.warnings;
         if (const std::string note = set.layoutNote(); !note.empty()) data.schema.notes.push_back(note);
         if (!set.layout.flat && set.levels->dim)
             data.schema.warnings.push_back(
@@ -407,8 +419,14 @@ ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::
         const bool whole = std::ranges::equal(
             set.samples, set.labels,
             [](const NpyArray& array, const auto& labels) { return array.dims[0] == std::ssize(labels); });
-        return ArrayBeginning{samplesFrom(set, first, watch), set.classes, train,
-                              std::ssize(set.rows(true)),     whole,       set.layoutNote()};
+        return ArrayBeginning{samplesFrom(set, first, watch),
+                              set.classes,
+                              train,
+                              std::ssize(set.rows(true)),
+                              whole,
+                              set.layoutNote(),
+                              set.notes,
+                              set.warnings};
     });
 }
 

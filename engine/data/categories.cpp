@@ -16,8 +16,10 @@ namespace rondo {
 
 namespace {
 
-/// The ordinary form of a full-width or half-width character. NFKC would also turn "m²" into "m2".
+/// The ordinary form of a space, or of a full-width or half-width character. NFKC would also turn "m²" into
+/// "m2".
 utf8proc_int32_t withUsualWidth(utf8proc_int32_t character, void* /*context*/) {
+    if (utf8proc_category(character) == UTF8PROC_CATEGORY_ZS) return ' ';
     const auto type = utf8proc_get_property(character)->decomp_type;
     if (type != UTF8PROC_DECOMP_TYPE_WIDE && type != UTF8PROC_DECOMP_TYPE_NARROW) return character;
     utf8proc_int32_t usual = character;
@@ -36,7 +38,9 @@ std::string normalisedSpelling(std::string_view text, bool foldCase) {
                             options, withUsualWidth, nullptr);
     const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(mapped, &std::free);
     if (size <= 0) return std::string(text);
-    return {reinterpret_cast<const char*>(mapped), static_cast<std::size_t>(size)};
+    std::string spelling(reinterpret_cast<const char*>(mapped), static_cast<std::size_t>(size));
+    spelling.erase(spelling.find_last_not_of(' ') + 1);
+    return spelling.erase(0, spelling.find_first_not_of(' '));
 }
 
 /// Letters of an alphabet and genotypes such as "Aa" depend on their case; longer words do not.

@@ -10,7 +10,8 @@
 
 namespace rondo {
 
-/// Equal for texts that differ only in case, character width, Unicode composition or a final full stop.
+/// Equal for texts that differ only in case, character width, the kind of spaces, Unicode composition or a
+/// final full stop.
 std::string foldedSpelling(std::string_view text);
 
 /// True for the empty text, and for "NA", "?" and the like. "None" and "-" are ordinary categories.

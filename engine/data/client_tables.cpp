@@ -3,34 +3,104 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <iterator>
+#include <sstream>
 
+#include "engine/base/text.h"
+#include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/data_memory.h"
+#include "engine/data/file_tree.h"
 #include "engine/data/row_reader.h"
 
 namespace rondo {
 
 namespace {
 
-std::vector<ClientFile> tableFilesIn(const std::string& folder) {
+std::vector<DataFile> tableFilesIn(const std::string& folder) {
     // A workbook is listed so that it is refused by name, instead of its client being left out.
     constexpr std::array<std::string_view, 8> kEndings{".csv",  ".tsv", ".tab", ".arff",
                                                        ".data", ".dat", ".txt", ".xlsx"};
-    return clientFilesIn(folder, kEndings);
+    return dataFilesIn(folder, kEndings);
 }
 
-bool hasTestFiles(const std::vector<ClientFile>& files) {
-    return std::ranges::count(files, ClientFile::Role::Test, &ClientFile::role) > 0;
+std::string firstLineOf(const std::string& file) {
+    constexpr std::size_t kMaxBytes = 4096;
+    const auto bytes = filesOnDisk()->read(file, kMaxBytes);
+    const std::string text = bytes ? textFrom(*bytes) : std::string();
+    return text.substr(0, text.find('\n'));
 }
 
-std::vector<ClientFile> filesToJoin(const TableFile& folder) {
-    std::vector<ClientFile> files = tableFilesIn(folder.path);
-    const bool forTest = folder.setting == "data.test_path";
-    if (const std::string why = whyNoClients(files); !why.empty() && !forTest) folder.refuse(why);
-    const auto role = forTest && hasTestFiles(files) ? ClientFile::Role::Test : ClientFile::Role::Train;
-    std::erase_if(files, [role](const ClientFile& file) { return file.role != role; });
-    return files;
+/// Spaces count only between numbers, because a label may have several words.
+std::ptrdiff_t separatorsIn(const std::string& line) {
+    if (line.find_first_not_of(" 0123456789.eE+-") != std::string::npos)
+        return std::ranges::count_if(line, [](char c) { return c == ',' || c == ';' || c == '\t'; });
+    std::istringstream cells(line);
+    return std::max<std::ptrdiff_t>(0, std::distance(std::istream_iterator<std::string>(cells), {}) - 1);
+}
+
+/// True for the header 0,1,2 that pandas writes for columns without names, also behind an index.
+bool numbersItsColumns(const std::string& file) {
+    const std::string line = firstLineOf(file);
+    std::string numbers = line.starts_with(',') ? ",0" : "0";
+    for (int column = 1; numbers.size() < line.size(); ++column) numbers += ',' + std::to_string(column);
+    return !line.empty() && numbers.starts_with(line);
+}
+
+/// Tables with the same columns are those of two clients.
+bool canHoldLabelsOf(const std::string& features, const std::string& labels) {
+    const std::string one = firstLineOf(features), other = firstLineOf(labels);
+    return separatorsIn(other) == 0 ||
+           (one != other && (separatorsIn(other) == 1 || separatorsIn(one) != separatorsIn(other)));
+}
+
+struct LabelColumn {
+    std::string name;  ///< empty without a header
+    std::vector<std::string> cells;
+};
+
+/// The file has a label for each row of `features`, perhaps behind a column that identifies the row.
+LabelColumn readLabelColumn(const std::string& path, const TableFile& features) {
+    TableFile file{features.setting, path, Table(std::string())};
+    const auto text = readTextFile(path, kMaxTableBytes, "a table");
+    if (!text) file.refuse(text.problems().front().what);
+    const std::string hint =
+        separatorsIn(firstLineOf(path)) == 0 ? "sep=,\n" : "";  // a label may have spaces
+    try {
+        file.table = Table(hint + *text, false, {}, HeaderRow::No);
+    } catch (const BadInput& bad) {
+        file.refuse(bad.what());
+    }
+    const auto& columns = file.table.columns();
+    const std::string partner = std::filesystem::path(features.path).filename().string();
+    if (columns.empty() || columns.size() > 2)
+        file.refuse("has " + counted(columns.size(), "column") + ", but the labels of " + partner +
+                    " must be one column, with at most an ID before it");
+    // Only the number of rows tells a header from a label.
+    const bool hasHeader = file.table.rows() == features.table.rows() + 1;
+    if (!hasHeader && file.table.rows() != features.table.rows())
+        file.refuse("does not have one label for each of the " + counted(features.table.rows(), "row") +
+                    " of " + partner);
+    const auto columnAt = [&](std::size_t index) {
+        LabelColumn column{{}, file.table.textsOf(index)};
+        if (!hasHeader) return column;
+        column.name = column.cells.front();
+        column.cells.erase(column.cells.begin());
+        return column;
+    };
+    LabelColumn labels = columnAt(columns.size() - 1);
+    if (hasHeader && !numbersItsColumns(features.path) && std::ranges::count(labels.cells, labels.name) > 0)
+        file.refuse("has one label more than " + partner + " has rows");
+    if (columns.size() == 1 || !hasHeader || !features.table.hasHeader()) return labels;
+    const LabelColumn ids = columnAt(0);
+    const auto& own = features.table.columns();
+    const auto same = std::ranges::find(own, ids.name, &Table::Column::name);
+    if (same != own.end() &&
+        ids.cells != features.table.textsOf(static_cast<std::size_t>(same - own.begin())))
+        file.refuse("its first column lists the rows in another order than " + partner +
+                    "; sort both files alike");
+    return labels;
 }
 
 /// Where `file` has each of the first table's columns. It must have no others.
@@ -53,17 +123,24 @@ std::vector<std::size_t> matchingColumns(const TableFile& file, const std::vecto
     return places;
 }
 
-std::string joinedHeader(const std::vector<ColumnSchema>& columns) {
-    std::string client = "client", names;
-    while (std::ranges::any_of(columns, [&](const ColumnSchema& one) { return sameName(one.name, client); }))
-        client += " file";
-    for (const ColumnSchema& column : columns) names += quotedCell(column.name) + ',';
-    return names + client + '\n';
+/// `added` are the wanted names of further columns, which must differ from the others.
+std::string joinedHeader(const std::vector<ColumnSchema>& columns, const std::vector<std::string>& added) {
+    std::vector<std::string> names(columns.size());
+    std::ranges::transform(columns, names.begin(), &ColumnSchema::name);
+    for (std::string name : added) {
+        while (std::ranges::any_of(names, [&](const std::string& other) { return sameName(other, name); }))
+            name += " file";
+        names.push_back(name);
+    }
+    std::string line;
+    for (const std::string& name : names) line += quotedCell(name) + ',';
+    line.back() = '\n';
+    return line;
 }
 
-void refuseOversizedTables(const TableFile& folder, const std::vector<ClientFile>& files) {
+void refuseOversizedTables(const TableFile& folder, const std::vector<DataFile>& files) {
     std::uint64_t bytes = 0;
-    for (const ClientFile& file : files)
+    for (const DataFile& file : files)
         if (std::error_code unknown; const auto size = std::filesystem::file_size(file.path, unknown))
             bytes += unknown ? 0 : size;
     if (bytes > kMaxTableBytes)
@@ -76,17 +153,14 @@ void refuseOversizedTables(const TableFile& folder, const std::vector<ClientFile
 
 std::vector<std::string> clientTablesIn(const std::string& folder) {
     std::vector<std::string> tables;
-    for (ClientFile& file : tableFilesIn(folder)) tables.push_back(std::move(file.path));
+    for (DataFile& file : tableFilesIn(folder)) tables.push_back(std::move(file.path));
     return tables;
 }
 
-CsvData withClientTests(CsvData data) {
-    if (data.testPath.empty() && hasTestFiles(tableFilesIn(data.path))) data.testPath = data.path;
-    return data;
-}
-
-std::string noteOnUnusedTables(const std::string& folder) {
-    return noteOnUnusedFiles(tableFilesIn(folder));
+DataFolder layoutOfTables(const std::string& folder, const LayoutRules& rules) {
+    LayoutRules forTables = rules;
+    forTables.arePair = canHoldLabelsOf;
+    return layoutOfFiles(tableFilesIn(folder), forTables);
 }
 
 void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& cells,
@@ -108,21 +182,41 @@ void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& ce
 }
 
 TableFile openClientTables(const std::string& setting, const std::string& folder, HeaderRow header,
-                           const LoadWatch& watch) {
+                           bool earlierNames, const LoadWatch& watch) {
+    using enum DataFile::Role;
     TableFile joined{setting, folder, Table(std::string())};
-    const std::vector<ClientFile> files = filesToJoin(joined);
+    const bool forTest = setting == "data.test_path";
+    const DataFolder layout =
+        layoutOfTables(folder, {.earlierNames = earlierNames, .needsTraining = !forTest});
+    if (!layout.problem.empty() && !(forTest && layout.has(Test))) joined.refuse(layout.problem);
+    std::vector<DataFile> files = layout.files;
+    std::erase_if(files, [role = forTest && layout.has(Test) ? Test : Train](const DataFile& file) {
+        return file.role != role;
+    });
+    if (files.empty()) joined.refuse("has no table that can be used");
+    joined.namesClients = !layout.clients.empty() || !layout.has(Train);
     refuseOversizedTables(joined, files);
     std::vector<ColumnSchema> columns;
     std::string text = "sep=,\n";
     std::size_t nextLine = 2;
     bool hasHeader = false;
-    for (const ClientFile& source : files) {
-        const TableFile file = openTable(setting, source.path, header, SIZE_MAX, watch.part(0, 0), columns);
+    for (const DataFile& source : files) {
+        const bool isFromPandas = header == HeaderRow::Auto && !source.labelsPath.empty() &&
+                                  numbersItsColumns(source.path) && numbersItsColumns(source.labelsPath);
+        const TableFile file = openTable(setting, source.path, isFromPandas ? HeaderRow::Yes : header,
+                                         SIZE_MAX, watch.part(0, 0), columns);
+        std::optional<LabelColumn> labels;
+        if (!source.labelsPath.empty()) labels = readLabelColumn(source.labelsPath, file);
         if (joined.parts.empty()) {
             for (const Table::Column& column : file.table.columns())
                 columns.push_back({column.name, static_cast<std::int64_t>(column.place)});
             hasHeader = file.table.hasHeader();
-            text += hasHeader ? joinedHeader(columns) : "\n";
+            std::vector<std::string> added;
+            if (labels) joined.labelColumn = columns.size();
+            // pandas calls a series without a name 0.
+            if (labels) added.push_back(labels->name.empty() || labels->name == "0" ? "label" : labels->name);
+            if (joined.namesClients) added.emplace_back("client");
+            text += hasHeader ? joinedHeader(columns, added) : "\n";
             ++nextLine;
         }
         TableFile::Part& part = joined.parts.emplace_back(TableFile::Part{source.name, nextLine});
@@ -131,10 +225,17 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
             file.refuse((hasHeader ? "has no header, unlike " : "has a header, unlike ") + first +
                         ", so their columns cannot be matched; give both a header");
         const std::vector<std::size_t> places = matchingColumns(file, columns, first);
-        const std::string& client = source.client.empty() ? source.name : source.client;
+        if (labels.has_value() != joined.labelColumn.has_value())
+            file.refuse((labels ? "has a file of labels, unlike " : "has no file of labels, unlike ") +
+                        first);
+        const std::string client =
+            quotedCell(plainCell(source.client.empty() ? source.name : source.client, SIZE_MAX));
+        const auto ending = [&](std::size_t row) {
+            const std::string label = labels ? ',' + quotedCell(labels->cells[row]) : std::string();
+            return joined.namesClients ? label + ',' + client : label;
+        };
         try {
-            const std::string rows =
-                file.table.asCsv(quotedCell(plainCell(client, SIZE_MAX)), places, watch.part(0, 0));
+            const std::string rows = file.table.asCsv(ending, places, watch.part(0, 0));
             nextLine += static_cast<std::size_t>(std::ranges::count(rows, '\n'));
             text += rows;
         } catch (const BadInput& bad) {

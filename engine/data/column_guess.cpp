@@ -96,6 +96,11 @@ ColumnChoices::ColumnChoices(const CsvData& data, const TableFile& file) {
     ignored = listed(data.ignore, "data.ignore");
     numeric = listed(data.numeric, "data.numeric");
     categorical = listed(data.categorical, "data.categorical");
+    label = file.labelColumn;
+    // The index that pandas saves is shuffled after a split, so it no longer looks like row numbers.
+    if (label && file.table.hasHeader() && file.table.columns().front().name.empty() && !numeric[0] &&
+        !categorical[0])
+        ignored[0] = true;
     if (!data.label.empty()) {
         const auto [name, bins] = labelAndRanges(data.label, file.table);
         label = file.columnCalled(name, "data.label");
@@ -106,7 +111,7 @@ ColumnChoices::ColumnChoices(const CsvData& data, const TableFile& file) {
             ignored[*client] = true;  // the overridden one must not become a feature
         client = column;
     };
-    if (!file.parts.empty()) chooseClient(file.table.columns().size() - 1);
+    if (file.namesClients) chooseClient(file.table.columns().size() - 1);
     if (!data.client.empty()) chooseClient(file.columnCalled(data.client, "data.client"));
     if (!data.use.clientColumn.empty())
         chooseClient(file.columnCalled(data.use.clientColumn, "split.column"));

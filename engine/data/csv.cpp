@@ -106,7 +106,7 @@ DataSchema summarised(const TableReading& reading, const CsvData& data, double t
     if (!data.testPath.empty())
         schema.summary +=
             " The test rows come from " + std::filesystem::path(data.testPath).filename().string() + ".";
-    else if (withClientTests(data).testPath.empty())
+    else if (!reading.hasTestInFolder())
         schema.summary +=
             " " + counted(test, "row") + (test == 1 ? " is" : " are") + " held out for testing.";
     else
@@ -164,6 +164,7 @@ Dataset CsvData::load(const LoadOptions& options) const {
     Dataset data{tableSamples(reading, reading.train(), rows.train, options.watch),
                  tableSamples(reading, reading.test(), rows.test, options.watch),
                  summarised(reading, *this, 1)};
+    data.drewTest = &reading.test() == &reading.train();
     const auto client = reading.clientColumn();
     if (!client) return data;
     for (const std::uint32_t row : rows.train)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <optional>
+#include <unordered_map>
 #include <utility>
 
 #include "engine/base/random.h"
@@ -35,6 +37,32 @@ SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64
     const auto others = drawn.begin() + heldBack;
     const std::int64_t left = samples - heldBack;
     return {{others, others + (train > 0 ? std::min(train, left) : left)}, {drawn.begin(), others}};
+}
+
+void keepCopiesTogether(SampleChoice& choice, FunctionRef<std::size_t(std::uint32_t)> hashOf) {
+    struct Group {
+        std::size_t size = 0;
+        std::optional<bool> isTest = {};
+    };
+    std::size_t room = choice.test.size();
+    SampleNumbers all = std::exchange(choice.test, {});
+    std::ranges::move(std::exchange(choice.train, {}), std::back_inserter(all));
+    std::unordered_map<std::size_t, Group> groups;
+    std::vector<Group*> groupOf;
+    groupOf.reserve(all.size());
+    for (const std::uint32_t sample : all) ++groupOf.emplace_back(&groups[hashOf(sample)])->size;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        Group& group = *groupOf[i];
+        if (!group.isTest.has_value()) {
+            group.isTest = group.size <= room;
+            if (*group.isTest) room -= group.size;
+        }
+        (*group.isTest ? choice.test : choice.train).push_back(all[i]);
+    }
+    if (choice.test.empty())
+        throw BadInput(Problem{"data.group_copies",
+                               "every sample has more copies than the test set has room for; "
+                               "turn this off, or raise data.test"});
 }
 
 void keepOneRowPerClient(SampleChoice& choice, std::size_t clients,

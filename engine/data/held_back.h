@@ -24,6 +24,10 @@ struct SampleChoice {
 /// order, since people's sets are often sorted by label.
 SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64_t train, std::uint64_t seed);
 
+/// Draws the test samples again in groups with the same `hashOf`, so that none has a copy among the training
+/// samples. There may then be fewer test samples. Throws BadInput if no group fits.
+void keepCopiesTogether(SampleChoice& choice, FunctionRef<std::size_t(std::uint32_t)> hashOf);
+
 /// Exchanges rows so that every client keeps a training row, even a user with a single row. `clientOf` maps a
 /// row to a number below `clients`.
 void keepOneRowPerClient(SampleChoice& choice, std::size_t clients,

@@ -30,6 +30,8 @@ DecodedImage decodePng(const std::string& file, std::string_view bytes);
 DecodedImage decodeJpeg(const std::string& file, std::string_view bytes);
 DecodedImage decodeWebp(const std::string& file, std::string_view bytes);
 DecodedImage decodeBmpOrGif(const std::string& file, std::string_view bytes);
+bool isNetpbm(std::string_view bytes);
+DecodedImage decodeNetpbm(const std::string& file, std::string_view bytes);
 
 [[noreturn]] inline void refuseDamagedImage(const std::string& file) {
     refuseFile(file, "is damaged or incomplete");

@@ -12,6 +12,8 @@
 #include "engine/data/categories.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/file_problem.h"
+#include "engine/data/folder_layout.h"
+#include "engine/data/path_words.h"
 #include "engine/data/picture.h"
 
 namespace rondo {
@@ -28,7 +30,7 @@ constexpr int kMaxImageNesting = 16;
 class ImageSearch {
   public:
     ImageSearch(std::shared_ptr<const FileTree> files, const std::string& folder, const FolderLayout& layout)
-        : shallow_(layout.shallow) {
+        : shallow_(layout.shallow), earlierNames_(layout.earlierNames) {
         found_.files = std::move(files);
         std::string root = folder;
         Folders classes = foldersBelow(root);
@@ -37,20 +39,16 @@ class ImageSearch {
             return;
         }
         const Folders parts = classes;
-        const auto testNames = {"test", "testing", "test_set", "test_data", "test_images", "seg_test"},
-                   otherNames = {"valid",      "val",
-                                 "validation", "val_set",
-                                 "valid_set",  "validation_set",
-                                 "val_data",   "validation_data",
-                                 "val_images", "dev",
-                                 "eval"};
-        auto train = partOf(parts, {"train", "training", "train_set", "training_set", "train_data",
-                                    "training_data", "train_images", "training_images", "seg_train"});
+        const std::string key = keyOfParts(parts);
+        auto train = partOf(parts, DataPart::Train, key);
+        const auto testPart = partOf(parts, DataPart::Test, key),
+                   validationPart = partOf(parts, DataPart::Validation, key);
+        const std::size_t heldOutFolders = train ? 0 : leaveOutHeldOut(classes, {testPart, validationPart});
         if (train) {
             std::string below = *train;
             Folders inside = foldersBelow(below);
             // Among cars and ships, "train" is a class.
-            if (inside.empty() && parts.size() > 2 && !partOf(parts, testNames) && !partOf(parts, otherNames))
+            if (inside.empty() && parts.size() > 2 && !testPart && !validationPart)
                 train.reset();
             else
                 root = std::move(below), classes = std::move(inside);
@@ -64,16 +62,20 @@ class ImageSearch {
             if (take(path, label, found_.train) == 0) refuseFile(path, "contains no images");
         }
         warnAboutNestedClasses(classes);
-        if (!train) {
+        if (!train && heldOutFolders == 0) {
             warnAboutStrayImages(folder);
             return;
         }
         // Published tests may have no folders for the classes, since the answers are secret.
         Folders test, validation;
-        if (auto part = partOf(parts, testNames)) test = labelledFoldersBelow(*part);
-        if (auto part = partOf(parts, otherNames); part && !hasKnownClass(test))
-            validation = labelledFoldersBelow(*part);
-        if (test.empty() || hasKnownClass(validation)) test = std::move(validation);
+        if (testPart) test = labelledFoldersBelow(*testPart);
+        if (validationPart && !hasKnownClass(test)) validation = labelledFoldersBelow(*validationPart);
+        const bool usesValidation = test.empty() || hasKnownClass(validation);
+        if (usesValidation) test = std::move(validation);
+        const auto nameOf = [](const std::string& path) { return fs::path(path).filename().string(); };
+        if (train) found_.notes.push_back("Training data: " + nameOf(*train));
+        if (!test.empty())
+            found_.notes.push_back("Test data: " + nameOf(usesValidation ? *validationPart : *testPart));
         for (const auto& [name, path] : test) {
             auto known = std::ranges::find(found_.classes, name);
             if (known == found_.classes.end()) {
@@ -89,12 +91,12 @@ class ImageSearch {
             if (known == found_.classes.end()) refuseFile(path, "this test class is missing from " + root);
             take(path, static_cast<std::uint8_t>(known - found_.classes.begin()), found_.test);
         }
-        for (const char* const name : otherNames)
-            if (const auto part = partOf(parts, {name});
-                part && !test.empty() && !test.begin()->second.starts_with(*part + '/'))
-                if (const UnusedImages unused = unusedImagesIn(*part); unused.count > 0)
+        for (const auto& part : parts)
+            if (isPart(part.first, DataPart::Validation, key) && !test.empty() &&
+                !test.begin()->second.starts_with(part.second + '/'))
+                if (const UnusedImages unused = unusedImagesIn(part.second); unused.count > 0)
                     found_.warnings.push_back("Skipped " + unused.text() + " in the validation folder " +
-                                              *part + ", because another folder provides the test set");
+                                              part.second + ", because another folder provides the test set");
         warnAboutStrayImages(folder);
     }
 
@@ -107,7 +109,7 @@ class ImageSearch {
         if (!skipped_.empty())
             found_.warnings.push_back(
                 "Skipped " + counted(skipped_.size(), "file") +
-                " in the class folders, because only PNG, JPEG, WebP, BMP and GIF images are read: " +
+                " in the class folders, because only PNG, JPEG, WebP, BMP, GIF and PGM images are read: " +
                 examples + (skipped_.size() > kExamples ? ", …" : ""));
         return std::move(found_);
     }
@@ -116,36 +118,81 @@ class ImageSearch {
     /// Paths by names. Bytes of UTF-8 have the order of Unicode.
     using Folders = std::map<std::string, std::string>;
 
-    void takeClients(const std::string& root, const Folders& folders) {
-        if (partOf(folders, {"train", "training", "test"}))
-            refuseFile(
-                root,
-                "has a train or test folder, which is not a client; put those inside each client's folder");
-        std::vector<ImageFolder> parts;
-        std::map<std::string, std::string> spellings;
+    /// The folders that have class folders, with their clients and roles.
+    DataFolder layoutOfClients(const Folders& folders) {
+        std::vector<DataFile> units;
         for (const auto& [name, path] : folders) {
             if (imagesIn(path, 1) == 0) continue;
-            found_.clients.push_back(name);
-            for (std::string& own :
-                 parts.emplace_back(ImageSearch(found_.files, path, {.minClasses = 1}).found()).classes)
+            const NameMeaning meaning = meaningOfName(name, true);
+            const Folders inside = meaning.part && !earlierNames_ ? foldersIn(path) : Folders();
+            const auto hasClasses = [this](const auto& folder) { return !foldersIn(folder.second).empty(); };
+            const bool holdsClients = !inside.empty() && keyOfName(meaning.withoutContent).empty() &&
+                                      std::ranges::all_of(inside, hasClasses);
+            if (!holdsClients) units.push_back({path, name});
+            for (const auto& [client, below] : holdsClients ? inside : Folders())
+                units.push_back({below, (fs::path(name) / client).string()});
+        }
+        DataFolder layout = layoutOfFiles(
+            units, {.areFolders = true, .arePair = [](const auto&, const auto&) { return false; }});
+        if (!earlierNames_) return layout;
+        DataFolder earlier;
+        for (const DataFile& unit : layout.files) {
+            if (unit.role != DataFile::Role::Train && earlier.warnings.empty())
+                earlier.warnings.push_back(
+                    "The folders are read as in Rondo 0.6, so " + unit.name +
+                    " is a client. In a new run without data.earlier_names, it is not trained on");
+            earlier.files.push_back({unit.path, unit.name, unit.name});
+            earlier.clients.push_back(unit.name);
+        }
+        return earlier;
+    }
+
+    void takeClients(const std::string& root, const Folders& folders) {
+        DataFolder layout = layoutOfClients(folders);
+        if (!layout.problem.empty()) refuseFile(root, layout.problem);
+        if (layout.clients.empty() && !layout.files.empty())
+            refuseFile(
+                root,
+                "has a train or test folder, but no folder for each client; turn off data.client_folders");
+        found_.clients = layout.clients;
+        found_.notes = layout.notes();
+        found_.warnings = layout.warnings;
+        std::erase_if(layout.files, [](const DataFile& unit) { return unit.role == DataFile::Role::Unused; });
+        std::vector<ImageFolder> parts;
+        std::map<std::string, std::string> spellings;
+        for (const DataFile& unit : layout.files) {
+            parts.push_back(
+                ImageSearch(found_.files, unit.path, {.minClasses = 1, .earlierNames = earlierNames_})
+                    .found());
+            for (std::string& own : parts.back().classes)
                 own = spellings.try_emplace(own.size() > 2 ? foldedSpelling(own) : own, own).first->second;
         }
+        std::vector<std::string> ownTests;
+        for (std::size_t i = 0; i < parts.size(); ++i)
+            if (const DataFile& unit = layout.files[i]; !parts[i].test.empty())
+                ownTests.push_back(
+                    (unit.name / *fs::path(parts[i].test.front().file).lexically_relative(unit.path).begin())
+                        .string());
+        if (!ownTests.empty()) found_.notes.push_back("Test data: " + listOfNames(ownTests));
         for (const auto& spelling : spellings) found_.classes.push_back(spelling.second);
         std::ranges::sort(found_.classes);
         if (spellings.size() < 2 || spellings.size() > kMostImageClasses)
             refuseFile(root, "its clients have " + counted(spellings.size(), "class folder") +
                                  " together, expected 2 to 255");
-        std::int32_t client = 0;
-        for (const ImageFolder& part : parts) {
+        for (std::size_t i = 0; i < parts.size(); ++i) {
+            const ImageFolder& part = parts[i];
+            const DataFile& unit = layout.files[i];
+            const auto place = std::ranges::lower_bound(found_.clients, unit.client) - found_.clients.begin();
+            const auto client = static_cast<std::int32_t>(unit.client.empty() ? -1 : place);
             for (const auto list : {&ImageFolder::train, &ImageFolder::test})
                 for (const LabelledImage& image : part.*list) {
                     const auto label = std::ranges::lower_bound(found_.classes, part.classes[image.label]) -
                                        found_.classes.begin();
-                    (found_.*list).push_back({image.file, static_cast<std::uint8_t>(label), client});
+                    (unit.role == DataFile::Role::Test ? found_.test : found_.*list)
+                        .push_back({image.file, static_cast<std::uint8_t>(label), client});
                 }
             std::ranges::copy(part.folders, std::back_inserter(found_.folders));
             std::ranges::copy(part.warnings, std::back_inserter(found_.warnings));
-            ++client;
         }
         if (found_.train.size() + found_.test.size() > kMostImages)
             refuseFile(root, "has more than the limit of " + counted(kMostImages, "image"));
@@ -191,7 +238,7 @@ class ImageSearch {
     std::optional<std::string> mainFolderAmong(const Folders& folders) {
         constexpr std::size_t kMaxExtras = 8, kTimesLarger = 4;
         if (folders.size() == 1) return folders.begin()->second;
-        if (folders.size() > kMaxExtras || partOf(folders, {"train", "training"})) return std::nullopt;
+        if (folders.size() > kMaxExtras || partOf(folders, DataPart::Train, {})) return std::nullopt;
         std::vector<std::string> candidates;
         std::size_t previews = 0;
         for (const auto& [name, path] : folders) {
@@ -260,12 +307,45 @@ class ImageSearch {
         });
         return all;
     }
-    static std::optional<std::string> partOf(const Folders& folders,
-                                             std::initializer_list<const char*> names) {
-        for (const char* const name : names)
-            for (const auto& [folder, path] : folders)
-                if (sameName(folder, name)) return path;
-        return std::nullopt;
+    static bool isPart(const std::string& name, DataPart part, const std::string& key) {
+        const NameMeaning meaning = meaningOfName(name, true);
+        return meaning.part == part && meaning.content != FileContent::Labels &&
+               keyOfName(meaning.withoutContent) == key;
+    }
+    /// The folder of a part whose other words have this key. Of several, the one with the shortest name.
+    static std::optional<std::string> partOf(const Folders& folders, DataPart part, const std::string& key) {
+        std::optional<std::string> found;
+        for (const auto& [name, path] : folders)
+            if (isPart(name, part, key) && (!found || path.size() < found->size())) found = path;
+        return found;
+    }
+    /// "pets" for pets_train beside pets_test. Without such a pair, train_station could be a class.
+    std::string keyOfParts(const Folders& folders) {
+        if (earlierNames_ || partOf(folders, DataPart::Train, {})) return {};
+        for (const auto& [name, path] : folders) {
+            const NameMeaning meaning = meaningOfName(name, true);
+            std::string key = keyOfName(meaning.withoutContent);
+            if (meaning.part == DataPart::Train && !foldersIn(path).empty() &&
+                (partOf(folders, DataPart::Test, key) || partOf(folders, DataPart::Validation, key)))
+                return key;
+        }
+        return {};
+    }
+    /// Removes those of the folders that repeat the other classes inside them, and returns their number.
+    std::size_t leaveOutHeldOut(Folders& classes, std::initializer_list<std::optional<std::string>> folders) {
+        std::size_t count = 0;
+        const auto isClass = [&classes](const auto& folder) { return classes.contains(folder.first); };
+        for (const std::optional<std::string>& path : folders) {
+            if (!path || std::ranges::none_of(foldersIn(*path), isClass)) continue;
+            if (earlierNames_)
+                found_.warnings.push_back(
+                    "The folders are read as in Rondo 0.6, so " + *path +
+                    " is a class. In a new run without data.earlier_names, it is held out");
+            else
+                count +=
+                    std::erase_if(classes, [&path](const auto& folder) { return folder.second == path; });
+        }
+        return count;
     }
     /// Adds the pictures of a class, in the order of their names, and returns how many there are.
     std::size_t take(const std::string& folder, std::uint8_t label, std::vector<LabelledImage>& into,
@@ -279,7 +359,8 @@ class ImageSearch {
                 return;
             }
             if (sameName(name, "Thumbs.db") || sameName(name, "desktop.ini")) return;
-            if (!hasReadableImageName(name) || !entry.isRegularFile) return skipped_.push_back(entry.path);
+            if (!hasReadableImageName(name) || !entry.isRegularFile || (earlierNames_ && hasNetpbmName(name)))
+                return skipped_.push_back(entry.path);
             if (found_.train.size() + found_.test.size() == kMostImages)
                 refuseFile(folder, "takes the dataset over the limit of " + counted(kMostImages, "image"));
             into.push_back({entry.path, label});
@@ -322,7 +403,7 @@ class ImageSearch {
                                       unused.first + ". An image needs a class folder to get a label");
     }
 
-    const bool shallow_;
+    const bool shallow_, earlierNames_;
     ImageFolder found_;
     std::set<std::string> visited_;  ///< folders whose images were taken or counted
     std::vector<std::string> skipped_;

@@ -11,8 +11,8 @@ namespace rondo {
 
 struct LabelledImage {
     std::string file;
-    std::uint8_t label = 0;  ///< the place of its class in ImageFolder::classes
-    std::int32_t client = 0;
+    std::uint8_t label = 0;   ///< the place of its class in ImageFolder::classes
+    std::int32_t client = 0;  ///< negative for an image of a common test set
 };
 
 /// The pictures of a folder in which each class has a folder of its own. Nothing of them is read yet.
@@ -25,12 +25,14 @@ struct ImageFolder {
     std::vector<std::string> folders;
     std::vector<std::string> warnings;  ///< about skipped files and doubtful classes
     std::vector<std::string> clients;   ///< empty unless each has a folder
+    std::vector<std::string> notes;     ///< what the folders were taken for
 };
 
 struct FolderLayout {
     bool clients = false;  ///< each subfolder is searched for classes, which then match by name
     bool shallow = false;  ///< see ImagesData::shallowSearch
     std::size_t minClasses = 2;
+    bool earlierNames = false;  ///< see ImagesData
 };
 
 /// Looks for the classes in `folder`; in its folders `train` and `test` (or `valid`, `val`) if it has them;

@@ -63,7 +63,9 @@ std::optional<double> guessedWhiteLevel(const FileTree& files, std::span<const L
 }
 
 ImageFolder imagesOf(const ImagesData& spec) {
-    return findImages(resolvedPath(spec.path), {spec.clientFolders, spec.shallowSearch});
+    return findImages(
+        resolvedPath(spec.path),
+        {.clients = spec.clientFolders, .shallow = spec.shallowSearch, .earlierNames = spec.earlierNames});
 }
 
 void describeClientFolders(const ImageFolder& found, Dataset& data) {
@@ -101,6 +103,7 @@ ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::si
                                     "; choose a smaller size or fewer samples");
     DataSchema& schema = plan.data.schema;
     schema.warnings = found.warnings;
+    schema.notes = found.notes;
     std::optional<double> white = spec.pixelMax;
     if (!white) {
         const std::span<const LabelledImage> images = spec.use.privateRows ? found.test : found.train;

@@ -104,6 +104,8 @@ DataOverview overview(const NpyData& data, std::size_t most, const LoadWatch& wa
             heldOut ? heldBackOf(arrays.train, data.test, data.path, "sample") : arrays.test;
         found.schema.summary =
             summaryOfSamples(shape, arrays.classes, {arrays.train, test, heldOut, data.train});
+        found.schema.notes = std::move(arrays.notesOnFiles);
+        found.schema.warnings = std::move(arrays.warningsOnFiles);
         if (!arrays.note.empty()) found.schema.notes.push_back(arrays.note);
     }
     found.schema.classes = std::move(arrays.classes);

@@ -37,6 +37,7 @@ struct ArrayBeginning {
     std::int64_t train = 0, test = 0;  ///< test: 0 if there are no arrays for it
     bool whole = true;
     std::string note;  ///< how unusual values are read; else empty
+    std::vector<std::string> notesOnFiles = {}, warningsOnFiles = {};
 };
 ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::size_t most,
                                  const LoadWatch& watch);

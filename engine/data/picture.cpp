@@ -8,6 +8,7 @@
 
 #include "engine/base/json/json_fault.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/column_guess.h"
 #include "engine/data/exif.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/file_tree.h"
@@ -33,8 +34,10 @@ DecodedImage decodeImage(const std::string& file, std::string_view bytes) {
     if (bytes.starts_with("RIFF") && bytes.size() >= 12 && bytes.substr(8, 4) == "WEBP")
         return decodeWebp(file, bytes);
     if (bytes.starts_with("BM") || bytes.starts_with("GIF8")) return decodeBmpOrGif(file, bytes);
+    if (isNetpbm(bytes)) return decodeNetpbm(file, bytes);
     const std::string kind = kindOfFile(bytes);
-    refuseFile(file, "is not a PNG, JPEG, WebP, BMP or GIF image" + (kind.empty() ? "" : "; it is " + kind));
+    refuseFile(file,
+               "is not a PNG, JPEG, WebP, BMP, GIF or PGM image" + (kind.empty() ? "" : "; it is " + kind));
 }
 
 /// Converts 16-bit values to 8 bits in place, and returns the largest colour value (0 for an 8-bit image).
@@ -155,7 +158,14 @@ std::uint8_t edgeOf(const ScaledPicture& picture, std::size_t channels, std::siz
 
 }  // namespace
 
+bool hasNetpbmName(std::string_view file) {
+    const std::size_t dot = file.rfind('.');
+    return dot != std::string_view::npos &&
+           hasNameAmong(std::string(file.substr(dot + 1)), {"pgm", "ppm", "pbm", "pnm"});
+}
+
 bool hasPictureName(std::string_view file) {
+    if (hasNetpbmName(file)) return true;
     const std::size_t dot = file.rfind('.');
     if (dot == std::string_view::npos) return false;
     const auto ends = {"png", "jpg",  "jpeg", "jpe",  "jfif", "bmp", "gif",

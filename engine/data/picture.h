@@ -23,6 +23,9 @@ struct PictureFormat {
 /// Whether a file's name ends like that of a picture: also of the kinds that readPicture() refuses.
 bool hasPictureName(std::string_view file);
 
+/// True for .pgm, .ppm, .pbm and .pnm.
+bool hasNetpbmName(std::string_view file);
+
 /// True if the name ends like a file in a format that readPicture() decodes.
 bool hasReadableImageName(std::string_view file);
 

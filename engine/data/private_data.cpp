@@ -6,6 +6,7 @@
 
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
+#include "engine/data/array_files.h"
 #include "engine/data/categories.h"
 #include "engine/data/cifar.h"
 #include "engine/data/client_tables.h"
@@ -42,7 +43,7 @@ PrivateFormat privateFormatAt(const std::string& path, bool prefersTables) {
     if (!isFile && finds([&] { findCifar({path}); })) return PrivateFormat::Cifar;
     if (finds([&] { findImages(path, {.minClasses = 1}); })) return PrivateFormat::Images;
     if (isFile || hasTables) return PrivateFormat::Table;
-    if (!findArrays(path).empty()) return PrivateFormat::Arrays;
+    if (hasArrayFiles(path)) return PrivateFormat::Arrays;
     refuseFile(
         path,
         "has no table, no NumPy arrays, no IDX or CIFAR files, and no subfolder of images for each class");

@@ -131,19 +131,20 @@ DataSpec withPooledRows(DataSpec data) {
     return data;
 }
 
-std::vector<DataSpec> withEarlierLayouts(const DataSpec& data) {
+std::vector<DataSpec> withEarlierLayouts(DataSpec data) {
+    setEarlierNames(data, true);
     if (const auto* images = std::get_if<ImagesData>(&data)) {
         ImagesData shallow = *images;
         shallow.shallowSearch = true;
-        return {shallow};
+        return {data, shallow};
     }
     const auto* table = std::get_if<CsvData>(&data);
-    if (!table) return {};
+    if (!table) return {data};
     CsvData withTotals = *table;
     withTotals.keepTotals = true;
     CsvData withTitle = withTotals;
     withTitle.header = HeaderRow::Yes;
-    return {withTotals, withTitle};
+    return {data, withTotals, withTitle};
 }
 
 DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {

@@ -19,9 +19,9 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data);
 /// that way.
 DataSpec withPooledRows(DataSpec data);
 
-/// Earlier releases took more rows of totals for samples, some titles for headers, and some wrapping folders
-/// for classes. This returns `data` once with each of these readings.
-std::vector<DataSpec> withEarlierLayouts(const DataSpec& data);
+/// Earlier releases took some held-out files for clients, more rows of totals for samples, some titles for
+/// headers, and some wrapping folders for classes. This returns `data` once with each of these readings.
+std::vector<DataSpec> withEarlierLayouts(DataSpec data);
 
 /// Earlier releases rescaled all arrays of images. This returns `data` so that it is scaled as for the saved
 /// model.

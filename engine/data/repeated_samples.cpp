@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <numeric>
 #include <string_view>
+#include <unordered_map>
 
 #include "engine/data/column_guess.h"
 
@@ -13,12 +15,70 @@ namespace {
 
 constexpr std::int64_t kMinSamples = 10;
 
-std::size_t hashOf(const Samples& samples, std::int64_t index) {
+std::span<const std::byte> bytesOfSample(const Samples& samples, std::int64_t index) {
     const auto bytes = samples.pixels.empty() ? std::as_bytes(std::span(samples.values))
                                               : std::as_bytes(std::span(samples.pixels));
     const std::size_t size = bytes.size() / static_cast<std::size_t>(samples.size());
-    return std::hash<std::string_view>()(
-        {reinterpret_cast<const char*>(bytes.data()) + static_cast<std::size_t>(index) * size, size});
+    return bytes.subspan(static_cast<std::size_t>(index) * size, size);
+}
+
+std::size_t hashOf(const Samples& samples, std::int64_t index) {
+    return hashOfBytes(bytesOfSample(samples, index));
+}
+
+/// The number of bytes in a sample that belong to each column. A one-hot category is one column.
+std::vector<std::size_t> bytesByColumn(const Dataset& data) {
+    const auto features = static_cast<std::size_t>(data.train.shape.features());
+    const std::size_t each = bytesOfSample(data.train, 0).size() / features;
+    std::vector<std::size_t> sizes;
+    for (const ColumnSchema& column : data.schema.columns)
+        if (column.inputs() > 0) sizes.push_back(each * static_cast<std::size_t>(column.inputs()));
+    if (std::accumulate(sizes.begin(), sizes.end(), std::size_t{0}) != each * features)
+        sizes.assign(features, each);
+    return sizes;
+}
+
+/// For each of these test samples, the probability that the training set would have its features if the
+/// columns were independent. Only the first few thousand training samples are counted.
+std::vector<double> chancesOfTwins(const Dataset& data, std::span<const std::int64_t> tests) {
+    constexpr std::int64_t kMaxCounted = 4000;
+    constexpr double kNegligible = 1e-4;
+    const std::int64_t counted = std::min(data.train.size(), kMaxCounted);
+    std::vector<double> expected(tests.size(), static_cast<double>(data.train.size()));
+    std::size_t offset = 0;
+    for (const std::size_t size : bytesByColumn(data)) {
+        const auto cellOf = [&](const Samples& samples, std::int64_t i) {
+            return hashOfBytes(bytesOfSample(samples, i).subspan(offset, size));
+        };
+        std::unordered_map<std::size_t, double> counts;
+        for (std::int64_t i = 0; i < counted; ++i) ++counts[cellOf(data.train, i)];
+        for (std::size_t i = 0; i < tests.size(); ++i)
+            expected[i] *= std::max(1.0, counts[cellOf(data.test, tests[i])]) / static_cast<double>(counted);
+        offset += size;
+        if (std::ranges::max(expected) < kNegligible) break;
+    }
+    for (double& one : expected) one = -std::expm1(-one);
+    return expected;
+}
+
+/// True if test samples with rare features have twins. Dependent columns make features rarer than they are,
+/// but such twins then differ in their labels, which copies do not.
+bool areCopies(const Dataset& data, std::span<const std::int64_t> twins,
+               std::span<const std::int64_t> ofOtherLabel) {
+    constexpr std::size_t kMaxExamined = 1000;
+    constexpr double kRare = 0.02, kMinCopies = 3, kMinFraction = 0.02, kMaxOtherLabels = 0.1;
+    if (twins.empty()) return false;
+    const auto examined = twins.first(std::min(twins.size(), kMaxExamined));
+    const std::vector<double> chances = chancesOfTwins(data, examined);
+    double rare = 0, rareOfOtherLabel = 0;
+    for (std::size_t i = 0; i < examined.size(); ++i) {
+        if (chances[i] >= kRare) continue;
+        ++rare;
+        if (std::ranges::binary_search(ofOtherLabel, examined[i])) ++rareOfOtherLabel;
+    }
+    const double fraction = rare / static_cast<double>(examined.size()) * static_cast<double>(twins.size()) /
+                            static_cast<double>(data.test.size());
+    return rare >= kMinCopies && fraction > kMinFraction && rareOfOtherLabel <= kMaxOtherLabels * rare;
 }
 
 /// How often the samples of clients repeat, within each client and between them.
@@ -76,32 +136,55 @@ class ClientRepeats {
 
 }  // namespace
 
+std::size_t hashOfBytes(std::span<const std::byte> bytes) {
+    return std::hash<std::string_view>()({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+}
+
+void requirePublicRows(const DataUse& use) {
+    if (use.privateRows)
+        throw BadInput(
+            Problem{"data.group_copies",
+                    "under differential privacy, one sample must not decide which others are held out; "
+                    "turn this off, and remove the copies from the data"});
+}
+
 void warnOfTestOverlap(Dataset& data) {
     if (data.train.size() < kMinSamples || data.test.size() < kMinSamples || data.train.shape.isSequence())
         return;
-    std::vector<std::size_t> hashes;
-    hashes.reserve(static_cast<std::size_t>(data.train.size()));
-    for (std::int64_t i = 0; i < data.train.size(); ++i) hashes.push_back(hashOf(data.train, i));
-    std::ranges::sort(hashes);
-    std::int64_t inTrain = 0, inTest = 0;
-    for (std::size_t i = 0; i < hashes.size(); ++i)
-        inTrain +=
-            (i > 0 && hashes[i - 1] == hashes[i]) || (i + 1 < hashes.size() && hashes[i + 1] == hashes[i])
-                ? 1
-                : 0;
-    for (std::int64_t i = 0; i < data.test.size(); ++i)
-        inTest += std::ranges::binary_search(hashes, hashOf(data.test, i)) ? 1 : 0;
+    using Sample = std::pair<std::size_t, std::uint8_t>;  // the hash of its features, and its label
+    const auto sampleOf = [](const Samples& samples, std::int64_t i) {
+        return Sample(hashOf(samples, i), samples.labels[static_cast<std::size_t>(i)]);
+    };
+    std::vector<Sample> train;
+    train.reserve(static_cast<std::size_t>(data.train.size()));
+    for (std::int64_t i = 0; i < data.train.size(); ++i) train.push_back(sampleOf(data.train, i));
+    std::ranges::sort(train);
+    const auto countTwins = [&train](const Sample& one) {
+        return std::ranges::equal_range(train, one.first, {}, &Sample::first).size();
+    };
+    const auto inTrain = std::ranges::count_if(train, [&](const Sample& one) { return countTwins(one) > 1; });
+    std::vector<std::int64_t> twins, ofOtherLabel;
+    for (std::int64_t i = 0; i < data.test.size(); ++i) {
+        const Sample sample = sampleOf(data.test, i);
+        if (countTwins(sample) == 0) continue;
+        twins.push_back(i);
+        if (!std::ranges::binary_search(train, sample)) ofOtherLabel.push_back(i);
+    }
     const auto fraction = [](std::int64_t part, const Samples& all) {
         return static_cast<double>(part) / static_cast<double>(all.size());
     };
-    // The second term allows for chance in a small test set.
-    if (fraction(inTest, data.test) >
-        fraction(inTrain, data.train) + 0.2 + 1 / std::sqrt(static_cast<double>(data.test.size())))
-        data.schema.warnings.push_back(
-            std::to_string(inTest) + " of the " + std::to_string(data.test.size()) +
-            " test samples are also training samples, so the test accuracy is too optimistic" +
-            (data.schema.fromTestRows ? ". ε does not cover them, because test samples are treated as public"
-                                      : ""));
+    // The last term allows for chance in a small test set.
+    const bool repeatsMoreThanTraining =
+        fraction(std::ssize(twins), data.test) >
+        fraction(inTrain, data.train) + 0.2 + 1 / std::sqrt(static_cast<double>(data.test.size()));
+    if (!repeatsMoreThanTraining && !areCopies(data, twins, ofOtherLabel)) return;
+    std::string warning = std::to_string(twins.size()) + " of the " + std::to_string(data.test.size()) +
+                          " test samples are also training samples, so the test accuracy is too optimistic";
+    if (data.schema.fromTestRows)
+        warning += ". ε does not cover them, because test samples are treated as public";
+    else if (data.drewTest)
+        warning += ". Set data.group_copies to true to keep the copies of a sample on one side of the split";
+    data.schema.warnings.push_back(std::move(warning));
 }
 
 void warnOfCopiedClients(Dataset& data) {

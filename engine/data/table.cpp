@@ -404,15 +404,23 @@ std::vector<std::vector<std::string>> Table::beginning(std::size_t count) const 
     return all;
 }
 
-std::string Table::asCsv(const std::string& lastCell, std::span<const std::size_t> columns,
+std::vector<std::string> Table::textsOf(std::size_t column) const {
+    std::vector<std::string> texts;
+    for (Rows rows(*this, {}); rows.next();)
+        texts.push_back(plainCell(rows.cell(columns_[column]).text, SIZE_MAX));
+    return texts;
+}
+
+std::string Table::asCsv(FunctionRef<std::string(std::size_t)> ending, std::span<const std::size_t> columns,
                          const LoadWatch& watch) const {
     std::string text;
-    std::size_t line = 1;
+    std::size_t line = 1, index = 0;
     for (Rows rows(*this, watch); rows.next();) {
         std::string row;
         for (const std::size_t column : columns)
             row += standardCell(rows.cell(columns_[column]), columns_[column], rows.reader()) + ',';
-        row += lastCell;
+        row.pop_back();
+        row += ending(index++);
         text.append(rows.reader().line() - line, '\n').append(row);
         line = rows.reader().line() + static_cast<std::size_t>(std::ranges::count(row, '\n'));
     }

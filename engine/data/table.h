@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/functions.h"
 #include "engine/data/load_watch.h"
 #include "engine/spec/data_spec.h"
 
@@ -90,9 +91,12 @@ class Table {
     /// The first rows as they are written, a text for each column.
     std::vector<std::vector<std::string>> beginning(std::size_t count) const;
 
-    /// These columns with commas between them and with decimal points, and then `lastCell`. Rows keep
-    /// their line numbers, and all other lines are empty.
-    std::string asCsv(const std::string& lastCell, std::span<const std::size_t> columns,
+    /// One column's cells as they are written.
+    std::vector<std::string> textsOf(std::size_t column) const;
+
+    /// These columns with commas between them and with decimal points, and then the cells that `ending` gives
+    /// for each row, with a comma before each. Rows keep their line numbers, and all other lines are empty.
+    std::string asCsv(FunctionRef<std::string(std::size_t)> ending, std::span<const std::size_t> columns,
                       const LoadWatch& watch) const;
 
     /// A column to read.

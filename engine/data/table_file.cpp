@@ -142,7 +142,7 @@ std::vector<std::optional<std::size_t>> TableFile::placesOf(const std::vector<Co
             if (!places[i]) places[i] = folded.take(foldedSpelling(columns[i].name));
         return places;
     }
-    if (parts.empty() &&
+    if (!namesClients &&
         columns.end() - std::ranges::find(columns, kFromFileNames, &ColumnSchema::reason) == 1) {
         std::ranges::copy(placesOf({columns.begin(), columns.end() - 1}), places.begin());
         return places;
@@ -162,10 +162,11 @@ std::vector<std::optional<std::size_t>> TableFile::placesOf(const std::vector<Co
 }
 
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
-                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected, bool keepTotals) {
+                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected, bool keepTotals,
+                    bool earlierNames) {
     TableFile file{setting, path, Table(std::string())};
     if (path.empty()) throw BadInput(Problem{setting, "is not set; choose a table"});
-    if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, watch);
+    if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, earlierNames, watch);
     const std::string place = resolvedPath(path);
     const std::string tooLarge = "is larger than " + std::to_string(kMaxTableBytes / 1'000'000'000) +
                                  " GB, the limit for a table; remove rows or columns";

@@ -25,6 +25,8 @@ struct TableFile {
         std::vector<std::size_t> skippedLines = {};  ///< in the file
     };
     std::vector<Part> parts = {};
+    bool namesClients = false;                    ///< joining has added a last column with each row's client
+    std::optional<std::size_t> labelColumn = {};  ///< that joining has added from the files of labels
 
     /// "line 7", or "line 7 of east.csv".
     std::string lineName(std::size_t line) const;
@@ -46,6 +48,6 @@ struct TableFile {
 /// Throws BadInput.
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
                     const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {},
-                    bool keepTotals = false);
+                    bool keepTotals = false, bool earlierNames = false);
 
 }  // namespace rondo

@@ -11,6 +11,7 @@
 #include "engine/data/categories.h"
 #include "engine/data/cell_number.h"
 #include "engine/data/client_tables.h"
+#include "engine/data/repeated_samples.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/table_checks.h"
 #include "engine/data/table_classes.h"
@@ -110,7 +111,7 @@ void noteSkippedLines(DataSchema& schema, const TableFile& file) {
 }  // namespace
 
 TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t seed, const LoadWatch& watch)
-    : data_(withClientTests(data)), seed_(seed) {
+    : data_(data), seed_(seed) {
     schema_.fromTestRows = data.use.privateRows;
     const ColumnChoices choices = open(most, watch.part(0, 0.5));
     guessColumns(choices, watch.part(0.5, 0.95));
@@ -124,6 +125,7 @@ TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t 
     chooseRows(std::move(kept));
     measureColumns();
     if (data.use.privateRows) warnOfUnknownCategories(schema_, train(), schema_.warnings);
+    if (sealsTest()) warnOfUnknownCategories(schema_, test(), schema_.warnings);
     warnOfUnseenValues(schema_, train(), rows_.train, test(), rows_.test);
     warnOfLeaks(schema_, reference(), data.use.privateRows ? rows_.test : rows_.train);
 }
@@ -137,34 +139,28 @@ SampleShape TableReading::shape() const {
 }
 
 ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
-    TableFile file =
-        openTable("data.path", data_.path, data_.header, most, watch.part(0, 0.8), {}, data_.keepTotals);
+    TableFile file = openTable("data.path", data_.path, data_.header, most, watch.part(0, 0.8), {},
+                               data_.keepTotals, data_.earlierNames);
     if (file.table.columns().size() < 2)
         file.refuse(
             "has only one column, but needs a label and a feature, separated by a comma, semicolon or tab");
     for (const Table::Column& column : file.table.columns())
         schema_.columns.push_back({column.name, static_cast<std::int64_t>(column.place)});
-    if (!file.parts.empty()) schema_.columns.back().reason = kFromFileNames;
+    if (file.namesClients) schema_.columns.back().reason = kFromFileNames;
     ColumnChoices choices(data_, file);
     client_ = choices.client;
+    noteSkippedLines(schema_, file);
+    openTestFiles(file, most, watch.part(0.8, 1));
     // A total number of training or test rows cannot be drawn client by client.
     schema_.rowsByClient = client_ && data_.use.privateRows && !data_.use.pooledRows && data_.train == 0 &&
                            (data_.test < 1 || !data_.testPath.empty());
-    noteSkippedLines(schema_, file);
-    if (std::string note = noteOnUnusedTables(data_.path); !note.empty())
-        schema_.notes.push_back(std::move(note));
-    if (!data_.testPath.empty()) {
-        test_ = std::make_unique<TableRows>(openTable("data.test_path", data_.testPath, data_.header, most,
-                                                      watch.part(0.8, 1), schema_.columns, data_.keepTotals),
-                                            schema_.columns);
-        noteSkippedLines(schema_, test_->file());
-    } else if (data_.use.privateRows) {
+    if (!test_ && data_.use.privateRows) {
         // The test rows are set aside before any cell is looked at.
         std::vector<bool> heldOut(static_cast<std::size_t>(file.table.rows()));
         for (const std::uint32_t row : holdOutPrivateRows(file.table, watch)) heldOut[row] = true;
         test_ = std::make_unique<TableRows>(
             TableFile{file.setting, file.path, file.table.select(heldOut, true, watch.part(0.8, 0.9)),
-                      file.parts},
+                      file.parts, file.namesClients},
             schema_.columns);
         file.table = file.table.select(heldOut, false, watch.part(0.9, 1));
     }
@@ -174,6 +170,36 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
             "Under differential privacy, column types, categories, classes and statistics come only from the "
             "test rows, which are treated as public");
     return choices;
+}
+
+void TableReading::openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch) {
+    DataFolder layout = layoutOfTables(data_.path, {.earlierNames = data_.earlierNames});
+    hasTestInFolder_ = data_.testPath.empty() && layout.has(DataFile::Role::Test);
+    if (hasTestInFolder_) data_.testPath = data_.path;
+    if (!data_.testPath.empty()) {
+        TableFile file = openTable("data.test_path", data_.testPath, data_.header, most, watch,
+                                   schema_.columns, data_.keepTotals, data_.earlierNames);
+        test_ = std::make_unique<TableRows>(std::move(file), schema_.columns);
+    }
+    // The test file of a competition has every column but the label.
+    if (hasTestInFolder_ && test_->file().table.columns().size() + 1 == train.table.columns().size())
+        for (std::size_t i = 0; test_ && i < schema_.columns.size(); ++i) {
+            if (test_->has(i) || std::ranges::count(data_.ignore, schema_.columns[i].name) > 0) continue;
+            layout.warnings.push_back(
+                "The test files lack a column of the training files" +
+                (train.table.hasHeader() ? ", " + plainCell(schema_.columns[i].title()) : "") +
+                ", so test rows are held out of the training files instead");
+            test_.reset();
+            data_.testPath.clear();
+            hasTestInFolder_ = false;
+        }
+    for (DataFile& file : layout.files)
+        if (file.role == DataFile::Role::Test && data_.testPath != data_.path)
+            file.role = DataFile::Role::Unused;
+    std::ranges::move(layout.notes(), std::back_inserter(schema_.notes));
+    std::ranges::move(layout.warnings, std::back_inserter(schema_.warnings));
+    if (test_) noteSkippedLines(schema_, test_->file());
+    if (data_.groupCopies && !test_) requirePublicRows(data_.use);
 }
 
 SampleNumbers TableReading::holdOutPrivateRows(const Table& table, const LoadWatch& watch) {
@@ -193,7 +219,7 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
     std::vector<ColumnSchema>& columns = schema_.columns;
     TableRows& first = data_.use.privateRows ? *test_ : *train_;
     const std::vector<Table::Column> surveyed = first.survey();
-    const bool isFolder = !train_->file().parts.empty();
+    const bool isFolder = train_->file().namesClients;
     for (std::size_t i = 0; i < columns.size(); ++i) {
         guessType(columns[i], i, surveyed[i], choices, data_, i + (isFolder ? 2 : 1) == columns.size());
         if (choices.ignored[i]) columns[i].role = ColumnRole::Ignored;
@@ -227,7 +253,8 @@ void TableReading::findCategories(const ColumnChoices& choices) {
         const bool isLabel = i == label_;
         if (column.type != ColumnType::Category || !(isLabel || column.role == ColumnRole::Feature)) continue;
         std::vector<const TableColumn*> sources{&reference().cells()[i]};
-        if (test_ && !data_.use.privateRows) sources.push_back(&test_->cells()[i]);
+        if (test_ && !data_.use.privateRows && (isLabel || !sealsTest()))
+            sources.push_back(&test_->cells()[i]);
         const bool guessed = !choices.categorical[i];
         Categories found = categoriesOf(
             sources,
@@ -359,7 +386,9 @@ void TableReading::countMissing(const SampleChoice& kept) {
         column.missing = missingIn(train(), kept.train) + inTest;
         if (column.missing > 0)
             filled.push_back(plainCell(column.title()) + " (" + std::to_string(column.missing) + ")");
-        if (column.type == ColumnType::Category && (data_.use.privateRows ? inTest : column.missing) > 0)
+        std::int64_t inReference = data_.use.privateRows ? inTest : column.missing;
+        if (sealsTest()) inReference -= inTest;
+        if (column.type == ColumnType::Category && inReference > 0)
             column.categories.insert(column.categories.begin(), std::string());
     }
     if (!filled.empty())
@@ -404,6 +433,12 @@ void TableReading::chooseRows(SampleChoice kept) {
     rows_ = drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
     for (SampleNumbers* drawn : {&rows_.train, &rows_.test})
         for (std::uint32_t& row : *drawn) row = kept.train[row];
+    if (data_.groupCopies && !test_)
+        keepCopiesTogether(rows_, [this](std::uint32_t row) {
+            std::vector<float> inputs;
+            train_->appendInputs(schema_, row, inputs);
+            return hashOfBytes(std::as_bytes(std::span(inputs)));
+        });
     if (schema_.rowsByClient)
         rows_.train = std::move(kept.train);  // each client shuffles its own in every epoch
     if (test_)

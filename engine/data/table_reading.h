@@ -27,12 +27,16 @@ class TableReading {
     const TableRows& train() const { return *train_; }
     const TableRows& test() const { return test_ ? *test_ : *train_; }
     const SampleChoice& rows() const { return rows_; }
-    std::size_t usableRows() const { return usableRows_; }  ///< in the file at data.path
+    std::size_t usableRows() const { return usableRows_; }     ///< in the file at data.path
+    bool hasTestInFolder() const { return hasTestInFolder_; }  ///< the folder at data.path has the test files
     std::optional<std::size_t> clientColumn() const { return client_; }
     const std::vector<LabelOption>& labelOptions() const { return labelOptions_; }
 
   private:
     ColumnChoices open(std::size_t most, const LoadWatch& watch);
+    void openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch);
+    /// True if the encoding of the features must not depend on the test rows.
+    bool sealsTest() const { return hasTestInFolder_ && !data_.earlierNames && !data_.use.privateRows; }
     SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
     void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
     void findCategories(const ColumnChoices& choices);
@@ -51,6 +55,7 @@ class TableReading {
     std::unique_ptr<TableRows> train_, test_;  ///< test_ is null if its rows are held out from train_
     std::size_t label_ = 0, usableRows_ = 0;
     std::optional<std::size_t> client_;
+    bool hasTestInFolder_ = false;
     std::vector<LabelOption> labelOptions_;
     SampleChoice rows_;
 };

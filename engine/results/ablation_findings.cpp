@@ -111,8 +111,8 @@ class Ablation::Judge {
         const Suspect& suspect = test.suspect;
         Explanation::Finding finding{std::string(suspect.kind), suspect.name, suspect.isPlural};
         if (byRemoving || byAdding) {
-            finding.cost =
-                std::max(byRemoving ? removing.mean() : 0, byAdding ? std::min(adding.mean(), gap) : 0);
+            if (byRemoving) finding.cost = removing.mean();
+            if (byAdding) finding.cost = std::max(finding.cost, std::min(adding.mean(), gap));
             return found.causes.push_back(finding);
         }
         if (removing.bySeed.empty() && adding.bySeed.empty()) return found.untested.push_back(suspect.name);

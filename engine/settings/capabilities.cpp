@@ -154,6 +154,14 @@ constexpr std::array kCapabilities{
                    return table && (!table->client.empty() || table->keepTotals ||
                                     run.split == SplitSpec(ColumnSplit{}));
                }},
+    Capability{"grouped_copies", "keeping copies of a sample together", "data.group_copies",
+               [](const RunSpec& run) {
+                   const auto* table = std::get_if<CsvData>(&run.data);
+                   const auto* arrays = std::get_if<NpyData>(&run.data);
+                   return (table && table->groupCopies) || (arrays && arrays->groupCopies);
+               }},
+    Capability{"earlier_names", "a choice of how file names are read", "data.earlier_names",
+               [](const RunSpec& run) { return readsEarlierNames(run.data); }},
     Capability{
         "client_arrays", "an .npz file for each client", "split.kind",
         [](const RunSpec& run) { return isKind<NpyData>(run.data) && isKind<ColumnSplit>(run.split); }},

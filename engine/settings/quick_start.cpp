@@ -1,13 +1,13 @@
 #include "engine/settings/quick_start.h"
 
 #include <algorithm>
-#include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <filesystem>
 
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
+#include "engine/data/array_files.h"
 #include "engine/data/client_tables.h"
 #include "engine/data/data_files.h"
 #include "engine/data/image_folder.h"
@@ -17,19 +17,18 @@ namespace rondo {
 
 namespace {
 
-std::optional<DataSpec> dataAt(const std::string& path) {
-    const CsvData table{.path = path, .missing = MissingCells::Fill};
-    const NpyData arrays{.path = path, .standardise = true};
-    const ImagesData images{.path = path, .side = 32, .colour = true};
+std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
+    const CsvData table{.path = path, .missing = MissingCells::Fill, .earlierNames = earlierNames};
+    const NpyData arrays{.path = path, .standardise = true, .earlierNames = earlierNames};
+    const ImagesData images{.path = path, .side = 32, .colour = true, .earlierNames = earlierNames};
     if (std::error_code unknown; std::filesystem::is_directory(path, unknown)) {
         for (const DataSpec& data : {DataSpec(CifarData{path}), DataSpec(IdxData{path})})
             if (factsOfFiles(data)) return data;
         const std::optional<FileFacts> inArrays = factsOfFiles(arrays);
         if (inArrays && inArrays->clients == 0) return arrays;
-        if (factsOfFiles(images)) return images;
+        if (factsOfFiles(images) || looksLikeClientFolders(path)) return images;
         if (clientTablesIn(path).size() >= 2) return table;
-        const bool hasArchives = !clientFilesIn(path, std::array<std::string_view, 1>{".npz"}).empty();
-        return hasArchives ? DataSpec(arrays) : images;
+        return hasArrayFiles(path) ? DataSpec(arrays) : images;
     }
     const std::string ending = std::filesystem::path(path).extension().string();
     const auto endsWith = [&](std::initializer_list<const char*> endings) {
@@ -44,10 +43,11 @@ std::optional<DataSpec> dataAt(const std::string& path) {
 
 }  // namespace
 
-std::optional<boost::json::value> settingsForData(const std::string& path) {
+std::optional<boost::json::value> settingsForData(const std::string& path, bool earlierNames) {
     const std::string place = resolvedPath(path);
     std::error_code unknown;
-    std::optional<DataSpec> data = std::filesystem::exists(place, unknown) ? dataAt(place) : std::nullopt;
+    std::optional<DataSpec> data =
+        std::filesystem::exists(place, unknown) ? dataAt(place, earlierNames) : std::nullopt;
     if (!data) return std::nullopt;
     if (auto* arrays = std::get_if<NpyData>(&*data); arrays && holdsTimeSeries(*arrays))
         arrays->readAs = ReadAs::Table;

@@ -93,10 +93,48 @@ void TextData::describe(SpecVisitor& v) {
               {1, 1'000'000});
 }
 
+namespace {
+
+void copiesOfRows(SpecVisitor& v, bool& groupCopies) {
+    v.boolean(
+        {.key = "group_copies",
+         .label = "Keep copies together",
+         .help = "When test samples are held out, keep samples with equal features on one side of the split",
+         .unset = !groupCopies},
+        groupCopies);
+}
+
+void namesInFolder(SpecVisitor& v, bool& earlierNames) {
+    v.boolean({.key = "earlier_names",
+               .label = "File names as in 0.6",
+               .help = "Read a folder as Rondo 0.6 did, which takes names such as val or test1 for clients",
+               .unset = !earlierNames},
+              earlierNames);
+}
+
+}  // namespace
+
+bool readsEarlierNames(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) {
+            if constexpr (requires { kind.earlierNames; }) return kind.earlierNames;
+            return false;
+        },
+        data);
+}
+
+void setEarlierNames(DataSpec& data, bool on) {
+    std::visit(
+        [on](auto& kind) {
+            if constexpr (requires { kind.earlierNames; }) kind.earlierNames = on;
+        },
+        data);
+}
+
 void CsvData::describe(SpecVisitor& v) {
     v.file({"path", "File",
-            "Table with one sample per row and the label in one column, or a folder with a table for each "
-            "client"},
+            "Table with one sample per row and the label in one column, or a folder with training and test "
+            "tables, or with tables for each client"},
            path);
     v.text({"label", "Label column",
             "Name or number of the column to predict; detected if empty, usually the last one. To bin a "
@@ -150,11 +188,13 @@ void CsvData::describe(SpecVisitor& v) {
            dateOrder);
     imageOrTable(v, readAs);
     whiteLevel(v, pixelMax);
+    copiesOfRows(v, groupCopies);
+    namesInFolder(v, earlierNames);
 }
 
 void ImagesData::describe(SpecVisitor& v) {
     v.folder({"path", "Folder",
-              "Folder or zip file with one subfolder of images per class: PNG, JPEG, WebP, BMP or GIF"},
+              "Folder or zip file with one subfolder of images per class: PNG, JPEG, WebP, BMP, GIF or PGM"},
              path);
     v.integer({"side", "Image size", "Images are resized to this height and width", "pixels"}, side,
               {4, 128});
@@ -166,6 +206,7 @@ void ImagesData::describe(SpecVisitor& v) {
               clientFolders);
     ownSamples(v, test, train);
     whiteLevel(v, pixelMax);
+    namesInFolder(v, earlierNames);
 }
 
 void NpyData::describe(SpecVisitor& v) {
@@ -182,6 +223,8 @@ void NpyData::describe(SpecVisitor& v) {
                        "Pass images to the model as they are stored, without rescaling them to the range 0 "
                        "to 1; auto does so for floats that look normalised"},
                       keepValues);
+    copiesOfRows(v, groupCopies);
+    namesInFolder(v, earlierNames);
 }
 
 void ImageTransforms::describe(SpecVisitor& v, const DataSpec& data, bool trains) {

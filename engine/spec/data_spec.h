@@ -160,6 +160,10 @@ struct CsvData {
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
     DataUse use = {};
+    bool groupCopies = false;  ///< rows with equal features stay on one side when test rows are held out
+    /// Reads the names in a folder as Rondo 0.6 did, which trained on val.csv, for models that were saved
+    /// then.
+    bool earlierNames = false;
     /// Of a file that isn't there. Pictures fit most models, so no rule refuses one before the file is known.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -182,6 +186,7 @@ struct ImagesData {
     /// Not a setting: takes raw/v2/CLASS beside docs/ for two classes, as some saved models do.
     bool shallowSearch = false;
     DataUse use = {};
+    bool earlierNames = false;  ///< see CsvData
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -201,6 +206,7 @@ struct NpyData {
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
     std::optional<bool> keepValues = {};  ///< images are neither rescaled nor rounded; guessed if not given
     DataUse use = {};
+    bool groupCopies = false, earlierNames = false;  ///< see CsvData
     /// Of a file that isn't there: pictures, as for tables.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -245,6 +251,10 @@ struct ImageTransforms {
 
 /// Has no effect on kinds of data whose schema never depends on their samples.
 void setUse(DataSpec& data, const DataUse& use);
+
+bool readsEarlierNames(const DataSpec& data);
+/// Has no effect on kinds of data that do not depend on the names in a folder.
+void setEarlierNames(DataSpec& data, bool on);
 
 /// Whether the samples lie in files, which may change and are not on every machine. Data that is made from
 /// the settings is the same everywhere.

@@ -41,7 +41,13 @@ static std::vector<std::string> seeds() {
     stbi_write_png_to_func(append, &png, 4, 3, 3, pixels.data(), 0);
     stbi_write_jpg_to_func(append, &jpeg, 4, 3, 3, pixels.data(), 80);
     stbi_write_bmp_to_func(append, &bmp, 4, 3, 3, pixels.data());
-    return {png, jpeg, bmp, "GIF89a\1\0\1\0\x80\0\0\xFF\xFF\xFF\0\0\0,\0\0\0\0\1\0\1\0\0\2\2D\1\0;"s};
+    return {png,
+            jpeg,
+            bmp,
+            "P5 4 3 999\n" + pixels,
+            "P3\n# a\n1 1 7 1 2 3",
+            "P4 9 2\nabcd",
+            "GIF89a\1\0\1\0\x80\0\0\xFF\xFF\xFF\0\0\0,\0\0\0\0\1\0\1\0\0\2\2D\1\0;"s};
 }
 
 RONDO_FUZZ_TARGET

@@ -91,7 +91,7 @@ class ClientData(CommandLineTest):
             self.assertEqual(report["weights_sha256"], expected["weights_sha256"])
             self.assertEqual(*([(one["name"], one["test_accuracy"]) for one in run["clients"]] for run in (report, expected)))
         self.write("sites/south_test.csv", table(visits("west", "held")))
-        self.assertIn("south_test.csv looks like a client's test file", self.cli("run", "sites", code=2).stderr)
+        self.assertIn("matching no client's training file: south_test.csv", " ".join(self.train()["data"]["warnings"]))
 
     def test_an_archive_for_each_client_equals_their_tables(self):
         def arrays(client, part, dtype):

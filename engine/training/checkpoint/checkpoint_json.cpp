@@ -227,9 +227,10 @@ void require(bool valid, const std::string& where, const std::string& what) {
 RunSpec specIn(const json::object& all, const std::string& where) {
     auto spec = runSpecFrom(all.at("spec"));
     if (spec) return std::move(*spec);
-    // An earlier release may have counted a table's row of totals as a client.
-    if (const auto withTotals = withValue(all.at("spec"), "data.keep_totals", true))
-        if (auto earlier = runSpecFrom(*withTotals)) return std::move(*earlier);
+    // An earlier release may have counted a table's row of totals, or a held-out file, as a client.
+    for (const char* const reading : {"data.keep_totals", "data.earlier_names"})
+        if (const auto changed = withValue(all.at("spec"), reading, true))
+            if (auto earlier = runSpecFrom(*changed)) return std::move(*earlier);
     if (auto stored = storedSpecFrom(all.at("spec"))) return std::move(*stored);
     Problems problems = spec.problems();
     for (Problem& problem : problems)

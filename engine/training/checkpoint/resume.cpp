@@ -115,6 +115,7 @@ RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
     const auto* saved = std::get_if<CsvData>(&checkpoint.spec.data);
     if (auto* table = std::get_if<CsvData>(&now.data); table && saved && !saved->keepTotals)
         table->keepTotals = false;
+    setEarlierNames(now.data, readsEarlierNames(checkpoint.spec.data));
     return now;
 }
 

@@ -275,7 +275,7 @@ class TestImageFolder : public QObject {
         const std::string painted = bmp(20, 20, 3, speckled(1200));
         const char* const damaged = "is damaged or incomplete";
         row("empty", "", "is empty…");
-        row("text", "not a picture", "is not a PNG, JPEG, WebP, BMP or GIF image");
+        row("text", "not a picture", "is not a PNG, JPEG, WebP, BMP, GIF or PGM image");
         row("web page", "<!DOCTYPE html><html>", "is not a PNG…web page");
         row("webp", "RIFF\x10\x01\x01\x01WEBPVP8 ", damaged);
         row("WebP without end", webp().substr(0, webp().size() - 4), damaged);
@@ -505,7 +505,7 @@ class TestImageFolder : public QObject {
         const auto problem = [&](int threads) {
             return problemOf([&] { loadDataset(ImagesData{.path = root(), .test = 1}, 1, threads); });
         };
-        QVERIFY(problem(1).ends_with(".png: is not a PNG, JPEG, WebP, BMP or GIF image"));
+        QVERIFY(problem(1).ends_with(".png: is not a PNG, JPEG, WebP, BMP, GIF or PGM image"));
         QVERIFY(problem(1).starts_with("data.path: " + root()));
         for (int i = 0; i < 20; ++i) QCOMPARE(problem(4), problem(1));
     }
