@@ -15,6 +15,9 @@ file(GLOB sources CONFIGURE_DEPENDS cli/*.cpp)
 add_executable(rondo-cli main.cpp ${sources})
 target_link_libraries(rondo-cli PRIVATE rondo_command_line)
 target_compile_options(rondo-cli PRIVATE ${RONDO_COLD_CODE})
+if(RONDO_GOLD)
+    target_link_options(rondo-cli PRIVATE LINKER:--gc-sections,--icf=safe)  # it is half of the wheel's size
+endif()
 add_dependencies(rondo-cli rondo-trainer)
 
 file(GLOB sources CONFIGURE_DEPENDS room/*.cpp)

@@ -6,6 +6,7 @@ import platform
 import shutil
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 
 from bundle import Bundle, run, version_of
@@ -29,10 +30,17 @@ It has no window, and does not train Rondo's built-in models.
 """
 
 
+def copy_compressed(wheel: Path, folder: Path) -> None:
+    """`wheel pack` has no option for the highest level of compression."""
+    with zipfile.ZipFile(wheel) as source, zipfile.ZipFile(folder / wheel.name, "w") as target:
+        for entry in source.infolist():
+            target.writestr(entry, source.read(entry), zipfile.ZIP_DEFLATED, compresslevel=9)
+
+
 def main() -> None:
     build, folder = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve()
     version = version_of(build)
-    with tempfile.TemporaryDirectory() as top:
+    with tempfile.TemporaryDirectory() as top, tempfile.TemporaryDirectory() as packed:
         bundle = Bundle(Path(top, "rondo_lab"), FROM_SYSTEM)
         run("cmake", "--install", build, "--strip", "--component", "wheel", "--prefix", bundle.tree)
         bundle.add_libraries([bundle.tree / "bin/rondo-cli"])
@@ -49,7 +57,8 @@ def main() -> None:
         (info / "METADATA").write_text(METADATA.format(version=version))
         (info / "WHEEL").write_text(f"Wheel-Version: 1.0\nGenerator: app/package\nRoot-Is-Purelib: false\nTag: {tag}\n")
         (info / "entry_points.txt").write_text("[console_scripts]\nrondo-cli = rondo_lab:main\n")
-        run(sys.executable, "-m", "wheel", "pack", top, "--dest-dir", folder)
+        run(sys.executable, "-m", "wheel", "pack", top, "--dest-dir", packed)
+        copy_compressed(next(Path(packed).glob("*.whl")), folder)
 
 
 if __name__ == "__main__":
