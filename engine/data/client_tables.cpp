@@ -231,8 +231,10 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
         const std::string client =
             quotedCell(plainCell(source.client.empty() ? source.name : source.client, SIZE_MAX));
         const auto ending = [&](std::size_t row) {
-            const std::string label = labels ? ',' + quotedCell(labels->cells[row]) : std::string();
-            return joined.namesClients ? label + ',' + client : label;
+            std::string cells;
+            if (labels) cells.append(",").append(quotedCell(labels->cells[row]));
+            if (joined.namesClients) cells.append(",").append(client);
+            return cells;
         };
         try {
             const std::string rows = file.table.asCsv(ending, places, watch.part(0, 0));

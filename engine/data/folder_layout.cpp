@@ -247,16 +247,18 @@ void settleUnnamedTraining(std::vector<NamedFile>& files, DataFolder& folder) {
     if (clients.size() < 2 || !clients.contains("")) return;
     const auto isUnnamed = [](const NamedFile& one) { return one.trains() && one.file.client.empty(); };
     const std::string unnamed = std::ranges::find_if(files, isUnnamed)->file.name;
+    std::string named;
     for (NamedFile& one : files) {
         if (!one.trains() || isUnnamed(one)) continue;
-        if (clients.size() == 2 && !one.part) {
+        if (clients.size() == 2 && !one.part)
             one.file.role = Role::Unused;
-            continue;
-        }
-        folder.problem = unnamed + " looks like part of a train/test split, but " + one.file.name +
-                         " looks like a client's data. Move one of them out of the folder, or rename " +
-                         unnamed + " after its client";
+        else
+            named = one.file.name;
     }
+    if (named.empty()) return;
+    folder.problem = unnamed + " looks like part of a train/test split, but " + named +
+                     " looks like a client's data. Move one of them out of the folder, or rename " + unnamed +
+                     " after its client";
 }
 
 std::string fileLabel(const DataFile& file) {

@@ -198,7 +198,7 @@ class TestScheduleBoard : public QObject {
         }
     }
 
-  private:
+  protected:
     TimelineView& view() const { return board_->timeline(); }
     std::string order() const { return stagesOf(document_->validSpec())->order; }
     QString said() const { return view().remark().wordings.value(0); }
