@@ -46,7 +46,8 @@ class TestFastPaths : public QObject {
         for (const int batch : {1, 20})
             for (const int in : {1, 3})
                 for (const int out : {1, 6})
-                    for (const auto& [side, kernel] : {std::pair{1, 1}, {9, 1}, {3, 3}, {9, 3}, {12, 5}})
+                    for (const auto& [side, kernel] :
+                         {std::pair{1, 1}, {9, 1}, {14, 1}, {3, 3}, {9, 3}, {12, 5}})
                         for (const int stride : {1, 2})
                             QTest::addRow("batch=%d in=%d out=%d side=%d kernel=%d stride=%d", batch, in, out,
                                           side, kernel, stride)

@@ -129,6 +129,19 @@ torch::Tensor channelsLast(const torch::Tensor& images) {
     return images.to(images.options(), false, false, torch::MemoryFormat::ChannelsLast);
 }
 
+/// oneDNN's weight gradient overruns a buffer in a strided 1×1 convolution of fewer channels than a vector
+/// holds.
+bool overrunsInOneDnn(const ConvPlan& plan, const torch::Tensor& x, const torch::Tensor& weight) {
+    std::int64_t vectorWidth = 8;
+#ifdef __x86_64__
+    if (__builtin_cpu_supports("avx512f")) vectorWidth = 16;
+#endif
+    const auto stride = plan.stride.list(), padding = plan.padding.list();
+    return weight.size(2) * weight.size(3) == 1 && plan.groups == 1 && x.size(1) < vectorWidth &&
+           padding[0] + padding[1] == 0 && stride[0] * stride[1] > 1 && x.size(2) % stride[0] == 0 &&
+           x.size(3) % stride[1] == 0;
+}
+
 torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const torch::Tensor& x,
                     Differentiation differentiation, const TrainingPass& pass) {
     const auto bias = [&p](bool wanted) { return wanted ? p[1] : torch::Tensor(); };
@@ -141,6 +154,12 @@ torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const to
                 return torch::linear(x, p[0], bias(plan.bias));
             },
             [&](const ConvPlan& plan) {
+                if (overrunsInOneDnn(plan, x, p[0])) {
+                    const auto stride = plan.stride.list();
+                    const torch::Tensor thinned =
+                        x.slice(2, 0, x.size(2), stride[0]).slice(3, 0, x.size(3), stride[1]);
+                    return torch::conv2d(channelsLast(thinned), p[0], bias(plan.bias));
+                }
                 return torch::conv2d(channelsLast(x), p[0], bias(plan.bias), plan.stride.list(),
                                      plan.padding.list(), 1, plan.groups);
             },
