@@ -132,7 +132,8 @@ int predictCommand(const PredictOptions& options) {
         for (const RunRemedy& remedy : remedies)
             if (!forSpeed || isAboutSpeed(verdict.kind)) verdict.remedies.push_back(remedy.text());
         json["verdict"] = toJson(verdict);
-        if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
+        if (isFromFiles(spec.data) && (schema.target || !schema.classes.empty()))
+            json["data"] = toJson(schema);
         for (const Problem& doubt : doubtsAbout(run))
             std::fprintf(stderr, "warning: %s\n", doubt.what.c_str());
         if (!p.memory->fits) std::fprintf(stderr, "warning: %s\n", memoryWarning(*p.memory).c_str());

@@ -35,7 +35,18 @@ using Figure = std::optional<double>;
 
 /// A line of the table; nothing if `text` is empty.
 std::string row(const char* label, const std::string& text) {
-    return text.empty() ? text : formatText("%-18s ", label) + text + '\n';
+    const auto continuationBytes =
+        std::ranges::count_if(std::string_view(label), [](char byte) { return (byte & 0xC0) == 0x80; });
+    return text.empty() ? text
+                        : formatText("%-*s ", 18 + static_cast<int>(continuationBytes), label) + text + '\n';
+}
+
+std::string metricRows(const Report& report, const std::vector<Metric>& metrics) {
+    std::string text;
+    for (const Metric metric : metrics)
+        if (const MetricInfo& info = infoOf(metric); const Figure value = info.measured(report))
+            text += row(info.lowerLabel().c_str(), preciseText(*value, info.unit));
+    return text;
 }
 
 std::string explainRow(const Report& report) {
@@ -320,11 +331,13 @@ std::string reportText(const Report& report) {
         for (const std::string& change : branch->changes) text += row("changed", withoutCommands(change));
     }
     if (!report.spec.weights.modelled && !report.serving)  // a shape-only model learns nothing
-        text += row("test accuracy", asPercent(report.testAccuracy)) + majorityRow(report.data) +
-                row("test loss", printed("%.4f", report.testLoss)) +
-                row("train loss",
-                    printed(traitsOf(report.spec).trainsLocally() ? "%.4f, the clients' local loss" : "%.4f",
-                            report.trainLoss));
+        text +=
+            metricRows(report, {mainScoreOf(report), Metric::TestRmse}) + majorityRow(report.data) +
+            row("test loss", printed("%.4f", report.testLoss) +
+                                 printed("  (exact least-squares solution: %.4f)", report.exactTestLoss)) +
+            row("train loss",
+                printed(traitsOf(report.spec).trainsLocally() ? "%.4f, the clients' local loss" : "%.4f",
+                        report.trainLoss));
     if (const auto large = largeRunOf(report.spec))
         text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;
@@ -339,9 +352,7 @@ std::string reportText(const Report& report) {
                                 countedInGroups(report.traffic.messages, "message"));
     text += classRows(report.measuredClass);
     if (report.steps > 0) text += timeSplitRow(report);
-    for (const Metric metric : metricsIn(kInTerminal))
-        if (const MetricInfo& info = infoOf(metric); const Figure value = info.measured(report))
-            text += row(info.lowerLabel().c_str(), preciseText(*value, info.unit));
+    text += metricRows(report, metricsIn(kInTerminal));
     if (const auto& stages = report.stages) {
         text += pipelineRows(*stages, resolveRun(report.spec),
                              predicted.parts ? predicted.parts->bubbleFraction : std::nullopt);

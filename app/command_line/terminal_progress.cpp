@@ -14,6 +14,7 @@
 #include "engine/comm/control/progress_rule.h"
 #include "engine/data/data_files.h"
 #include "engine/model/layer_outline.h"
+#include "engine/results/metrics.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -110,12 +111,17 @@ void TerminalProgress::take(const Event& event) {
             [&](const Evaluated& e) {
                 shownReason_.clear();
                 if (modelled_) return;  // such weights learn nothing
-                accuracy_ = e.testAccuracy;
+                score_ = "  " + scoreNoun(mainScoreOf(e)) + ' ' +
+                         preciseText(e.score(), infoOf(mainScoreOf(e)).unit);
+                std::string scores;
+                for (const auto& [metric, value] : scoresIn(e))
+                    scores += formatText("   %s %7s", infoOf(metric).lowerLabel().c_str(),
+                                         preciseText(value, infoOf(metric).unit).c_str());
                 // A secure private run withholds its training loss; a diverged run has no test loss either.
                 const bool withheld = std::isnan(e.trainLoss) && !std::isnan(e.testLoss);
-                line(formatText("step %6d   train loss %8s   test loss %8.4f   test accuracy %6.2f%%", e.step,
+                line(formatText("step %6d   train loss %8s   test loss %8.4f%s", e.step,
                                 withheld ? "-" : formatText("%.4f", e.trainLoss).c_str(), e.testLoss,
-                                100 * e.testAccuracy));
+                                scores.c_str()));
             },
             [&](const StepCompleted& e) {
                 step_ = std::int64_t{e.step} + 1;
@@ -180,7 +186,7 @@ void TerminalProgress::redraw() {
     std::string text = !serving_.empty() ? serving_
                        : modelled_       ? std::string()
                                          : formatText("  loss %.4f", loss_);
-    if (accuracy_ >= 0) text += formatText("  accuracy %.1f%%", 100 * accuracy_);
+    text += score_;
     if (rate_ > 0) text += formatText("  %.0f samples/s", *rate_);
     if (rate_ == 0) {
         text += "  waiting";

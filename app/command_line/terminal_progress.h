@@ -39,7 +39,8 @@ class TerminalProgress final : public EventSink {
     std::vector<std::pair<std::int32_t, std::int32_t>> relayed_;  // pairs of ranks, not yet shown
     bool preparing_ = false, running_ = false, modelled_ = false;
     std::int64_t planned_ = 0, step_ = 0;
-    double loss_ = 0, accuracy_ = -1;
+    double loss_ = 0;
+    std::string score_;
     std::optional<double> rate_;
     std::string serving_;  ///< of a run that answers requests: queue and latency
     std::chrono::steady_clock::time_point began_{}, drawn_{};

@@ -10,6 +10,7 @@
 #include "app/room/rank_transport.h"
 #include "engine/base/version.h"
 #include "engine/comm/gloo/sockets.h"
+#include "engine/data/data_files.h"
 #include "engine/events/event.h"
 #include "engine/settings/capabilities.h"
 #include "engine/training/messages/control_commands.h"
@@ -240,9 +241,11 @@ void HostWorkerPool::gone(const net::MemberInfo& member) {
 }
 
 std::vector<std::string> HostWorkerPool::expect(const RunSpec& spec) {
+    const bool isRegression = inspectData(dataOf(spec)).shape.isRegression();
     {
         const std::lock_guard lock(mutex_);
         expected_ = spec;
+        if (isRegression) expected_.data = withTarget(spec.data, TargetKind::Number);
     }
     std::vector<std::string> reasons;
     for (const net::MemberInfo& member : host_.roster()) {

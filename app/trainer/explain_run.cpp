@@ -36,8 +36,9 @@ std::optional<Explanation> explainByAblation(const Report& report, bool quiet) {
     Ablation ablation(report);
     if (!quiet) {
         const double seconds = report.wallSeconds * static_cast<double>(ablation.runsLeft());
-        std::fprintf(stderr, "Explaining the accuracy takes about %zu simulated runs, and up to %s.\n",
-                     ablation.runsLeft(), quantityText(seconds, Quantity::Time).c_str());
+        std::fprintf(stderr, "Explaining the %s takes about %zu simulated runs, and up to %s.\n",
+                     scoreNoun(mainScoreOf(report)).c_str(), ablation.runsLeft(),
+                     quantityText(seconds, Quantity::Time).c_str());
     }
     bool hasToldFirst = quiet;
     for (auto runs = ablation.nextRuns(); !runs.empty(); runs = ablation.nextRuns()) {

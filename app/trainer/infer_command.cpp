@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
+#include <cmath>
 #include <cstdio>
 #include <numeric>
 
@@ -11,6 +12,8 @@
 #include "engine/data/dataset.h"
 #include "engine/data/picture.h"
 #include "engine/data/table_samples.h"
+#include "engine/results/metrics.h"
+#include "engine/results/regression_scores.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/tensors/inference.h"
@@ -108,14 +111,20 @@ std::string classifyImage(const InferOptions& options, const SavedModel& model) 
     return lines;
 }
 
-std::string classifyTable(const InferOptions& options, const SavedModel& model) {
-    const DataSchema schema = schemaOf(model, options.file);
-    const EncodedRows table = encodeTable(options.input, schema);
+EncodedRows rowsFor(const InferOptions& options, const SavedModel& model, const DataSchema& schema) {
+    EncodedRows table = encodeTable(options.input, schema);
     const std::int64_t features = model.plan.input.features();
     if (std::ssize(table.inputs) != table.rows * features)
         throw BadInput(Problem{options.file,
                                "its data schema does not match the model's " + counted(features, "input")});
     for (const std::string& warning : table.warnings) printDiagnostic("warning", warning);
+    return table;
+}
+
+std::string classifyTable(const InferOptions& options, const SavedModel& model) {
+    const DataSchema schema = schemaOf(model, options.file);
+    const EncodedRows table = rowsFor(options, model, schema);
+    const std::int64_t features = model.plan.input.features();
     const Replica replica(model.plan, std::span(model.weights));
     boost::json::array predictions;
     std::vector<std::vector<std::string>> lines{{"row", "prediction", "probability", ""}};
@@ -160,12 +169,56 @@ bool inputIsTable(const InferOptions& options, const SavedModel& model) {
            (model.trained && std::holds_alternative<CsvData>(model.trained->data));
 }
 
+std::string predictValues(const InferOptions& options, const SavedModel& model) {
+    const DataSchema schema = schemaOf(model, options.file);
+    if (!schema.target)
+        throw BadInput(Problem{options.file, "its data schema has classes, but the model predicts a number"});
+    EncodedRows samples{.rows = 1};
+    if (inputIsTable(options, model))
+        samples = rowsFor(options, model, schema);
+    else
+        std::ranges::copy(imageSample(options, model.plan.input, schema.image.value_or(ImageSchema{})),
+                          std::back_inserter(samples.inputs));
+    const Replica replica(model.plan, std::span(model.weights));
+    const std::int64_t features = model.plan.input.features();
+    boost::json::array predictions;
+    std::vector<std::vector<std::string>> lines{
+        {"row", "prediction", samples.targets.empty() ? "" : "true value"}};
+    std::vector<double> actual, predicted;
+    for (std::int64_t row = 0; row < samples.rows; ++row) {
+        const auto first = samples.inputs.begin() + row * features;
+        const double value =
+            predictedValue(replica, std::vector<double>(first, first + features), *schema.target);
+        predictions.push_back(boost::json::object{{"value", value}});
+        lines.push_back({std::to_string(row + 1), preciseText(value, MetricUnit::Target), ""});
+        const double label = samples.targets.empty() ? NAN : samples.targets[static_cast<std::size_t>(row)];
+        if (std::isnan(label)) continue;
+        lines.back().back() = preciseText(label, MetricUnit::Target);
+        actual.push_back(label);
+        predicted.push_back(value);
+    }
+    boost::json::object json;
+    std::string summary;
+    if (!actual.empty()) {
+        const RegressionScores scores = regressionScores(actual, predicted);
+        json = {{"rmse", jsonNumber(scores.rmse)}, {"r2", jsonNumber(scores.r2)}};
+        summary = "RMSE: " + preciseText(scores.rmse, MetricUnit::Target) +
+                  (std::isnan(scores.r2) ? "" : ", R²: " + preciseText(scores.r2, MetricUnit::R2)) + " (" +
+                  counted(actual.size(), "labelled row") + ")\n";
+    }
+    json["predictions"] = std::move(predictions);
+    return options.json ? prettyPrint(json) + "\n" : inColumns(lines, 1) + summary;
+}
+
 }  // namespace
 
 int inferCommand(const InferOptions& options) {
     useOneTorchThread();
     const SavedModel model = modelIn(options.file, options.settings);
-    print(inputIsTable(options, model) ? classifyTable(options, model) : classifyImage(options, model));
+    if (model.plan.input.isRegression())
+        print(predictValues(options, model));
+    else
+        print(inputIsTable(options, model) ? classifyTable(options, model) : classifyImage(options, model));
     return kDone;
 }
 

@@ -89,6 +89,11 @@ class OnnxGraph {
         stream_ = node("Where", {node("Less", {category, number(0)}), scaled, oneHot});
     }
 
+    void convertToUnits(const TargetSchema& target) {
+        name_ = "target";
+        const std::string scaled = node("Mul", {stream_, number(static_cast<float>(target.std))});
+        stream_ = node("Add", {scaled, number(static_cast<float>(target.mean))});
+    }
     void finish() {
         onnx::NodeProto& last = *graph_.add_node();
         last.set_op_type("Identity");
@@ -431,9 +436,14 @@ std::string onnxOf(const ModelPlan& plan, std::span<const float> weights, const 
             build.add(op, weights.first(floats));
             weights = weights.subspan(floats);
         }
+    if (data.schema && data.schema->target) build.convertToUnits(*data.schema->target);
     build.finish();
-    addEntry(model, "classes", std::to_string(plan.input.classes));
-    addEntry(model, "output", plan.loss == ModelPlan::Loss::SquaredError ? "estimates" : "logits");
+    if (plan.input.isRegression()) {
+        addEntry(model, "output", "value");
+    } else {
+        addEntry(model, "classes", std::to_string(plan.input.classes));
+        addEntry(model, "output", plan.loss == ModelPlan::Loss::SquaredError ? "estimates" : "logits");
+    }
     for (const auto& [key, value] : data.metadata()) addEntry(model, key.c_str(), value);
 
     return model.SerializeAsString();

@@ -76,6 +76,7 @@ std::string outcomeOf(const Report& report) {
     std::string text(nameOf(report.status));
     if (!report.error.empty()) return text + ": " + report.error;
     if (report.testAccuracy) text += formatText(", %.2f%% test accuracy", 100 * *report.testAccuracy);
+    if (report.testR2) text += ", test R² " + preciseText(*report.testR2, MetricUnit::R2);
     if (report.testLoss) text += formatText(", test loss %.4f", *report.testLoss);
     return text + ", " + roundedNumber(report.seconds, 6) + " s";
 }

@@ -19,6 +19,7 @@
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
 #include "engine/data/npy.h"
+#include "engine/data/numeric_target.h"
 #include "engine/data/overview.h"
 #include "engine/data/private_data.h"
 #include "engine/data/repeated_samples.h"
@@ -55,7 +56,7 @@ SampleLayout layoutOf(const NpyPlace& place, const NpyArray& array) {
     refuseFile(file, "has more than " + std::to_string(kMostArrayClasses) + " classes, which is the limit");
 }
 
-/// The labels of an array's samples, one for each: whole numbers, or places in `texts`, the different ones.
+/// The labels of an array's samples, one for each: numbers, or places in `texts`, the different ones.
 struct ArrayLabels {
     std::vector<double> numbers;
     std::vector<std::uint8_t> places;
@@ -100,8 +101,8 @@ ArrayLabels readNpyLabels(const NpyPlace& place, std::int64_t samples, const Loa
         array.read(i * row.size(), row);
         if (columns == 1) {
             labels[i] = row[0];
-            if (labels[i] != std::floor(labels[i]) || !std::isfinite(labels[i]))
-                refuseFile(place.text(), "the label at index " + std::to_string(i) + " is not an integer");
+            if (!std::isfinite(labels[i]))
+                refuseFile(place.text(), "the label at index " + std::to_string(i) + " is NaN or infinite");
             continue;
         }
         double sum = 0;
@@ -142,10 +143,17 @@ struct ArraySet : ArrayFiles {
         return owners;
     }
     bool hasTest() const { return pairs.back().isTest; }
+    SampleShape shape() const { return {layout.dims, targets.empty() ? std::ssize(classes) : 1}; }
+    std::vector<double> targetsOf(std::span<const ArrayRow> chosen) const {
+        std::vector<double> values;
+        for (const ArrayRow& row : chosen) values.push_back(targets[row.pair][row.row]);
+        return values;
+    }
 
     std::vector<NpyArray> samples;
     std::vector<std::vector<std::uint8_t>> labels;
     std::vector<std::string> classes;
+    std::vector<std::vector<double>> targets;  ///< in regression, where the labels are blank
     SampleLayout layout;
     std::optional<PixelLevels> levels;  ///< of pictures, once they are read
 };
@@ -172,24 +180,13 @@ void numberLabels(const std::vector<ArrayLabels>& all, const LabelOf& labelOf, c
     }
 }
 
-/// `samples`: their arrays are needed, too. About `most` bytes of each are read.
-ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const LoadWatch& watch,
-                 std::size_t minClasses = 2) {
-    constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
-    ArraySet set;
-    static_cast<ArrayFiles&>(set) = findArrayFiles(resolvedPath(data.path), data.earlierNames);
-    std::vector<ArrayLabels> labels;
-    bool bytes = true;
-    for (const ArrayPair& pair : set.pairs) {
-        const NpyArray& array = set.samples.emplace_back(readArrayHeader(pair.samples));
-        bytes = bytes && array.kind == 'u' && array.width == 1;
-        if (array.isText()) refuseFile(pair.samples.text(), "contains strings, but features must be numbers");
-        const SampleLayout layout = layoutOf(pair.samples, array);
-        if (set.samples.size() == 1) set.layout = layout;
-        if (layout.dims != set.layout.dims)
-            refuseFile(pair.samples.text(), "its sample shape differs from " + set.pairs[0].samples.text());
-        labels.push_back(readNpyLabels(pair.labels, array.dims[0], watch));
-    }
+void takeClasses(const std::vector<ArrayLabels>& labels, std::size_t minClasses, ArraySet& set) {
+    for (std::size_t pair = 0; pair < labels.size(); ++pair)
+        for (std::size_t i = 0; i < labels[pair].numbers.size(); ++i)
+            if (const double label = labels[pair].numbers[i]; label != std::floor(label))
+                refuseFile(set.pairs[pair].labels.text(),
+                           "the label at index " + std::to_string(i) +
+                               " is not an integer; for regression, set data.target to number");
     const std::string file = set.pairs[0].labels.text();
     const auto hasTexts = [](const ArrayLabels& one) { return !one.texts.empty(); };
     if (std::all_of(labels.begin(), labels.end(), hasTexts))
@@ -209,6 +206,64 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
                              : "the labels of all files must be strings, or all must be numbers");
     if (set.classes.size() < minClasses)
         refuseFile(file, "has only one class; classification needs at least two");
+}
+
+bool predictsNumber(const NpyData& data, const std::vector<ArrayLabels>& labels, const ArraySet& set) {
+    if (data.target != TargetKind::Auto) return data.target == TargetKind::Number;
+    std::vector<double> values;
+    for (std::size_t pair = 0; pair < labels.size(); ++pair)
+        if (!set.pairs[pair].isTest) std::ranges::copy(labels[pair].numbers, std::back_inserter(values));
+    return looksLikeQuantity(std::move(values), kMostArrayClasses, {});
+}
+
+void takeTargets(std::vector<ArrayLabels> labels, ArraySet& set) {
+    for (std::size_t pair = 0; pair < labels.size(); ++pair) {
+        const NpyArray header = readArrayHeader(set.pairs[pair].labels);
+        if (header.isText() || (header.dims.size() > 1 && header.dims[1] > 1))
+            refuseFile(set.pairs[pair].labels.text(),
+                       "must have one number for each sample, since the run is a regression");
+        set.labels.emplace_back(labels[pair].size());
+        set.targets.push_back(std::move(labels[pair].numbers));
+    }
+}
+
+/// A schema that has the target of a regression, as measured on these rows, and is otherwise empty.
+DataSchema schemaWithTarget(const ArraySet& set, const NpyData& data, std::span<const ArrayRow> reference) {
+    DataSchema schema{.fromTestRows = data.use.privateRows};
+    if (set.targets.empty()) return schema;
+    const bool isGuess = data.target == TargetKind::Auto;
+    if (isGuess && data.use.privateRows &&
+        !looksLikeQuantity(set.targetsOf(reference), kMostArrayClasses, data.use))
+        throw BadInput(Problem{"data.target",
+                               "under differential privacy, only the test samples may show that the label is "
+                               "a number, and they do not; set it to number"});
+    fitTarget(schema, set.targetsOf(reference), data.standardise || !set.layout.flat);
+    if (isGuess) schema.notes.push_back(regressionNote());
+    return schema;
+}
+
+/// `samples`: their arrays are needed, too. About `most` bytes of each are read.
+ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const LoadWatch& watch,
+                 std::size_t minClasses = 2) {
+    constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
+    ArraySet set;
+    static_cast<ArrayFiles&>(set) = findArrayFiles(resolvedPath(data.path), data.earlierNames);
+    std::vector<ArrayLabels> labels;
+    bool bytes = true;
+    for (const ArrayPair& pair : set.pairs) {
+        const NpyArray& array = set.samples.emplace_back(readArrayHeader(pair.samples));
+        bytes = bytes && array.kind == 'u' && array.width == 1;
+        if (array.isText()) refuseFile(pair.samples.text(), "contains strings, but features must be numbers");
+        const SampleLayout layout = layoutOf(pair.samples, array);
+        if (set.samples.size() == 1) set.layout = layout;
+        if (layout.dims != set.layout.dims)
+            refuseFile(pair.samples.text(), "its sample shape differs from " + set.pairs[0].samples.text());
+        labels.push_back(readNpyLabels(pair.labels, array.dims[0], watch));
+    }
+    if (predictsNumber(data, labels, set))
+        takeTargets(std::move(labels), set);
+    else
+        takeClasses(labels, minClasses, set);
 
     if (data.readAs == ReadAs::Table) set.layout = {{SampleShape{set.layout.dims}.features()}, false, true};
     if (data.readAs == ReadAs::Image && set.layout.flat) {
@@ -245,9 +300,10 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
     return set;
 }
 
-Samples samplesFrom(const ArraySet& set, std::span<const ArrayRow> chosen, const LoadWatch& watch) {
+Samples samplesFrom(const ArraySet& set, std::span<const ArrayRow> chosen, const DataSchema& schema,
+                    const LoadWatch& watch) {
     Samples samples;
-    samples.shape = {set.layout.dims, static_cast<std::int64_t>(set.classes.size())};
+    samples.shape = set.shape();
     const auto features = static_cast<std::size_t>(samples.shape.features()),
                channels = static_cast<std::size_t>(set.layout.channelsLast ? set.layout.dims[0] : 1);
     const std::size_t count = chosen.size();
@@ -261,7 +317,6 @@ Samples samplesFrom(const ArraySet& set, std::span<const ArrayRow> chosen, const
     for (std::size_t i = 0; i < count; ++i) {
         if (i % 1024 == 0) watch.at(1);
         const std::size_t part = chosen[i].pair, sample = chosen[i].row;
-        samples.labels.push_back(set.labels[part][sample]);
         set.samples[part].read(sample * features, values);
         for (std::size_t channel = 0; channel < channels; ++channel)
             for (std::size_t k = channel; k < features; k += channels) {
@@ -278,6 +333,10 @@ Samples samplesFrom(const ArraySet& set, std::span<const ArrayRow> chosen, const
                                                                    std::to_string(sample) +
                                                                    " has a value that is NaN or too large");
             }
+        if (schema.target)
+            appendTarget(samples, *schema.target, set.targets[part][sample]);
+        else
+            samples.labels.push_back(set.labels[part][sample]);
     }
     return samples;
 }
@@ -373,9 +432,10 @@ Dataset NpyData::load(const LoadOptions& options) const {
     const ArraySet set =
         forDataPath(path, expected, [&] { return readSet(*this, true, kWholeArrays, options.watch); });
     const auto rows = chooseRows(set, *this, options.seed);
+    const DataSchema schema = schemaWithTarget(set, *this, use.privateRows ? rows.second : rows.first);
     return forDataPath(path, expected, [&] {
-        Dataset data{samplesFrom(set, rows.first, options.watch),
-                     samplesFrom(set, rows.second, options.watch)};
+        Dataset data{samplesFrom(set, rows.first, schema, options.watch),
+                     samplesFrom(set, rows.second, schema, options.watch), schema};
         if (!set.clients.empty()) {
             data.train.writers = set.clientsOf(rows.first);
             data.testClients = set.clientsOf(rows.second);
@@ -384,7 +444,12 @@ Dataset NpyData::load(const LoadOptions& options) const {
         }
         data.drewTest = !set.hasTest();
         std::ranges::copy(set.notes, std::back_inserter(data.schema.notes));
-        data.schema.warnings = set.warnings;
+        std::ranges::copy(set.warnings, std::back_inserter(data.schema.warnings));
+        if (target == TargetKind::Auto && set.classes.size() > 2 * kFewClasses &&
+            4 * set.classes.size() > set.rows(false).size())
+            data.schema.warnings.push_back("Each of the " + std::to_string(set.classes.size()) +
+                                           " different labels is treated as a class. If the label is a "
+                                           "quantity, set data.target to number");
         if (const std::string note = set.layoutNote(); !note.empty()) data.schema.notes.push_back(note);
         if (!set.layout.flat && set.levels->dim)
             data.schema.warnings.push_back(
@@ -396,7 +461,6 @@ Dataset NpyData::load(const LoadOptions& options) const {
                 "own scale. Set data.read_as to table and data.standardise to true, or set data.read_as to "
                 "image");
         data.schema.classes = set.classes;
-        data.schema.fromTestRows = use.privateRows;
         data.schema.summary =
             summaryOfSamples(data.train.shape, set.classes,
                              {std::ssize(set.rows(false)), data.test.size(), !set.hasTest(), train});
@@ -415,18 +479,20 @@ ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::
         const ArraySet set = readSet(data, true, most, watch);
         std::vector<ArrayRow> first = set.rows(false);
         const std::int64_t train = std::ssize(first);
+        const DataSchema schema = schemaWithTarget(set, data, first);
         first.resize(std::min(samples, static_cast<std::size_t>(set.samples[0].dims[0])));
         const bool whole = std::ranges::equal(
             set.samples, set.labels,
             [](const NpyArray& array, const auto& labels) { return array.dims[0] == std::ssize(labels); });
-        return ArrayBeginning{samplesFrom(set, first, watch),
+        return ArrayBeginning{samplesFrom(set, first, schema, watch),
                               set.classes,
                               train,
                               std::ssize(set.rows(true)),
                               whole,
                               set.layoutNote(),
                               set.notes,
-                              set.warnings};
+                              set.warnings,
+                              schema.target};
     });
 }
 
@@ -434,10 +500,7 @@ OwnSamples lookAt(const NpyData& data, std::size_t most) {
     return forDataPath(data.path, std::string(data.expectedPath), [&] {
         const std::string path = resolvedPath(data.path);
         const ArraySet set = readSet(data, false, most, {});
-        OwnSamples own{{{set.layout.dims, static_cast<std::int64_t>(set.classes.size())},
-                        std::ssize(set.rows(false)),
-                        std::ssize(set.clients),
-                        set.clients,
+        OwnSamples own{{set.shape(), std::ssize(set.rows(false)), std::ssize(set.clients), set.clients,
                         set.clients.empty() ? std::vector<std::string>() : set.classes},
                        set.hasTest(),
                        {path}};
@@ -459,8 +522,10 @@ bool holdsTimeSeries(const NpyData& data) {
 }
 
 Dataset readPrivateArrays(const std::string& path, const DataSchema& host, const SampleShape& shape) {
-    ArraySet set = readSet({.path = path, .readAs = shape.isImage() ? ReadAs::Image : ReadAs::Table}, true,
-                           kWholeArrays, {}, 1);
+    ArraySet set = readSet({.path = path,
+                            .readAs = shape.isImage() ? ReadAs::Image : ReadAs::Table,
+                            .target = host.targetKind()},
+                           true, kWholeArrays, {}, 1);
     Dataset data;
     if (set.levels && host.image) {
         // Pixels from 0 to 1 and from 0 to 255 mean the same.
@@ -477,8 +542,8 @@ Dataset readPrivateArrays(const std::string& path, const DataSchema& host, const
         if (!bothUsual) own = *host.image;
     }
     data.schema.classes = set.classes;
-    data.train = samplesFrom(set, set.rows(false), {});
-    if (set.hasTest()) data.test = samplesFrom(set, set.rows(true), {});
+    data.train = samplesFrom(set, set.rows(false), host, {});
+    if (set.hasTest()) data.test = samplesFrom(set, set.rows(true), host, {});
     if (host.standardised && !host.columns.empty())
         for (Samples* samples : {&data.train, &data.test}) standardiseRows(*samples, host.columns);
     return data;

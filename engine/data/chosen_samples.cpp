@@ -17,6 +17,7 @@ Samples copyOf(const Samples& samples, std::span<const std::int64_t> chosen) {
     take(samples.values, copy.values);
     take(samples.labels, copy.labels);
     take(samples.answers, copy.answers);
+    take(samples.targets, copy.targets);
     return copy;
 }
 

@@ -106,7 +106,7 @@ class Splitter {
             parts_[to[i]].insert(parts_[to[i]].end(), samples.begin() + at[i], samples.begin() + at[i + 1]);
     }
     std::vector<Indices> byLabel() {
-        std::vector<Indices> all(static_cast<std::size_t>(train_.shape.classes));
+        std::vector<Indices> all(static_cast<std::size_t>(train_.shape.labels()));
         for (const std::int64_t sample : shuffled())
             all[train_.labels[static_cast<std::size_t>(sample)]].push_back(sample);
         return all;
@@ -303,20 +303,21 @@ std::string unusedSamplesText(const ClientSplit& split, const Dataset& data, con
     std::string text =
         "The split leaves " + std::to_string(unused) + " of the " + counted(all, "sample") + " unused.";
     if (data.train.shape.isSequence()) return text;
-    std::vector<bool> owned(static_cast<std::size_t>(data.train.shape.classes));
+    std::vector<bool> owned(static_cast<std::size_t>(data.train.shape.labels()));
     for (std::int64_t client = 0; client < split.clients(); ++client)
         for (const std::int64_t sample : split.samplesOf(client))
             owned[data.train.labels[static_cast<std::size_t>(sample)]] = true;
     std::vector<std::string> lost;
     for (std::size_t label = 0; label < owned.size(); ++label)
         if (!owned[label]) lost.push_back(data.schema.className(static_cast<std::int64_t>(label)));
-    return lost.empty() ? text
-                        : text + " No " + owner +
-                              " has these classes, so they are never learned: " + listOfNames(lost) + ".";
+    return lost.empty()
+               ? text
+               : text + " No " + owner + (data.schema.target ? " has these values" : " has these classes") +
+                     ", so they are never learned: " + listOfNames(lost) + ".";
 }
 
 std::vector<std::int32_t> labelCounts(const ClientSplit& split, const Samples& train) {
-    const auto classes = static_cast<std::size_t>(train.shape.classes);
+    const auto classes = static_cast<std::size_t>(train.shape.labels());
     std::vector<std::int32_t> counts(static_cast<std::size_t>(split.clients()) * classes);
     if (train.shape.positions > 1) return counts;
     for (std::int64_t client = 0; client < split.clients(); ++client)

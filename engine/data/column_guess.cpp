@@ -136,7 +136,8 @@ void guessType(ColumnSchema& column, std::size_t index, const Table::Column& sur
     const bool isLabel = choices.label ? index == *choices.label : isLast || labelHint(column.name) > 0;
     // Categories may have many numbers among them: 2, 3, 4 and "5more" doors.
     const bool mixed = words > numbers || ((isLabel || words >= kTooManyForTypos) && 10 * words > numbers);
-    const bool wordsAreGaps = !isLabel && surveyed.wordsAreExceptions && data.missing != MissingCells::Refuse;
+    const bool wordsAreGaps = (!isLabel || data.target == TargetKind::Number) &&
+                              surveyed.wordsAreExceptions && data.missing != MissingCells::Refuse;
     const bool isCategory = choices.categorical[index] || index == choices.client ||
                             (!choices.numeric[index] && (numbers == 0 || (mixed && !wordsAreGaps)));
     const bool isDate = 2 * (surveyed.dates + localDates) > numbers;
@@ -170,7 +171,10 @@ LabelGuess guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
             candidates.push_back(i);
     }
     if (candidates.empty()) return {};
-    LabelGuess guess = choices.label ? LabelGuess{*choices.label} : guessLabel(schema, cells, candidates);
+    const TargetKind target =
+        data.target == TargetKind::Auto && data.use.needsClasses ? TargetKind::Class : data.target;
+    LabelGuess guess =
+        choices.label ? LabelGuess{*choices.label} : guessLabel(schema, cells, candidates, target);
     const std::size_t label = guess.column;
     columns[label].role = ColumnRole::Label;
     std::vector<std::string> identifiers;

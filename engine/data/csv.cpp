@@ -8,6 +8,7 @@
 #include "engine/data/data_files.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
+#include "engine/data/numeric_target.h"
 #include "engine/data/overview.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/table_reading.h"
@@ -35,7 +36,10 @@ Samples tableSamples(const TableReading& reading, const TableRows& table, std::s
             table.appendPixels(schema, row, samples.pixels);
         else
             table.appendInputs(schema, row, samples.values);
-        samples.labels.push_back(table.label(row).value_or(0));
+        if (schema.target)
+            appendTarget(samples, *schema.target, table.target(row));
+        else
+            samples.labels.push_back(table.label(row).value_or(0));
     }
     return samples;
 }
@@ -94,7 +98,8 @@ DataSchema summarised(const TableReading& reading, const CsvData& data, double t
     };
     schema.summary = (times > 1 ? "About " : "") + counted(estimate(reading.usableRows()), "row") + " with " +
                      featuresText(reading) + notationText(reading.train().file().table) + ". The label is " +
-                     plainCell(schema.label) + ", with " + classesText(schema.classes) + ".";
+                     plainCell(schema.label) + (schema.target ? ", " : ", with ") +
+                     classesText(schema.classes) + ".";
     if (const auto client = reading.clientColumn();
         client && schema.columns[*client].reason == kFromFileNames)
         schema.summary += " The folder has the tables of " + counted(schema.clients().size(), "client") +

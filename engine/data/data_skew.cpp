@@ -112,7 +112,7 @@ std::optional<DataSkew> labelSkewOf(std::span<const std::int32_t> counts, std::i
 }
 
 std::optional<DataSkew> measureSkew(const ClientSplit& split, const Samples& train) {
-    auto skew = labelSkewOf(labelCounts(split, train), train.shape.classes);
+    auto skew = labelSkewOf(labelCounts(split, train), train.shape.labels());
     // Without writers or a column of owners, every split deals the samples of a class at random.
     if (skew && !train.writers.empty()) skew->features = featureSkewOf(split, train);
     return skew;

@@ -79,7 +79,7 @@ std::optional<MajorityBaseline> majorityOf(const Samples& test) {
 void completeSchema(Dataset& data, bool fromFiles) {
     DataSchema& schema = data.schema;
     const SampleShape& shape = data.train.shape;
-    for (std::int64_t label = std::ssize(schema.classes); label < shape.classes; ++label)
+    for (std::int64_t label = std::ssize(schema.classes); !schema.target && label < shape.classes; ++label)
         schema.classes.push_back(std::to_string(label));
     schema.train = data.train.size();
     schema.test = data.test.size();
@@ -150,6 +150,7 @@ std::uint64_t Samples::fingerprint() const {
     hash.array(labels);
     hash.array(writers);
     if (!answers.empty()) hash.array(answers);
+    if (!targets.empty()) hash.array(targets);
     return hash.value();
 }
 

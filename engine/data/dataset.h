@@ -28,6 +28,7 @@ struct Samples {
     std::vector<std::int32_t> writers;  ///< by sample; empty if the data has none
     /// A trained model's outputs, by sample and class; empty without one to learn from (DistillSpec).
     std::vector<float> answers;
+    std::vector<float> targets = {};  ///< in regression: by sample, scaled as TargetSchema says
 
     std::int64_t size() const { return static_cast<std::int64_t>(labels.size()) / shape.positions; }
     /// Writes the features of the chosen samples as floats, sample by sample; out.size() is chosen.size() ·

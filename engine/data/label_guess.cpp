@@ -47,6 +47,9 @@ struct ColumnValues {
             !isText && std::ranges::all_of(times, [&](const auto& one) { return one.first == next++; });
     }
     bool fitLabel() const { return different > 1 && different <= kMaxClasses && 2 * different <= rows; }
+    bool areQuantity() const {
+        return !isText && different > kFewClasses && (!isWhole || (rows >= kFewRows && !fitLabel()));
+    }
     bool mostlyEmpty() const { return 2 * filled < rows; }
     bool areFew() const {
         return fitLabel() && classes > 1 && classes <= (isText ? kFewNamedClasses : kFewClasses);
@@ -69,15 +72,24 @@ bool isNamedLikeQuantity(const std::string& name) {
                "price", "quantity", "salary", "score", "total", "weight", "year", "years"});
 }
 
+/// True for the names of what regression tasks usually predict, such as SalePrice or median_house_value.
+bool isNamedLikeRegressionTarget(const std::string& name) {
+    const std::string folded = foldedSpelling(name);
+    return folded.find("price") != std::string::npos || folded.ends_with("house_value") ||
+           hasNameAmong(name, {"charges", "cost", "fare_amount", "medv", "mpg", "profit", "rent", "revenue",
+                               "sales", "yield"});
+}
+
 class LabelSearch {
   public:
     LabelSearch(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,
-                std::span<const std::size_t> candidates)
+                std::span<const std::size_t> candidates, TargetKind target)
         : columns_(columns), cells_(cells), all_(candidates), kept_(candidates) {
         while (kept_.size() > 2 && isComment(kept_.back())) kept_ = kept_.first(kept_.size() - 1);
         label_ = labelByPosition(columns, cells, kept_);
         if (!isNamed(label_) || label_ != kept_.back()) preferUsualName();
         if (!isNamed(label_) && !othersArePixels(cells, kept_) && !looksLikeLabel()) preferFewValues();
+        if (target != TargetKind::Class && !othersArePixels(cells, kept_)) preferQuantity(target);
     }
 
     std::size_t label() const { return label_; }
@@ -91,7 +103,8 @@ class LabelSearch {
         for (const std::size_t i : kept_) {
             const ColumnValues values(cells_[i]);
             const bool plausible = values.fitLabel() && (values.isText || values.different <= kFewClasses);
-            if (i != label_ && (plausible || i == passedOver_)) names.push_back(columns_[i].title());
+            if (i != label_ && (plausible || i == passedOver_ || isLikelyQuantity(i)))
+                names.push_back(columns_[i].title());
         }
         return names;
     }
@@ -106,6 +119,30 @@ class LabelSearch {
                (values.isText && values.rows >= kFewRows && values.classes > 1 && !values.fitLabel());
     }
 
+    bool isLikelyQuantity(std::size_t i) const {
+        return columns_[i].type == ColumnType::Number &&
+               (isNamed(i) || isNamedLikeRegressionTarget(columns_[i].name)) &&
+               ColumnValues(cells_[i]).areQuantity();
+    }
+    void preferQuantity(TargetKind target) {
+        const bool isAsked = target == TargetKind::Number;
+        if (isNamed(label_) && !(isAsked && cells_[label_].hasWords())) return;
+        const ColumnValues guessed(cells_[label_]);
+        // A price is also a usual feature, so a classifier's label at either end of the table takes
+        // precedence.
+        const bool hasUsualPlace =
+            label_ == kept_.back() || (label_ == kept_.front() && guessed.classes == 2);
+        if (!isAsked && hasUsualPlace && !guessed.areQuantity()) return;
+        const bool mayBeAnywhere = isAsked || guessed.areQuantity();
+        for (const std::size_t i : kept_)
+            if (isAsked && columns_[i].type == ColumnType::Number) label_ = i;
+        for (const std::size_t i : kept_) {
+            // Elsewhere than at the end, and beside a class, y is a coordinate.
+            const bool isCoordinate = hasNameAmong(columns_[i].name, {"y"}) &&
+                                      (i != kept_.back() || !mayBeAnywhere) && i != kept_.front();
+            if ((mayBeAnywhere || i == kept_.back()) && !isCoordinate && isLikelyQuantity(i)) label_ = i;
+        }
+    }
     void preferUsualName() {
         for (const std::size_t i : all_)
             if (hintOf(i) > hintOf(label_) && ColumnValues(cells_[i]).fitLabel()) label_ = i;
@@ -126,7 +163,7 @@ class LabelSearch {
                (few || values.isEnumeration || values.filled >= kMinRowsPerClass * values.classes);
     }
     void preferFewValues() {
-        // A numeric "target" is meant as the label even if it is a quantity. The error then explains binning.
+        // A numeric "target" is meant as the label even if it is a quantity.
         if (const std::size_t last = kept_.back(); hintOf(last) > 1 && !cells_[last].hasWords()) {
             label_ = last;
             return;
@@ -156,14 +193,18 @@ class LabelSearch {
 }  // namespace
 
 LabelGuess guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
-                      std::span<const std::size_t> candidates) {
-    const LabelSearch search(schema.columns, cells, candidates);
+                      std::span<const std::size_t> candidates, TargetKind target) {
+    const LabelSearch search(schema.columns, cells, candidates, target);
     LabelGuess guess{search.label()};
     if (search.isCertain()) return guess;
-    for (const std::size_t i : candidates)
-        if (const ColumnValues values(cells[i]);
-            i == guess.column || (values.fitLabel() && values.classes > 1))
-            guess.options.push_back({i, values.classes});
+    for (const std::size_t i : candidates) {
+        const ColumnValues values(cells[i]);
+        const bool isNumber = schema.columns[i].type == ColumnType::Number && target != TargetKind::Class &&
+                              (target == TargetKind::Number || values.areQuantity());
+        if (i == guess.column || isNumber ||
+            (target != TargetKind::Number && values.fitLabel() && values.classes > 1))
+            guess.options.push_back({i, isNumber ? 0 : values.classes});
+    }
     if (const std::vector<std::string> rivals = search.rivals(); !rivals.empty())
         schema.warnings.push_back(
             "The label is assumed to be " + plainCell(schema.columns[guess.column].title()) +

@@ -14,9 +14,10 @@ namespace rondo {
 
 inline constexpr std::size_t kFewClasses = 10;  ///< more different numbers are probably a quantity
 
-/// A column whose values could be classes.
+/// A column whose values could be classes, or a number to predict.
 struct LabelOption {
-    std::size_t column = 0, classes = 0;
+    std::size_t column = 0;
+    std::size_t classes = 0;  ///< 0 for a number
 };
 
 struct LabelGuess {
@@ -27,8 +28,10 @@ struct LabelGuess {
 
 /// Prefers a usual name, then the last or the first column, then the column with the fewest values. Comments
 /// at the end of the table are passed over. Adds a warning to `schema` if another column is plausible too.
+/// A quantity is chosen if `target` asks for one, or if it has the name of a usual target, such as a final
+/// price.
 LabelGuess guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
-                      std::span<const std::size_t> candidates);
+                      std::span<const std::size_t> candidates, TargetKind target);
 
 /// The last candidate, unless its values cannot be classes. This was the whole guess of Rondo 0.1.
 std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,

@@ -109,6 +109,7 @@ DataOverview overview(const NpyData& data, std::size_t most, const LoadWatch& wa
         if (!arrays.note.empty()) found.schema.notes.push_back(arrays.note);
     }
     found.schema.classes = std::move(arrays.classes);
+    found.schema.target = std::move(arrays.target);
     if (!shape.isPoint()) found.pictures = std::move(arrays.samples);
     return found;
 }

@@ -38,6 +38,7 @@ struct ArrayBeginning {
     bool whole = true;
     std::string note;  ///< how unusual values are read; else empty
     std::vector<std::string> notesOnFiles = {}, warningsOnFiles = {};
+    std::optional<TargetSchema> target = {};
 };
 ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::size_t most,
                                  const LoadWatch& watch);

@@ -1,6 +1,8 @@
+#include <cmath>
 #include <numbers>
 
 #include "engine/data/dataset.h"
+#include "engine/data/numeric_target.h"
 #include "engine/data/portable_math.h"
 
 namespace rondo {
@@ -58,6 +60,38 @@ Dataset MoonsData::load(const LoadOptions& options) const {
     };
     return {makePoints(train, 2, options.seed, "moons", draw),
             makePoints(test, 2, options.seed, "moons test", draw)};
+}
+
+/// The features are independent with variance 1, and the weights have L2 norm 1.
+Dataset LinearData::load(const LoadOptions& options) const {
+    Random ofWeights(seedFor(options.seed, "linear weights"));
+    std::vector<double> weights(static_cast<std::size_t>(features));
+    double squares = 0;
+    for (double& weight : weights) {
+        weight = bell(ofWeights);
+        squares += weight * weight;
+    }
+    // Appends a sample's features, and returns its target.
+    const auto draw = [&](const char* purpose, std::int64_t index, std::vector<float>& values) {
+        Random random(seedFor(options.seed, purpose, static_cast<std::uint64_t>(index)));
+        double sum = 0;
+        for (const double weight : weights)
+            sum += weight * values.emplace_back(static_cast<float>(bell(random)));
+        return sum / std::sqrt(squares) + noise * bell(random);
+    };
+    // The target is nearly normal, so its deciles are known.
+    TargetSchema target{.deciles = {-1.2816, -0.8416, -0.5244, -0.2533, 0, 0.2533, 0.5244, 0.8416, 1.2816}};
+    for (double& decile : target.deciles) decile *= std::sqrt(1 + noise * noise);
+    const auto make = [&](const char* purpose, std::int64_t count) {
+        Samples samples{shape()};
+        samples.values.reserve(static_cast<std::size_t>(count * features));
+        for (std::int64_t i = 0; i < count; ++i) {
+            if (i % 1024 == 0) options.watch.at(static_cast<double>(i) / static_cast<double>(count));
+            appendTarget(samples, target, draw(purpose, i, samples.values));
+        }
+        return samples;
+    };
+    return {make("linear", train), make("linear test", test), {.target = target}};
 }
 
 }  // namespace rondo

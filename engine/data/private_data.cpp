@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <numeric>
 
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
@@ -14,6 +15,7 @@
 #include "engine/data/idx.h"
 #include "engine/data/image_folder.h"
 #include "engine/data/npy.h"
+#include "engine/data/numeric_target.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/table_samples.h"
 
@@ -50,6 +52,8 @@ PrivateFormat privateFormatAt(const std::string& path, bool prefersTables) {
 }
 
 [[noreturn]] void refuseClass(const std::string& path, const std::string& name, const DataSchema& host) {
+    if (host.target)
+        refuseFile(path, "has the label \"" + plainCell(name) + "\", but the run predicts a number");
     refuseFile(
         path, "has the class \"" + plainCell(name) + "\", but the run has only " + classesText(host.classes));
 }
@@ -59,6 +63,10 @@ void warnOfOtherUnits(const DataSchema& host, Dataset& data) {
     constexpr double kMaxDeviations = 5;
     const std::vector<float>& values = data.train.values;
     const auto features = static_cast<std::size_t>(data.train.shape.features());
+    const std::vector<float>& targets = data.train.targets;
+    if (std::abs(std::accumulate(targets.begin(), targets.end(), 0.0)) >
+        kMaxDeviations * static_cast<double>(targets.size()))
+        data.schema.warnings.emplace_back("The labels are far from the host's, so check their unit");
     std::size_t input = 0;
     for (const ColumnSchema& column : host.columns) {
         double sum = 0;
@@ -74,19 +82,20 @@ void warnOfOtherUnits(const DataSchema& host, Dataset& data) {
 Dataset readPrivateTable(const std::string& path, const DataSchema& host, const SampleShape& shape) {
     const std::vector<std::string> tables = clientTablesIn(path);
     const EncodedRows rows = encodeTable(tables.size() == 1 ? tables.front() : path, host);
-    if (rows.labels.empty())
+    if (rows.labels.empty() && rows.targets.empty())
         refuseFile(path, "has no column " + plainCell(host.label) + ", which is the run's label");
     if (!rows.unknownLabel.empty()) refuseClass(path, rows.unknownLabel, host);
     if (std::ssize(rows.inputs) != rows.rows * shape.features())
         refuseFile(path, "the host's schema does not match its model");
     Dataset data{.train = {shape}, .schema = {.classes = host.classes, .warnings = rows.warnings}};
-    auto inputs = rows.inputs.begin();
-    for (const std::optional<std::uint8_t> label : rows.labels) {
-        if (label) {
-            data.train.labels.push_back(*label);
-            data.train.values.insert(data.train.values.end(), inputs, inputs + shape.features());
-        }
-        inputs += shape.features();
+    for (std::size_t row = 0; row < static_cast<std::size_t>(rows.rows); ++row) {
+        if (host.target ? std::isnan(rows.targets[row]) : !rows.labels[row]) continue;
+        const auto inputs = rows.inputs.begin() + static_cast<std::int64_t>(row) * shape.features();
+        data.train.values.insert(data.train.values.end(), inputs, inputs + shape.features());
+        if (host.target)
+            appendTarget(data.train, *host.target, rows.targets[row]);
+        else
+            data.train.labels.push_back(*rows.labels[row]);
     }
     if (shape.isImage())
         for (const float value : data.train.values)
@@ -98,6 +107,8 @@ Dataset readPrivateTable(const std::string& path, const DataSchema& host, const 
 }
 
 void useClassesOf(const DataSchema& host, Dataset& data, const std::string& path) {
+    data.schema.target = host.target;
+    if (host.target) return;
     const std::vector<std::int32_t> places = categoryIndices(data.schema.classes, host.classes);
     for (Samples* samples : {&data.train, &data.test}) {
         samples->shape.classes = std::ssize(host.classes);
@@ -120,7 +131,8 @@ DataSchema schemaForPrivateData(const DataSchema& host) {
                       .classes = host.classes,
                       .columns = host.columns,
                       .image = host.image,
-                      .standardised = host.standardised};
+                      .standardised = host.standardised,
+                      .target = host.target};
     for (ColumnSchema& column : schema.columns) {
         column.missing = 0;
         if (column.role == ColumnRole::Client) column.role = ColumnRole::Ignored;
@@ -133,8 +145,10 @@ Dataset readPrivateData(const std::string& path, const DataSchema& host, const S
     const std::string place = resolvedPath(path);
     const bool hostHasTable = !host.label.empty();
     const PrivateFormat format = privateFormatAt(place, hostHasTable);
+    if (host.target && format != PrivateFormat::Table && format != PrivateFormat::Arrays)
+        refuseFile(place, "has classes, but the run predicts a number");
     if (format == PrivateFormat::Idx) return {readOwnSamples(place), {}};
-    if (host.classes.empty())
+    if (host.classes.empty() && !host.target)
         refuseFile(place, "the host runs an older Rondo, which supports only IDX files as private data");
     const bool fits = format == PrivateFormat::Table ? hostHasTable
                                                      : shape.isImage() || (format == PrivateFormat::Arrays &&

@@ -134,6 +134,10 @@ class ClientRepeats {
     std::map<std::pair<std::size_t, std::size_t>, double> shared_;
 };
 
+const char* testScoreOf(const Dataset& data) {
+    return data.schema.target ? "test error" : "test accuracy";
+}
+
 }  // namespace
 
 std::size_t hashOfBytes(std::span<const std::byte> bytes) {
@@ -179,7 +183,8 @@ void warnOfTestOverlap(Dataset& data) {
         fraction(inTrain, data.train) + 0.2 + 1 / std::sqrt(static_cast<double>(data.test.size()));
     if (!repeatsMoreThanTraining && !areCopies(data, twins, ofOtherLabel)) return;
     std::string warning = std::to_string(twins.size()) + " of the " + std::to_string(data.test.size()) +
-                          " test samples are also training samples, so the test accuracy is too optimistic";
+                          " test samples are also training samples, so the " + testScoreOf(data) +
+                          " is too optimistic";
     if (data.schema.fromTestRows)
         warning += ". ε does not cover them, because test samples are treated as public";
     else if (data.drewTest)
@@ -198,8 +203,8 @@ void warnOfCopiedClients(Dataset& data) {
     for (const std::size_t client : clients) others.push_back(names[client]);
     data.schema.warnings.push_back(
         "The client " + listOfNames({names[holder]}) + " has copies of the samples of " +
-        listOfNames(others) +
-        ". They count twice, and copies of test samples make the test accuracy too optimistic. " +
+        listOfNames(others) + ". They count twice, and copies of test samples make the " + testScoreOf(data) +
+        " too optimistic. " +
         (others.size() > 1 ? "If it is the file that the others were cut from, move it out of the data"
                            : "Remove one of the two"));
 }

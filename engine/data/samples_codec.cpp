@@ -78,6 +78,7 @@ PackedSamples::PackedSamples(const Samples& samples) {
     addArray(samples.labels);
     addWritten([&](FieldWriter& io) { writeList(io, samples.writers); });
     if (!samples.answers.empty()) addFloats(samples.answers);
+    if (samples.shape.isRegression()) addFloats(samples.targets);
 }
 
 void PackedSamples::read(std::size_t offset, std::span<std::byte> out) const {
@@ -118,7 +119,9 @@ Result<Samples> unpackSamples(std::span<const std::byte> bytes) {
     io.value(samples.values);
     io.value(samples.labels);
     readList(io, samples.writers);
-    const bool answered = !io.wrong && !io.rest().empty();
+    const bool isRegression = samples.shape.isRegression();
+    if (isRegression) io.value(samples.targets);
+    const bool answered = !isRegression && !io.wrong && !io.rest().empty();
     if (answered) io.value(samples.answers);
     if (answered && samples.answers.empty()) io.fail("the list of teacher logits is empty");
     if (!io.wrong && !io.rest().empty()) io.fail("there are extra bytes after the last field");
@@ -145,7 +148,7 @@ Result<Samples> unpackSamples(std::span<const std::byte> bytes) {
     if (!samples.writers.empty() && samples.writers.size() != count)
         return notSamples(counted(samples.writers.size(), "writer") + " for " + counted(count, "sample"));
     const bool sequences = samples.shape.positions > 1;
-    const auto isNone = [&](std::uint8_t symbol) { return symbol >= samples.shape.classes; };
+    const auto isNone = [&](std::uint8_t symbol) { return symbol >= samples.shape.labels(); };
     if (std::ranges::any_of(samples.labels,
                             [&](std::uint8_t l) { return isNone(l) && !(sequences && l == kNotCounted); }))
         return notSamples("a label is out of range for " + std::to_string(samples.shape.classes) +
@@ -154,6 +157,9 @@ Result<Samples> unpackSamples(std::span<const std::byte> bytes) {
         return notSamples("a token is outside the vocabulary of " + std::to_string(samples.shape.classes));
     const auto isNumber = [](float v) { return std::isfinite(v); };
     if (!std::ranges::all_of(samples.values, isNumber)) return notSamples("a value is not finite");
+    if (isRegression && samples.targets.size() != count)
+        return notSamples(counted(samples.targets.size(), "target") + " for " + counted(count, "sample"));
+    if (!std::ranges::all_of(samples.targets, isNumber)) return notSamples("a target is not finite");
     const std::uint64_t answers = samples.answers.size();
     if (answers != 0 && (sequences || answers != count * static_cast<std::uint64_t>(samples.shape.classes)))
         return notSamples(counted(answers, "teacher logit") + ", expected " +

@@ -42,6 +42,19 @@ void majorityFields(auto& io, auto& majority) {
     io("accuracy", majority.accuracy, 0, 1);
 }
 
+void targetFields(auto& io, auto& target) {
+    io("mean", target.mean);
+    io("std", target.std, std::numeric_limits<double>::denorm_min());
+    io("deciles", target.deciles);
+}
+
+std::string decileName(const std::vector<double>& bounds, std::size_t decile) {
+    if (decile == 0) return "up to " + roundedNumber(bounds.front());
+    if (decile >= bounds.size()) return "from " + roundedNumber(bounds.back());
+    const std::string low = roundedNumber(bounds[decile - 1]), high = roundedNumber(bounds[decile]);
+    return low == high ? low : low + " to " + high;
+}
+
 void schemaFields(auto& io, auto& schema) {
     io.optional("summary", schema.summary);
     io("classes", schema.classes);
@@ -81,6 +94,8 @@ std::string ImageSchema::inputsText() const {
 }
 
 std::string DataSchema::className(std::int64_t index) const {
+    if (target && !target->deciles.empty())
+        return decileName(target->deciles, static_cast<std::size_t>(index));
     return index >= 0 && index < std::ssize(classes) ? classes[static_cast<std::size_t>(index)]
                                                      : std::to_string(index);
 }
@@ -126,6 +141,10 @@ boost::json::object toJson(const DataSchema& schema) {
         JsonFieldWriter inner(json["image"].emplace_object());
         imageFields(inner, *schema.image);
     }
+    if (schema.target) {
+        JsonFieldWriter inner(json["target"].emplace_object());
+        targetFields(inner, *schema.target);
+    }
     if (schema.majority) {
         JsonFieldWriter inner(json["majority"].emplace_object());
         majorityFields(inner, *schema.majority);
@@ -160,6 +179,11 @@ Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string&
     if (const boost::json::value* majority = object->if_contains("majority"))
         readPart(*majority, "majority",
                  [&](JsonFieldReader& io) { majorityFields(io, schema.majority.emplace()); });
+    if (const boost::json::value* target = object->if_contains("target"))
+        readPart(*target, "target", [&](JsonFieldReader& io) { targetFields(io, schema.target.emplace()); });
+    if (schema.target && (std::ssize(schema.target->deciles) != kTargetQuantiles - 1 ||
+                          !std::ranges::is_sorted(schema.target->deciles)))
+        problems.push_back({where, "the schema's target needs nine deciles in ascending order"});
     if (problems.empty() && schema.image && !(schema.image->white > schema.image->black))
         problems.push_back({where, "the schema's white level is not above its black level"});
     if (const Normalisation scaling = schema.image.value_or(ImageSchema{}).normalisation;
@@ -172,6 +196,7 @@ Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string&
 
 std::string classesText(const std::vector<std::string>& classes) {
     constexpr std::size_t kMaxNamed = 6, kFewNamed = 4;
+    if (classes.empty()) return "a number to predict (regression)";
     std::string text = std::to_string(classes.size()) + " classes (";
     const std::size_t named = classes.size() > kMaxNamed ? kFewNamed : classes.size();
     for (std::size_t i = 0; i < named; ++i) text += (i > 0 ? ", " : "") + plainCell(classes[i]);

@@ -76,13 +76,23 @@ struct MajorityBaseline {
     bool operator==(const MajorityBaseline&) const = default;
 };
 
+/// The number that a regression predicts. The model learns (value − mean) / std.
+struct TargetSchema {
+    double mean = 0, std = 1;
+    std::vector<double> deciles = {};  ///< the nine boundaries between the samples' labels
+
+    /// A model's output in the target's units.
+    double valueOf(double output) const { return mean + std * output; }
+    bool operator==(const TargetSchema&) const = default;
+};
+
 /// What a dataset's files were understood to mean, and how their values become a model's inputs. It is shown
 /// before training, appears in the report as `data`, and is saved with the model.
 struct DataSchema {
     /// One sentence: "150 rows with 4 numeric features; the label is …". Empty for generated data.
     std::string summary;
     std::string label;                  ///< the label column, as `data.label` would name it; empty if none
-    std::vector<std::string> classes;   ///< the name of each model output
+    std::vector<std::string> classes;   ///< the name of each model output; empty in regression
     std::vector<ColumnSchema> columns;  ///< empty unless the data is a table or an array of rows
     std::optional<ImageSchema> image;   ///< set if the samples are images
     std::optional<MajorityBaseline> majority;  ///< set for files whose test set is imbalanced
@@ -93,11 +103,13 @@ struct DataSchema {
     std::int64_t train = 0, test = 0;  ///< numbers of samples
     std::string fingerprint;           ///< of all samples, in hexadecimal; empty for generated data
     std::vector<std::string> notes;    ///< decisions that are probably right; a sentence each, no full stop
-    std::vector<std::string> warnings;       ///< doubtful guesses, each naming the setting that overrides it
-    std::vector<std::string> clientFolders;  ///< of images that lie in a folder for each client
+    std::vector<std::string> warnings;        ///< doubtful guesses, each naming the setting that overrides it
+    std::vector<std::string> clientFolders;   ///< of images that lie in a folder for each client
+    std::optional<TargetSchema> target = {};  ///< set in regression
 
-    /// The class's name, or its number if the schema has no name for it.
+    /// The class's name, or its number if the schema has no name for it. In regression, the decile's range.
     std::string className(std::int64_t label) const;
+    TargetKind targetKind() const { return target ? TargetKind::Number : TargetKind::Class; }
     /// The names of the data's own clients, in order; empty if it has none.
     const std::vector<std::string>& clients() const;
     /// True if private rows have a client column, but were shuffled together.
@@ -113,7 +125,8 @@ boost::json::object toJson(const DataSchema& schema);
 /// problems.
 Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string& where);
 
-/// "3 classes (setosa, versicolor, virginica)"; only the first few if there are many.
+/// "3 classes (setosa, versicolor, virginica)"; only the first few if there are many. No classes mean
+/// regression.
 std::string classesText(const std::vector<std::string>& classes);
 
 /// By how much an accuracy must exceed this one, which takes no learning, to count as better.

@@ -36,6 +36,22 @@ struct LookupFit {
     }
 };
 
+/// The squared correlation between a numeric column and the target of a regression.
+double explainedVariance(const TableRows& rows, std::size_t column, const SampleNumbers& chosen) {
+    double count = 0, meanX = 0, meanY = 0, xx = 0, yy = 0, xy = 0;
+    for (const std::uint32_t row : chosen) {
+        if (rows.isMissing(column, row)) continue;
+        const double x = rows.cells()[column].number(row), y = rows.target(row), dx = x - meanX,
+                     dy = y - meanY;
+        meanX += dx / ++count;
+        meanY += dy / count;
+        xx += dx * (x - meanX);
+        yy += dy * (y - meanY);
+        xy += dx * (y - meanY);
+    }
+    return count >= kFewRows && xx * yy > 0 ? xy * xy / (xx * yy) : 0;
+}
+
 }  // namespace
 
 void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
@@ -48,13 +64,20 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
     std::vector<LabelledValue> pairs;
     for (const std::uint32_t row : some) pairs.emplace_back(0, rows.label(row).value_or(0));
     const LookupFit baseline(pairs);
-    if (baseline.errors < 10) return;
+    if (!schema.target && baseline.errors < 10) return;
 
     std::vector<std::string> copies, counters, separating;
     for (std::size_t i = 0; i < schema.columns.size(); ++i) {
         const ColumnSchema& column = schema.columns[i];
         if (column.role != ColumnRole::Feature) continue;
         const TableColumn& cells = rows.cells()[i];
+        if (schema.target) {
+            constexpr double kNearlyAll = 0.999;
+            const bool hasOtherColumns = schema.columns.size() > 2;
+            if (hasOtherColumns && !cells.hasWords() && explainedVariance(rows, i, some) > kNearlyAll)
+                copies.push_back(column.title());
+            continue;
+        }
         for (std::size_t k = 0; k < some.size(); ++k)
             pairs[k].first = rows.isMissing(i, some[k]) ? -std::numeric_limits<double>::infinity()
                              : cells.hasWords()         ? rows.category(i, some[k])

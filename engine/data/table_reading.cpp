@@ -11,6 +11,7 @@
 #include "engine/data/categories.h"
 #include "engine/data/cell_number.h"
 #include "engine/data/client_tables.h"
+#include "engine/data/numeric_target.h"
 #include "engine/data/repeated_samples.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/table_checks.h"
@@ -118,7 +119,10 @@ TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t 
     findCategories(choices);
     bind();
     SampleChoice kept = dropIncompleteRows();
-    findClasses(choices, kept);
+    if (predictsNumber(choices, kept))
+        schema_.target.emplace();
+    else
+        findClasses(choices, kept);
     countMissing(kept);
     findClients(kept.train);
     bind();
@@ -133,9 +137,10 @@ TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t 
 SampleShape TableReading::shape() const {
     std::int64_t inputs = 0;
     for (const ColumnSchema& column : schema_.columns) inputs += column.inputs();
-    if (!schema_.image) return {{inputs}, std::ssize(schema_.classes)};
+    const std::int64_t outputs = schema_.target ? 1 : std::ssize(schema_.classes);
+    if (!schema_.image) return {{inputs}, outputs};
     const auto side = static_cast<std::int64_t>(sideOfImage(static_cast<std::size_t>(inputs)));
-    return {{1, side, side}, std::ssize(schema_.classes)};
+    return {{1, side, side}, outputs};
 }
 
 ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
@@ -337,11 +342,42 @@ SampleChoice TableReading::dropIncompleteRows() {
     return kept;
 }
 
+std::vector<double> TableReading::labelValues(const SampleChoice& kept) const {
+    std::vector<double> values;
+    if (!data_.use.privateRows)
+        for (const std::uint32_t row : kept.train) values.push_back(train_->target(row));
+    for (const std::uint32_t row : kept.test) values.push_back(test_->target(row));
+    return values;
+}
+
+bool TableReading::predictsNumber(const ColumnChoices& choices, const SampleChoice& kept) const {
+    const ColumnType type = schema_.columns[label_].type;
+    if (data_.target == TargetKind::Number) {
+        const auto refuse = [&](const std::string& why) {
+            throw BadInput(Problem{"data.target", "regression needs a numeric label, but " +
+                                                      train_->file().table.nameOf(label_) + " of " +
+                                                      data_.path + why});
+        };
+        if (choices.ranges > 0) refuse(" is binned into ranges by data.label; remove the ranges");
+        if (choices.categorical[label_]) refuse(" is listed in data.categorical; remove it there");
+        if (type == ColumnType::Date) refuse(" contains dates; choose another data.label");
+        if (type == ColumnType::Category) refuse(" contains text; choose another data.label");
+        return true;
+    }
+    if (data_.target == TargetKind::Class || choices.ranges > 0 || type != ColumnType::Number) return false;
+    const std::size_t rows = kept.train.size();
+    const bool rowsLimitClasses = rows >= kFewRows && !data_.use.privateRows;
+    return looksLikeQuantity(labelValues(sealsTest() ? SampleChoice{kept.train, {}} : kept),
+                             rowsLimitClasses ? std::min(kMaxClasses, rows / 2) : kMaxClasses, data_.use);
+}
+
 void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice& kept) {
     const ColumnSchema& column = schema_.columns[label_];
     const bool numeric = column.type != ColumnType::Category;
     const std::string rangesHint =
-        "the label \"" + plainCell(schema_.label) + " in 4 ranges\" bins it into classes";
+        (column.type == ColumnType::Number ? "data.target number predicts its value, and the label \""
+                                           : "the label \"") +
+        plainCell(schema_.label) + " in 4 ranges\" bins it into classes";
     const auto refuse = [&](const std::string& why) {
         throw BadInput(
             Problem{"data.label", train_->file().table.nameOf(label_) + " of " + data_.path + why +
@@ -350,13 +386,8 @@ void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice&
                                                              : "")});
     };
     if (!numeric && choices.ranges > 0) refuse(" contains text, but only numbers can be binned into ranges");
-    if (numeric) {
-        std::vector<double> values;
-        if (!data_.use.privateRows)
-            for (const std::uint32_t row : kept.train) values.push_back(train_->cells()[label_].number(row));
-        for (const std::uint32_t row : kept.test) values.push_back(test_->cells()[label_].number(row));
-        schema_.classes = numericClasses(std::move(values), choices.ranges, column.type == ColumnType::Date);
-    }
+    if (numeric)
+        schema_.classes = numericClasses(labelValues(kept), choices.ranges, column.type == ColumnType::Date);
     const std::size_t classes = schema_.classes.size(), rows = kept.train.size();
     const bool tooMany = classes > kMaxClasses || reference().cells()[label_].words.size() > kMaxCategories;
     if (tooMany || (rows >= kFewRows && 2 * classes > rows))
@@ -365,11 +396,11 @@ void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice&
                         : std::to_string(classes) + " distinct values in " + counted(rows, "row")) +
                ", too many for a class label. Choose another column" + (numeric ? "; " + rangesHint : ""));
     if (classes < 2) refuse(" has the same value in all rows; choose a column with at least two classes");
-    if (numeric && choices.ranges == 0 && classes > kFewClasses && !schema_.image)
-        schema_.warnings.push_back(
-            "Each of the " + std::to_string(classes) + " numbers in " + plainCell(schema_.label) +
-            " is treated as a class, because Rondo does not support regression. If it is a quantity, " +
-            rangesHint);
+    if (numeric && choices.ranges == 0 && classes > kFewClasses && !schema_.image &&
+        data_.target == TargetKind::Auto)
+        schema_.warnings.push_back("Each of the " + std::to_string(classes) + " numbers in " +
+                                   plainCell(schema_.label) +
+                                   " is treated as a class. If it is a quantity, " + rangesHint);
 }
 
 /// Counts the missing cells, and gives them a category of their own where they are filled.
@@ -422,8 +453,8 @@ void TableReading::findClients(const SampleNumbers& kept) {
 }
 
 void TableReading::chooseRows(SampleChoice kept) {
-    if (const std::size_t unknown =
-            std::erase_if(kept.train, [&](std::uint32_t row) { return !train_->label(row); }))
+    if (const std::size_t unknown = std::erase_if(
+            kept.train, [&](std::uint32_t row) { return !schema_.target && !train_->label(row); }))
         schema_.warnings.push_back("Dropped " + counted(unknown, "training row") +
                                    " whose label is in no test row. Under differential privacy, the test "
                                    "rows must contain every class");
@@ -454,6 +485,11 @@ void TableReading::chooseRows(SampleChoice kept) {
 }
 
 void TableReading::measureColumns() {
+    if (schema_.target) {
+        fitTarget(schema_, labelValues(data_.use.privateRows ? rows_ : SampleChoice{rows_.train, {}}),
+                  data_.standardise);
+        if (data_.target == TargetKind::Auto) schema_.notes.push_back(regressionNote());
+    }
     for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
         ColumnSchema& column = schema_.columns[i];
         if (column.role == ColumnRole::Feature &&

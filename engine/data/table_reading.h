@@ -40,6 +40,9 @@ class TableReading {
     SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
     void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
     void findCategories(const ColumnChoices& choices);
+    /// The numeric labels of the reference rows.
+    std::vector<double> labelValues(const SampleChoice& kept) const;
+    bool predictsNumber(const ColumnChoices& choices, const SampleChoice& kept) const;
     void findClasses(const ColumnChoices& choices, const SampleChoice& kept);
     SampleChoice dropIncompleteRows();
     void countMissing(const SampleChoice& kept);

@@ -123,6 +123,10 @@ std::optional<std::uint8_t> TableRows::label(std::size_t row) const {
     return static_cast<std::uint8_t>(std::max<std::size_t>(next, 1) - 1);
 }
 
+double TableRows::target(std::size_t row) const {
+    return label_ && !cells_[*label_].hasWords() ? cells_[*label_].number(row) : std::nan("");
+}
+
 void TableRows::appendInputs(const DataSchema& schema, std::size_t row, std::vector<float>& inputs) const {
     constexpr double kLargest = 1e30;  // still a float
     for (std::size_t i = 0; i < cells_.size(); ++i) {

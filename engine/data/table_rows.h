@@ -45,6 +45,8 @@ class TableRows {
     bool isMissing(std::size_t column, std::size_t row) const;
     /// The row's class; none if the label is absent, missing or not one of the classes.
     std::optional<std::uint8_t> label(std::size_t row) const;
+    /// The label as a number; NaN if it is absent or missing.
+    double target(std::size_t row) const;
     void appendInputs(const DataSchema& schema, std::size_t row, std::vector<float>& inputs) const;
     void appendPixels(const DataSchema& schema, std::size_t row, std::vector<std::uint8_t>& pixels) const;
 

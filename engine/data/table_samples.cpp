@@ -37,7 +37,8 @@ EncodedRows encodeTable(const std::string& file, const DataSchema& schema) {
 
     std::vector<std::uint8_t> pixels;
     for (std::size_t row = 0; row < rows.size(); ++row) {
-        if (labelled) encoded.labels.push_back(rows.label(row));
+        if (labelled && schema.target) encoded.targets.push_back(rows.target(row));
+        if (labelled && !schema.target) encoded.labels.push_back(rows.label(row));
         if (schema.image)
             rows.appendPixels(schema, row, pixels);
         else

@@ -18,6 +18,8 @@ struct EncodedRows {
     std::vector<std::optional<std::uint8_t>> labels;
     std::vector<std::string> warnings;  ///< unknown categories, filled cells, columns matched by position
     std::string unknownLabel;           ///< the first label that is not one of the classes
+    /// Replaces `labels` in regression, with NaN where the label is missing.
+    std::vector<double> targets = {};
 };
 
 /// Reads a table for inference, with the schema of the training data. Columns are matched by name, or by

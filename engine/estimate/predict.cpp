@@ -362,7 +362,7 @@ struct KnownSamples {
 KnownSamples knownSamples(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     const auto samples = run.data().trainSamples;
-    const std::int64_t classes = run.data().shape.classes;
+    const std::int64_t classes = run.data().shape.labels();
     if (samples)
         if (auto amounts = knownAmounts(spec, *samples, classes); !amounts.empty()) {
             const std::int64_t total = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});

@@ -31,6 +31,9 @@ namespace {
 /// Those of version 0.1, whose readers know where each ends. Later ones say how long they are, so that they
 /// can be skipped.
 constexpr std::size_t kTypesWithoutLength = 22;
+/// The type of an Evaluated that has regression scores.
+constexpr std::size_t kRegressionEvaluated = 120;
+static_assert(kEventTypes <= kRegressionEvaluated);
 
 // What the `fields` of events take to write and to read them (byte_fields.h).
 
@@ -72,11 +75,13 @@ class EventReader : public FieldReader {
 
 void encode(const Event& event, std::vector<std::byte>& out) {
     EventWriter writer(out);
-    writer.varint(event.index());
+    const auto* evaluated = std::get_if<Evaluated>(&event);
+    const std::size_t type = evaluated && evaluated->regression ? kRegressionEvaluated : event.index();
+    writer.varint(type);
     const auto fieldsInto = [&](EventWriter& io) {
         std::visit([&](const auto& e) { e.fields(io, e); }, event);
     };
-    if (event.index() < kTypesWithoutLength) return fieldsInto(writer);
+    if (type < kTypesWithoutLength) return fieldsInto(writer);
     std::vector<std::byte> fields;
     {
         EventWriter measured(fields);
@@ -90,7 +95,7 @@ void encode(const Event& event, std::vector<std::byte>& out) {
 Result<Event> decode(std::span<const std::byte>& bytes, int version) {
     if (bytes.empty()) return Problem{"event", "the data ends where an event should begin"};
     const auto type = std::to_integer<std::size_t>(bytes.front());
-    const bool known = type < kEventTypes;
+    const bool known = type < kEventTypes || type == kRegressionEvaluated;
     std::span<const std::byte> fields = bytes.subspan(1), next;
     if (type >= kTypesWithoutLength) {
         FieldReader length(fields);
@@ -100,7 +105,8 @@ Result<Event> decode(std::span<const std::byte>& bytes, int version) {
     }
     EventReader reader(fields, version);
     Event event = EventsDropped{};
-    if (known) static_cast<AnyEvent&>(event) = alternativeAt<AnyEvent>(type);
+    if (type == kRegressionEvaluated) event = Evaluated{.regression = RegressionScores()};
+    if (type < kEventTypes) static_cast<AnyEvent&>(event) = alternativeAt<AnyEvent>(type);
     if (known)
         std::visit([&](auto& e) { e.fields(reader, e); }, event);
     else

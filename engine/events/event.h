@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -139,6 +140,13 @@ struct Notice {
     bool operator==(const Notice&) const = default;
 };
 
+/// How well a regression model predicts some samples.
+struct RegressionScores {
+    double rmse = 0;  ///< in the target's units
+    double r2 = 0;    ///< NaN if all targets are equal
+    bool operator==(const RegressionScores&) const = default;
+};
+
 /// The result of an evaluation of the model on the test set.
 struct Evaluated {
     static constexpr EventFacts facts{.is = EventClass::Evaluation};
@@ -148,8 +156,13 @@ struct Evaluated {
     double testLoss = std::numeric_limits<double>::quiet_NaN();
     double testAccuracy = std::numeric_limits<double>::quiet_NaN();
     std::int64_t payloadBytes = 0;  ///< sent so far by all ranks
+    /// Replaces the accuracy. Such an event is stored under a type of its own, which older readers skip.
+    std::optional<RegressionScores> regression = {};
+    /// The value of the run's main score (results/metrics.h).
+    double score() const { return regression ? regression->r2 : testAccuracy; }
     static void fields(auto& io, auto& e) {
         io(e.stamp, e.step, e.trainLoss, e.testLoss, e.testAccuracy, e.payloadBytes);
+        if (e.regression) io(e.regression->rmse, e.regression->r2);
     }
     bool operator==(const Evaluated&) const = default;
 };
@@ -706,6 +719,21 @@ struct PredictionsCounted {
     bool operator==(const PredictionsCounted&) const = default;
 };
 
+/// What a regression model predicted for some test samples, in the target's units. It is recorded as often as
+/// PredictionsCounted.
+struct ValuesPredicted {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::string target;  ///< the column's name; empty if it has none
+    std::int64_t testSamples = 0;
+    std::vector<float> actual, predicted;
+    static void fields(auto& io, auto& e) {
+        io(e.stamp, e.step, e.target, e.testSamples, e.actual, e.predicted);
+    }
+    bool operator==(const ValuesPredicted&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -714,7 +742,7 @@ using AnyEvent =
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
                  ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured, WorkersPlaced,
-                 CoreWaited, PredictionsCounted>;
+                 CoreWaited, PredictionsCounted, ValuesPredicted>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

@@ -21,12 +21,16 @@ class CsvCurve final : public RunExport {
     void finish() override {
         const bool rates = std::ranges::any_of(
             curve_.rows(), [](const auto& row) { return row.second.learningRate.has_value(); });
-        bytes_ = "step,epoch,seconds,samples,payload_bytes,train_loss,test_loss,test_accuracy";
+        bytes_ = "step,epoch,seconds,samples,payload_bytes,train_loss,test_loss,";
+        bytes_ += infoOf(curve_.mainScore()).column;
+        const bool hasRmse = curve_.mainScore() == Metric::TestR2;
+        if (hasRmse) bytes_ += ",test_rmse";
         bytes_ += rates ? ",learning_rate\r\n" : "\r\n";
         CsvLines lines(bytes_);
         for (const auto& [step, row] : curve_.rows()) {
             lines << step << row.epoch << row.seconds << row.samples << row.payloadBytes << row.trainLoss
-                  << row.testLoss << row.testAccuracy;
+                  << row.testLoss << row.score;
+            if (hasRmse) lines << row.testRmse;
             if (rates) lines << row.learningRate;
             lines.end();
         }

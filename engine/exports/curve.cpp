@@ -27,7 +27,9 @@ void Curve::take(const Event& event) {
             row.trainLoss = test->trainLoss;
         }
         row.testLoss = test->testLoss;
-        row.testAccuracy = test->testAccuracy;
+        row.score = test->score();
+        if (test->regression) row.testRmse = test->regression->rmse;
+        mainScore_ = mainScoreOf(*test);
     } else if (const auto* ended = std::get_if<RunEnded>(&event)) {
         const auto report = readReport(ended->report);
         if (!report) return;

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "engine/events/event.h"
+#include "engine/results/metrics.h"
 
 namespace rondo {
 
@@ -16,7 +17,8 @@ struct CurveRow {
     std::optional<std::int64_t> samples, payloadBytes;
     double trainLoss = std::numeric_limits<double>::quiet_NaN();
     double testLoss = std::numeric_limits<double>::quiet_NaN();
-    double testAccuracy = std::numeric_limits<double>::quiet_NaN();
+    double score = std::numeric_limits<double>::quiet_NaN();  ///< see Curve::mainScore()
+    std::optional<double> testRmse;
     std::optional<double> learningRate;  ///< at evaluations, if the rate has a schedule
 };
 
@@ -27,9 +29,11 @@ class Curve {
   public:
     void take(const Event& event);
     const std::map<std::int32_t, CurveRow>& rows() const { return rows_; }
+    Metric mainScore() const { return mainScore_; }
 
   private:
     std::map<std::int32_t, CurveRow> rows_;
+    Metric mainScore_ = Metric::TestAccuracy;
     RunOrigin origin_ = RunOrigin::BuiltIn;
 };
 

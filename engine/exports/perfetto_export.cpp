@@ -94,8 +94,7 @@ class PerfettoExport final : public RunExport {
             figure(Figure::TrainLoss, step->stamp, step->loss),
                 figure(Figure::PayloadBytes, step->stamp, static_cast<double>(step->payloadBytes));
         else if (const auto* test = std::get_if<Evaluated>(&event))
-            figure(Figure::TestLoss, test->stamp, test->testLoss),
-                figure(Figure::TestAccuracy, test->stamp, test->testAccuracy);
+            addEvaluation(*test);
         else if (const auto* fault = std::get_if<FaultHappened>(&event))
             mark(*fault);
         else if (const auto* notice = std::get_if<Notice>(&event))
@@ -234,6 +233,15 @@ class PerfettoExport final : public RunExport {
                     .first;
     }
 
+    void addEvaluation(const Evaluated& test) {
+        figure(Figure::TestLoss, test.stamp, test.testLoss);
+        if (!test.regression) return figure(Figure::TestAccuracy, test.stamp, test.testAccuracy);
+        // Only the first evaluation shows that the run needs this track.
+        const std::size_t track = namesOf(Figure{}).size();
+        if (!std::exchange(hasR2Track_, true))
+            describe(kFirstFigure + track, kRun, "test_r2", static_cast<int>(track) + 1, true);
+        figure(static_cast<Figure>(track), test.stamp, test.score());
+    }
     void figure(Figure which, const Stamp& stamp, double value) {
         if (!std::isfinite(value) ||
             !(which == Figure::TrainLoss ? mayHaveLoss(origin_) : hasTraffic(origin_)))
@@ -346,6 +354,7 @@ class PerfettoExport final : public RunExport {
     }
 
     bool runDescribed_ = false, largeModel_ = false;
+    bool hasR2Track_ = false;
     RunOrigin origin_ = RunOrigin::BuiltIn;
     std::optional<ShardNames> shards_;
     std::vector<LabelDefined> labels_;

@@ -5,8 +5,10 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/phrases.h"
 #include "engine/base/svg.h"
 #include "engine/exports/svg_page.h"
+#include "engine/results/answer.h"
 
 namespace rondo {
 
@@ -160,7 +162,7 @@ class CurvePlot {
             const double x = xOf(step);
             trained.add(x, yOf(scale_.placeOf(row.trainLoss)));
             // Rows without an evaluation don't interrupt these.
-            const double loss = scale_.placeOf(row.testLoss), accuracy = row.testAccuracy;
+            const double loss = scale_.placeOf(row.testLoss), accuracy = row.score;
             const bool hasLoss = !std::isnan(loss), hasAccuracy = accuracy >= 0 && accuracy <= 1;
             if (hasLoss) tested.add(x, yOf(loss)), dots += dotAt(x, yOf(loss), kLossColour);
             if (hasAccuracy) accurate.add(x, yOf(accuracy)), dots += dotAt(x, yOf(accuracy), kAccuracyColour);
@@ -171,13 +173,14 @@ class CurvePlot {
         addLine(trained, "Training loss", blue);
         addLine(tested, "Test loss", blue + " stroke-dasharray=\"6 4\"");
         const std::string green = "stroke-width=\"2.4\" " + stroked(kAccuracyColour);
-        addLine(accurate, "Test accuracy", green + " stroke-dasharray=\"2 3\"");
+        addLine(accurate, infoOf(curve_.mainScore()).label, green + " stroke-dasharray=\"2 3\"");
         out_ += dots;
         if (!knowsAccuracy) return;
         for (int percent = 0; percent <= 100; percent += 25)
-            out_ += svg::words(kRight + 6, yOf(percent / 100.0) + 4, std::to_string(percent) + "%",
-                               filled(kAccuracyColour));
-        out_ += axisTitle(SvgPage::kWidth - 8, top_ + kPlotHeight / 2, "Accuracy", kAccuracyColour);
+            out_ += svg::words(kRight + 6, yOf(percent / 100.0) + 4,
+                               measureText(curve_.mainScore(), percent / 100.0), filled(kAccuracyColour));
+        out_ += axisTitle(SvgPage::kWidth - 8, top_ + kPlotHeight / 2,
+                          capitalised(scoreNoun(curve_.mainScore())).c_str(), kAccuracyColour);
     }
 
     /// A line for each fault, but one a pixel; with its name where there is room.

@@ -7,6 +7,7 @@
 #include "engine/base/text_columns.h"
 #include "engine/exports/exported_shards.h"
 #include "engine/exports/svg_page.h"
+#include "engine/results/answer.h"
 #include "engine/settings/outside_settings.h"
 
 namespace rondo {
@@ -85,7 +86,7 @@ class SvgExport final : public RunExport {
 
   private:
     static bool isMeasured(const std::pair<const std::int32_t, CurveRow>& row) {
-        return std::isfinite(row.second.trainLoss) || std::isfinite(row.second.testAccuracy);
+        return std::isfinite(row.second.trainLoss) || std::isfinite(row.second.score);
     }
     bool isWanted(std::int64_t step) const { return step >= wanted_.first && step <= wanted_.last; }
     /// Whether a span without a step can lie beside the wanted ones. Ranks are one step apart at most.
@@ -109,8 +110,10 @@ class SvgExport final : public RunExport {
         const auto& [step, last] = *curve_.rows().rbegin();
         words += ", " + counted(step, "step") + " in " + tickText(last.seconds) + " s";
         for (auto row = curve_.rows().rbegin(); row != curve_.rows().rend(); ++row)
-            if (!std::isnan(row->second.testAccuracy))
-                return words + ", " + svg::number(100 * row->second.testAccuracy) + "% test accuracy";
+            if (!std::isnan(row->second.score))
+                return words + ", " +
+                       (row->second.testRmse ? testScoreText(curve_.mainScore(), row->second.score)
+                                             : svg::number(100 * row->second.score) + "% test accuracy");
         return words;
     }
 

@@ -9,6 +9,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/svg.h"
 #include "engine/exports/run_export.h"
+#include "engine/results/metrics.h"
 #include "engine/results/report.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
@@ -106,7 +107,8 @@ class TensorboardExport final : public RunExport {
         } else if (const auto* test = std::get_if<Evaluated>(&event)) {
             add(test->stamp, test->step, [&](auto& summary) {
                 scalar(summary, "test_loss", test->testLoss);
-                scalar(summary, "test_accuracy", test->testAccuracy);
+                for (const auto& [metric, value] : scoresIn(*test))
+                    scalar(summary, infoOf(metric).column, value);
             });
         } else if (const auto* trust = std::get_if<TrustMeasured>(&event)) {
             add(trust->stamp, trust->step, [&](auto& summary) {

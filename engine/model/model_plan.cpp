@@ -155,6 +155,7 @@ class Planner {
   public:
     explicit Planner(const SampleShape& input) : positions_(input.positions), features_(input.features()) {
         plan_.input = input;
+        if (input.isRegression()) plan_.loss = ModelPlan::Loss::Regression;
         features_ /= positions_;
         if (input.dims.size() == 3) {
             channels_ = input.dims[0];
@@ -590,9 +591,10 @@ class ListedPlanner {
         const std::vector<ListedLayer> layers = listedLayers(model.layers);
         for (const ListedLayer& layer : layers) add(layer);
         if (!layers.empty() && layers.back().words == LayerWords(LinearWords{input.classes}))
-            outline.layers.back().hint = "Rondo already appends an output layer for the " +
-                                         std::to_string(input.classes) +
-                                         " classes, so this is an extra layer";
+            outline.layers.back().hint =
+                "Rondo already appends an output layer for the " +
+                (input.isRegression() ? "predicted number" : std::to_string(input.classes) + " classes") +
+                ", so this is an extra layer";
         if (const ListedLayer* block = planner_.openBlock(); block && outline.problems.empty())
             outline.problems.push_back(block->expected("add at the end of this residual block"));
         const auto classes = [&] { planner_.outputLayer(model); };
@@ -640,7 +642,7 @@ ModelPlan planModel(const ModelSpec& model, const SampleShape& input) {
     if (const auto* layers = std::get_if<LayersModel>(&model)) return ListedPlanner(*layers, input).take();
     if (const auto language = languageModelOf(model)) return planLanguageModel(*language);
     Planner planner(input);
-    if (std::holds_alternative<LeastSquaresModel>(model)) planner.squaredError();
+    if (std::holds_alternative<LeastSquaresModel>(model) && !input.isRegression()) planner.squaredError();
     std::visit(Overloaded{
                    [&](const LogisticModel&) { planner.fullLayer(input.classes); },
                    [&](const LeastSquaresModel&) { planner.fullLayer(input.classes); },

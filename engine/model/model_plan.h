@@ -150,7 +150,8 @@ struct LayerPlan {
 /// A model as a list of layers, from which LibTorch computes it and from which costs are estimated without
 /// LibTorch. All parameters lie in one buffer, layer by layer, operation by operation, weight before bias.
 struct ModelPlan {
-    enum class Loss { CrossEntropy, SquaredError };
+    /// Regression: the squared error of a single output, as in PyTorch's MSELoss.
+    enum class Loss { CrossEntropy, SquaredError, Regression };
     SampleShape input;
     Loss loss = Loss::CrossEntropy;  ///< squared error: half of it, against one-hot labels
     std::vector<LayerPlan> layers;

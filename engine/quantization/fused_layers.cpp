@@ -192,6 +192,10 @@ std::int64_t FusedLayer::multiplications() const {
 }
 
 Result<std::vector<FusedLayer>> fuseLayers(const ModelPlan& plan) {
+    if (plan.input.isRegression())
+        return Problem{"model",
+                       "integer inference and the export to C need a classifier, but this model predicts a "
+                       "number (regression); export it to ONNX or TorchScript instead"};
     Fuser fuser(plan);
     for (const LayerPlan& layer : plan.layers)
         for (const OpPlan& op : layer.ops) fuser.add(layer, op);

@@ -40,6 +40,9 @@ RunSpec simulationToVary(const Report& report) {
         spec.evaluateEvery = period * std::max<std::int64_t>(1, report.steps / kEvaluations / period);
     }
     if (auto* federated = std::get_if<FederatedAlgorithm>(&spec.algorithm)) federated->baselines = false;
+    // Every variant must read the label as the run did, also without the attack that needed classes.
+    if (mainScoreOf(RunSpec{.data = spec.data}) != mainScoreOf(report))
+        spec.data = withTarget(spec.data, report.data.targetKind());
     Result<RunSpec> valid = runSpecFrom(toStandardJson(spec));
     if (!valid) throw BadInput(valid.problems());
     return *std::move(valid);
@@ -56,8 +59,9 @@ std::string whyNotExplainable(const RunSpec& spec) {
 
 std::string whyNotExplainable(const Report& report) {
     if (std::string why = whyNotExplainable(report.spec); !why.empty()) return why;
-    if (report.status == RunState::Failed || !report.testAccuracy || report.steps <= 0)
-        return "This run has no test accuracy to explain.";
+    if (report.status == RunState::Failed || !infoOf(mainScoreOf(report)).measured(report) ||
+        report.steps <= 0)
+        return "This run has no " + infoOf(mainScoreOf(report)).lowerLabel() + " to explain.";
     if (report.branch) return "A branch has no single set of settings that could be trained again.";
     // Clients get no scores if their machines have trained on data of their own.
     const bool hasOwnData =
@@ -73,7 +77,7 @@ Ablation::Ablation(const Report& report)
       staleness_(stalenessSentence(report)) {
     requireFiles(original_.data);
     if (original_.runOn != RunOn::Virtual) {
-        realAccuracy_ = report.testAccuracy;
+        realScore_ = boundedScoreOf(RunOutcome::of(report));
         run_.label = "This run, simulated";
     }
     std::vector<LearningChange> removals;
@@ -118,9 +122,9 @@ const RunOutcome* Ablation::resultOf(const RunSpec& spec, int seed) const {
     return found == results_.end() ? nullptr : &*found;
 }
 
-double Ablation::accuracyOf(const RunSpec& spec, int seed) const {
+double Ablation::scoreOf(const RunSpec& spec, int seed) const {
     const RunOutcome* result = resultOf(spec, seed);
-    return result ? (*result)[Metric::TestAccuracy].value_or(0) : 0;
+    return result ? boundedScoreOf(*result) : 0;
 }
 
 void Ablation::add(const RunOutcome& outcome) {
@@ -138,7 +142,7 @@ Ablation::Plan Ablation::plan() const {
     const auto accuracyAt = [this](int exponent) -> std::optional<double> {
         const auto variant = controlWith(exponent);
         if (!variant) return 0;
-        return resultOf(variant->spec) ? std::optional(accuracyOf(variant->spec)) : std::nullopt;
+        return resultOf(variant->spec) ? std::optional(scoreOf(variant->spec)) : std::nullopt;
     };
     const auto lower = accuracyAt(-1), same = accuracyAt(0), higher = accuracyAt(1);
     if (!lower || !same || !higher) return plan;
@@ -169,14 +173,14 @@ Ablation::Plan Ablation::plan() const {
 }
 
 void Ablation::planRemedies(Plan& plan) const {
-    const double own = accuracyOf(run_.spec);
+    const double own = scoreOf(run_.spec);
     std::vector<LearningChange> changes;
     if (plan.bestRate) changes.push_back(rateChange(*plan.bestRate));
     bool isAnyCostly = false;
     for (std::size_t i = 0; i < tests_.size(); ++i) {
         const std::optional<Variant>& added = plan.added[i];
-        const double cost = std::max(accuracyOf(tests_[i].removed.spec) - own,
-                                     added ? accuracyOf(plan.reference.spec) - accuracyOf(added->spec) : 0);
+        const double cost = std::max(scoreOf(tests_[i].removed.spec) - own,
+                                     added ? scoreOf(plan.reference.spec) - scoreOf(added->spec) : 0);
         if (cost < 2 * kPromisingGain) continue;
         isAnyCostly = true;
         changes.insert(changes.end(), tests_[i].suspect.remedies.begin(), tests_[i].suspect.remedies.end());
@@ -194,7 +198,7 @@ std::vector<Ablation::Variant> Ablation::repeatedIn(const Plan& plan) const {
     if (const auto rated = plan.bestRate ? controlWith(*plan.bestRate) : std::nullopt)
         variants.push_back(*rated);
     for (const Remedy& remedy : plan.remedies)
-        if (accuracyOf(remedy.variant.spec) >= accuracyOf(run_.spec) + kPromisingGain)
+        if (scoreOf(remedy.variant.spec) >= scoreOf(run_.spec) + kPromisingGain)
             variants.push_back(remedy.variant);
     return variants;
 }

@@ -71,15 +71,15 @@ class Ablation {
     /// The control at another rate, and with one of the suspects left in. Empty if it is invalid.
     std::optional<Variant> controlWith(int exponent, const Test* kept = nullptr) const;
     const RunOutcome* resultOf(const RunSpec& spec, int seed = 0) const;
-    /// 0 for a run that has failed, or is unknown.
-    double accuracyOf(const RunSpec& spec, int seed = 0) const;
+    /// See boundedScoreOf(). It is 0 for a run that is unknown.
+    double scoreOf(const RunSpec& spec, int seed = 0) const;
     /// Those that the first seed has not ruled out.
     std::vector<Variant> repeatedIn(const Plan& plan) const;
 
     RunSpec original_;  ///< as the user has set it
     Variant run_;       ///< simulated, and as long as the original was
     Variant control_;
-    std::optional<double> realAccuracy_;  ///< of a run that was not simulated
+    std::optional<double> realScore_;  ///< of a run that was not simulated
     std::string staleness_;
     std::vector<Test> tests_;
     std::vector<std::string> untested_;  ///< the names of suspects without which the settings are invalid

@@ -69,7 +69,7 @@ class Ablation::Judge {
         found.seeds = seeds_;
         found.isProvisional = seeds_ < kSeeds;
         found.untested = all_.untested_;
-        found.realAccuracy = all_.realAccuracy_;
+        found.realScore = all_.realScore_;
         found.staleness = all_.staleness_;
         for (std::size_t i = 0; i < all_.tests_.size(); ++i) judgeSuspect(i, found);
         judgeRate(found);
@@ -93,7 +93,7 @@ class Ablation::Judge {
             // A run that fails, as by a planned fault, says nothing about learning.
             if (!a || !b || a->ending.state == RunState::Failed || b->ending.state == RunState::Failed)
                 return {};
-            gain.bySeed.push_back(all_.accuracyOf(better.spec, seed) - all_.accuracyOf(worse.spec, seed));
+            gain.bySeed.push_back(all_.scoreOf(better.spec, seed) - all_.scoreOf(worse.spec, seed));
         }
         return gain;
     }
@@ -174,7 +174,7 @@ class Ablation::Judge {
         };
         if (std::ranges::none_of(found.variants, isClose)) listVariant(best, nullptr, found);
         std::ranges::stable_sort(found.variants.begin() + 1, found.variants.end(), std::greater(),
-                                 [](const Explanation::Variant& one) { return meanAccuracyOf(one.outcome); });
+                                 [](const Explanation::Variant& one) { return meanScoreOf(one.outcome); });
     }
 
     const Ablation& all_;

@@ -19,16 +19,16 @@ namespace {
 
 using RunFlaw = RunOutcome::Flaw;
 
-std::string targetAccuracyText(const RunSpec& spec) {
-    return formatPercent(spec.stop.accuracy.value_or(0)) + " accuracy";
+std::string targetText(const RunOutcome& run) {
+    return scoreText(run.mainScore(), run.spec.stop.accuracy.value_or(0));
 }
 
 /// How a sentence states a metric: "the run completes" 4 "steps".
 class MetricClause {
   public:
-    MetricClause(Metric metric, const RunSpec& spec) : metric_(metric) {
-        const std::string step = traitsOf(spec).hasClients() ? "round" : "step";
-        const std::string reaching = "reaching " + targetAccuracyText(spec) + " takes";
+    MetricClause(Metric metric, const RunOutcome& outcome) : metric_(metric) {
+        const std::string step = traitsOf(outcome.spec).hasClients() ? "round" : "step";
+        const std::string reaching = "reaching " + targetText(outcome) + " takes";
         const std::vector<MetricClause> special{
             {Metric::BackdoorAccuracy, "the backdoor works on", " of the images"},
             {Metric::Epsilon, "ε is"},
@@ -55,10 +55,8 @@ class MetricClause {
             {Metric::ClientEnergy, "a client uses"}};
         const auto found = std::ranges::find(special, metric, &MetricClause::metric_);
         *this = found == special.end() ? MetricClause(metric, infoOf(metric).lowerLabel() + " is") : *found;
-    }
-    MetricClause(Metric metric, const RunOutcome& outcome) : MetricClause(metric, outcome.spec) {
-        if (metric == Metric::TestAccuracy && !outcome.accuracyBasis.empty())
-            lead_ = "test accuracy " + outcome.accuracyBasis + " is";
+        if (metric == outcome.mainScore() && !outcome.accuracyBasis.empty())
+            lead_ = infoOf(metric).lowerLabel() + ' ' + outcome.accuracyBasis + " is";
     }
     MetricClause(Metric metric, std::string lead, std::string noun = {})
         : metric_(metric), lead_(std::move(lead)), noun_(std::move(noun)) {}
@@ -79,7 +77,7 @@ std::string answerSentence(std::string text) {
     return capitalised(std::move(text)) + '.';
 }
 
-std::string flawClause(RunFlaw flaw, const RunSpec& spec) {
+std::string flawClause(RunFlaw flaw, const RunOutcome& outcome) {
     switch (flaw) {
         case RunFlaw::Deadlocked:
             return "the run deadlocks";
@@ -92,10 +90,12 @@ std::string flawClause(RunFlaw flaw, const RunSpec& spec) {
         case RunFlaw::DoesNotFit:
             return "the model does not fit";
         case RunFlaw::LearntNothing:
-            return isFromFiles(spec.data) ? "the model is no better than guessing one class"
-                                          : "the model learns nothing";
+            if (outcome.mainScore() == Metric::TestR2)
+                return "the model is no better than predicting the mean";
+            return isFromFiles(outcome.spec.data) ? "the model is no better than guessing one class"
+                                                  : "the model learns nothing";
         case RunFlaw::MissedTarget:
-            return targetAccuracyText(spec) + " is never reached";
+            return targetText(outcome) + " is never reached";
         case RunFlaw::None:
             break;
     }
@@ -136,7 +136,7 @@ std::vector<std::string> wordingsOfOne(std::span<const Metric> measure, const Na
     std::vector<std::string> wordings;
     std::string text = withPhrase(run.phrase) + ", ";
     for (const Metric metric : measure) {
-        text += MetricClause(metric, run.outcome.spec).with(run.outcome[metric].value_or(0));
+        text += MetricClause(metric, run.outcome).with(run.outcome[metric].value_or(0));
         wordings.insert(wordings.begin(), answerSentence(text));
         text += ", and ";
     }
@@ -167,7 +167,7 @@ struct MetricList {
     MetricRange range(std::size_t run) const {
         return runs[run].outcome.rangeOf(metric).value_or(MetricRange{});
     }
-    MetricClause clause() const { return {metric, runs.front().outcome.spec}; }
+    MetricClause clause() const { return {metric, runs.front().outcome}; }
 
     std::string naming() const {
         std::vector<std::string> parts;
@@ -278,7 +278,7 @@ RunOutcome::Flaw RunOutcome::flawFor(std::span<const Metric> measure) const {
     if (ending.state == RunState::Failed) return ending.deadlocked ? Flaw::Deadlocked : Flaw::Failed;
     if (ending.diverged) return Flaw::Diverged;
     if (ending.exceedsMemory) return Flaw::DoesNotFit;
-    if (ending.learntNothing && has(Metric::TestAccuracy)) return Flaw::LearntNothing;
+    if (ending.learntNothing && has(mainScore())) return Flaw::LearntNothing;
     // The time of a step is known however few there were.
     if (ending.state != RunState::Finished && !has(Metric::StepSeconds)) return Flaw::Stopped;
     const bool hasTarget = spec.stop.accuracy && (has(Metric::SecondsToTarget) || has(Metric::StepsToTarget));
@@ -301,11 +301,30 @@ std::string labelOf(RunOutcome::Flaw flaw) {
 std::string measureTitle(Metric metric, const RunSpec& spec) {
     const bool hasRounds = traitsOf(spec).hasClients();
     std::string steps = hasRounds ? "Rounds" : "Steps";
-    const std::string target = spec.stop.accuracy ? formatPercent(*spec.stop.accuracy) : "target";
+    const std::string target =
+        spec.stop.accuracy ? targetTitle(mainScoreOf(spec), *spec.stop.accuracy) : "target";
     if (metric == Metric::SecondsToTarget) return "Time to " + target;
     if (metric == Metric::StepsToTarget) return steps + " to " + target;
     if (metric == Metric::Steps) return steps;
     return metric == Metric::StepSeconds && hasRounds ? "Round time" : infoOf(metric).label;
+}
+
+Metric mainScoreOf(const RunSpec& spec) {
+    return mainScoreFor(inspectData(dataOf(spec)).shape.isRegression());
+}
+
+std::string scoreText(Metric mainScore, double value) {
+    const std::string text = measureText(mainScore, value);
+    return mainScore == Metric::TestR2 ? "an R² of " + text : text + " accuracy";
+}
+
+std::string testScoreText(Metric mainScore, double value) {
+    const std::string text = measureText(mainScore, value);
+    return mainScore == Metric::TestR2 ? "a test R² of " + text : text + " test accuracy";
+}
+
+std::string targetTitle(Metric mainScore, double value) {
+    return (mainScore == Metric::TestR2 ? "R² " : "") + measureText(mainScore, value);
 }
 
 std::string measureText(Metric metric, double value) {
@@ -323,6 +342,10 @@ std::string measureText(Metric metric, double value) {
             return roundedNumber(value, 3) + "\u00a0J";
         case MetricUnit::Epsilon:
             return formatEpsilon(value);
+        case MetricUnit::R2:
+            return roundedNumber(std::round(1000 * value) / 1000 + 0.0, 3);
+        case MetricUnit::Target:
+            return roundedNumber(value, 3);
         case MetricUnit::Count:
         case MetricUnit::Number:
         case MetricUnit::Loss:
@@ -341,11 +364,12 @@ std::string measureText(Metric metric, MetricRange range) {
         return text.substr(text.find_last_of("0123456789") + 1);
     };
     if (unitOf(low) == unitOf(high)) low.resize(low.size() - unitOf(low).size());
-    return low + "–" + high;
+    return low + (range.min < 0 ? " to " : "–") + high;
 }
 
-bool isAccuracy(Metric metric) {
-    return std::string_view(infoOf(metric).key).ends_with("_accuracy");
+bool isScore(Metric metric) {
+    return std::string_view(infoOf(metric).key).ends_with("_accuracy") ||
+           infoOf(metric).unit == MetricUnit::R2;
 }
 
 bool differsNotably(Metric metric, double a, double b) {
@@ -353,7 +377,7 @@ bool differsNotably(Metric metric, double a, double b) {
     constexpr double kAccuracyPoints = 0.02, kOtherPoints = 0.005, kExactRatio = 1.01, kRatio = 1.05;
     const MetricUnit unit = infoOf(metric).unit;
     if (measureText(metric, a) == measureText(metric, b)) return false;
-    if (isAccuracy(metric)) return std::abs(a - b) >= kAccuracyPoints;
+    if (isScore(metric)) return std::abs(a - b) >= kAccuracyPoints;
     if (unit == MetricUnit::Fraction) return std::abs(a - b) >= kOtherPoints;
     const bool isExact = unit == MetricUnit::Count || unit == MetricUnit::Bytes;
     return std::max(a, b) > (isExact ? kExactRatio : kRatio) * std::min(a, b);
@@ -383,7 +407,7 @@ std::string flawSentences(std::span<const Metric> measure, std::span<const Named
                 std::ranges::count(seeds, flaw, [&](const RunOutcome* one) { return one->flawFor(measure); });
             isInAll &= count == std::ssize(seeds);
             if (count == 0) continue;
-            clause = flawClause(flaw, run.outcome.spec);
+            clause = flawClause(flaw, run.outcome);
             names.push_back(withPhrase(run.phrase));
             if (count < std::ssize(seeds))
                 names.back() +=
@@ -412,6 +436,12 @@ std::string overlapSentence(std::span<const Metric> measure, std::span<const Nam
 }
 
 std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector<NamedOutcome> runs) {
+    // The question may have been written for other data.
+    const auto scored = std::ranges::find_if(runs, [](const NamedOutcome& run) {
+        return run.outcome.metrics[run.outcome.mainScore()].has_value();
+    });
+    if (scored != runs.end())
+        for (Metric& metric : measure) metric = counterpartOf(metric, scored->outcome.mainScore());
     const std::string flaws = flawSentences(measure, runs);
     std::erase_if(runs, [&](const NamedOutcome& run) {
         return measure.empty() || !run.outcome.rangeOf(measure.front());

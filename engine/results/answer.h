@@ -36,6 +36,7 @@ struct RunOutcome {
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.
     std::optional<double> operator[](Metric metric) const;
+    Metric mainScore() const { return metrics.mainScore(); }
     /// This run and its repeats.
     std::vector<const RunOutcome*> seeds() const;
     /// Over the seeds; empty if none has the metric. The maximum is infinite if one missed its target.
@@ -51,11 +52,20 @@ RunSpec repeatOf(RunSpec spec, int repeat);
 std::string labelOf(RunOutcome::Flaw flaw);
 /// The metric above a column of values: "Test accuracy", "Rounds to 90%".
 std::string measureTitle(Metric metric, const RunSpec& spec);
+/// The main score of a run with these settings. It may look at the data files, as inspectData() does.
+Metric mainScoreOf(const RunSpec& spec);
+/// A main score within a sentence: "88% accuracy", "an R² of 0.9".
+std::string scoreText(Metric mainScore, double value);
+/// "88% test accuracy", "a test R² of 0.9"
+std::string testScoreText(Metric mainScore, double value);
+/// A target in a title: "90%", "R² 0.9".
+std::string targetTitle(Metric mainScore, double value);
 /// A value as an answer quotes it: "88%", "6.8 ms".
 std::string measureText(Metric metric, double value);
 /// "85–88%", or a single value if both ends read the same.
 std::string measureText(Metric metric, MetricRange range);
-bool isAccuracy(Metric metric);
+/// True for accuracies and R², which reach 1 at best.
+bool isScore(Metric metric);
 /// False if the two values are about the same.
 bool differsNotably(Metric metric, double a, double b);
 

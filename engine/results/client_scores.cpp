@@ -11,19 +11,23 @@ namespace rondo {
 namespace {
 
 struct TestTally {
-    std::int64_t correct = 0, samples = 0;
+    double sum = 0;  ///< of correct predictions, or of squared errors
+    std::int64_t samples = 0;
 
-    double accuracy() const { return static_cast<double>(correct) / static_cast<double>(samples); }
+    double mean() const { return sum / static_cast<double>(samples); }
 };
 
 /// `groups` has each test sample's client or class. Samples outside the `count` groups are left out.
 std::vector<TestTally> tallyBy(const auto& groups, std::size_t count, const Samples& test,
-                               std::span<const std::uint8_t> predicted) {
+                               std::span<const std::uint8_t> predicted, std::span<const float> outputs) {
     std::vector<TestTally> tallies(count);
     for (std::size_t i = 0; i < groups.size(); ++i)
         if (const auto group = static_cast<std::size_t>(groups[i]); group < count) {
             ++tallies[group].samples;
-            tallies[group].correct += predicted[i] == test.labels[i] ? 1 : 0;
+            if (test.shape.isRegression())
+                tallies[group].sum += std::pow(double{outputs[i]} - test.targets[i], 2);
+            else
+                tallies[group].sum += predicted[i] == test.labels[i] ? 1 : 0;
         }
     return tallies;
 }
@@ -39,10 +43,10 @@ ClientScore weightedByLabels(std::span<const std::int64_t> samples, const Sample
         if (classes[label].samples == 0) continue;
         if (!seen[label]) score.testSamples += classes[label].samples;
         seen[label] = true;
-        sum += classes[label].accuracy();
+        sum += classes[label].mean();
         ++count;
     }
-    if (count > 0) score.testAccuracy = sum / count;
+    if (count > 0) score.federated = sum / count;
     return score;
 }
 
@@ -56,6 +60,16 @@ double errorOfDifference(double one, double other, std::int64_t samples) {
     return std::sqrt(variance(one) + variance(other));
 }
 
+/// What a client gains by federating, and the standard error of that.
+std::pair<double, double> gainOf(const ClientScore& score, TargetKind target) {
+    if (target == TargetKind::Class)
+        return {*score.federated - *score.alone,
+                errorOfDifference(*score.federated, *score.alone, score.testSamples)};
+    // With normal errors, the logarithm of the ratio of two RMSEs has a variance of about 1 / (n − 1).
+    return {std::log(*score.alone / *score.federated),
+            1 / std::sqrt(static_cast<double>(score.testSamples - 1))};
+}
+
 }  // namespace
 
 std::string describeGains(const Report& report) {
@@ -64,11 +78,10 @@ std::string describeGains(const Report& report) {
     std::vector<std::pair<double, std::string>> clear;
     std::vector<std::string> undecided;
     for (const ClientScore& score : report.clientScores) {
-        if (!score.aloneAccuracy || !score.testAccuracy) continue;
-        const double gain = *score.testAccuracy - *score.aloneAccuracy;
+        if (!score.alone || !score.federated) continue;
+        const auto [gain, error] = gainOf(score, report.data.targetKind());
         std::string name = isNamed ? score.name : "client " + score.name;
-        if (std::abs(gain) >
-            2 * errorOfDifference(*score.testAccuracy, *score.aloneAccuracy, score.testSamples))
+        if (std::abs(gain) > 2 * error)
             clear.emplace_back(gain, std::move(name));
         else
             undecided.push_back(std::move(name));
@@ -93,7 +106,7 @@ std::string describeGains(const Report& report) {
 }
 
 void scoreClients(Report& report, const Dataset& data, const ClientSplit& split,
-                  std::span<const std::uint8_t> predicted) {
+                  std::span<const std::uint8_t> predicted, std::span<const float> outputs) {
     const auto clients = static_cast<std::size_t>(split.clients());
     const std::vector<std::string>& names = data.schema.clients();
     const bool isNamed = std::holds_alternative<ColumnSplit>(report.spec.split) && names.size() == clients;
@@ -101,19 +114,20 @@ void scoreClients(Report& report, const Dataset& data, const ClientSplit& split,
         isNamed && std::ranges::any_of(data.testClients, [](std::int32_t client) { return client >= 0; });
     report.clientScoresAreEstimates =
         !hasOwnTests && !std::holds_alternative<DifferentialPrivacySpec>(report.spec.privacy);
-    const auto byClient = tallyBy(data.testClients, clients, data.test, predicted);
-    const auto byClass = tallyBy(data.test.labels, UINT8_MAX + 1, data.test, predicted);
+    const auto byClient = tallyBy(data.testClients, clients, data.test, predicted, outputs);
+    const auto byClass = tallyBy(data.test.labels, UINT8_MAX + 1, data.test, predicted, outputs);
     report.clientScores.assign(clients, {});
     for (std::size_t client = 0; client < clients; ++client) {
         ClientScore& score = report.clientScores[client];
         if (report.clientScoresAreEstimates)
             score = weightedByLabels(split.samplesOf(static_cast<std::int64_t>(client)), data.train, byClass);
         else if (hasOwnTests && byClient[client].samples > 0)
-            score = {{}, byClient[client].samples, byClient[client].accuracy()};
+            score = {{}, byClient[client].samples, byClient[client].mean()};
         score.name = isNamed ? names[client] : std::to_string(client);
-        if (score.testAccuracy)
-            report.worstClientAccuracy =
-                std::min(report.worstClientAccuracy.value_or(1), *score.testAccuracy);
+        if (score.federated && data.schema.target)
+            score.federated = data.schema.target->std * std::sqrt(*score.federated);
+        else if (score.federated)
+            report.worstClientAccuracy = std::min(report.worstClientAccuracy.value_or(1), *score.federated);
     }
 }
 

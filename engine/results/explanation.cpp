@@ -22,6 +22,11 @@ double meanOverSeeds(const RunOutcome& outcome, Metric metric) {
     return sum / static_cast<double>(seeds.size());
 }
 
+/// A result of boundedScoreOf().
+std::string boundedText(Metric score, double value) {
+    return score == Metric::TestR2 && value <= 0 ? "0 or less" : measureText(score, value);
+}
+
 std::string namesIn(const Findings& findings) {
     std::vector<std::string> names(findings.size());
     std::ranges::transform(findings, names.begin(), &Explanation::Finding::name);
@@ -30,7 +35,8 @@ std::string namesIn(const Findings& findings) {
 
 std::string causeSentence(const Explanation& all, const Explanation::Finding& cause) {
     const bool isFirst = &cause == &all.causes.front();
-    const std::string points = pointsText(cause.cost) + (isFirst ? " of accuracy." : ".");
+    const std::string points =
+        pointsText(cause.cost, all.mainScore()) + (isFirst ? " of " + scoreNoun(all.mainScore()) : "") + '.';
     if (cause.kind == "learning_rate")
         return std::string("The learning rate is too ") + (all.rateExponent < 0 ? "high" : "low") +
                ", which costs " + points;
@@ -61,8 +67,14 @@ boost::json::array findingsJson(const Findings& findings) {
 
 }  // namespace
 
-double meanAccuracyOf(const RunOutcome& outcome) {
-    return meanOverSeeds(outcome, Metric::TestAccuracy);
+double boundedScoreOf(const RunOutcome& run) {
+    return std::max(0.0, run[run.mainScore()].value_or(0));
+}
+
+double meanScoreOf(const RunOutcome& outcome) {
+    double sum = 0;
+    for (const RunOutcome* seed : outcome.seeds()) sum += boundedScoreOf(*seed);
+    return sum / static_cast<double>(outcome.seeds().size());
 }
 
 std::string Explanation::headline() const {
@@ -71,7 +83,7 @@ std::string Explanation::headline() const {
     for (const Finding& cause : causes) sentences.push_back(causeSentence(*this, cause));
     if (causes.empty() && jointCost > 0)
         sentences.push_back("No single suspect explains this result, but changing them together gains " +
-                            pointsText(jointCost) + '.');
+                            pointsText(jointCost, mainScore()) + '.');
     else if (causes.empty())
         sentences.emplace_back("No tested suspect explains this result.");
     const bool isPlural = harmless.size() > 1 || (!harmless.empty() && harmless.front().isPlural);
@@ -83,13 +95,14 @@ std::string Explanation::headline() const {
 
 std::string Explanation::details() const {
     std::vector<std::string> sentences;
-    if (realAccuracy && !isReproduced())
+    if (realScore && !isReproduced())
         sentences.push_back("The simulation does not reproduce this run: it reaches " +
-                            formatPercent(meanAccuracyOf(variants.front().outcome)) + ", and the real run " +
-                            formatPercent(*realAccuracy) + ". These findings may not apply to it.");
-    else if (realAccuracy)
+                            boundedText(mainScore(), meanScoreOf(variants.front().outcome)) +
+                            ", and the real run " + boundedText(mainScore(), *realScore) +
+                            ". These findings may not apply to it.");
+    else if (realScore)
         sentences.push_back("All variants are simulated. The simulation reproduces the real run's " +
-                            formatPercent(*realAccuracy) + '.');
+                            boundedText(mainScore(), *realScore) + '.');
     if (causes.size() > 1) sentences.emplace_back("The costs overlap, so they do not add up.");
     sentences.push_back(staleness);
     if (!uncertain.empty())
@@ -103,31 +116,32 @@ std::string Explanation::details() const {
 
 bool Explanation::isReproduced() const {
     constexpr double kTolerance = 0.05;
-    const MetricRange range = variants.front().outcome.rangeOf(Metric::TestAccuracy).value_or(MetricRange{});
-    return !realAccuracy ||
-           (*realAccuracy >= range.min - kTolerance && *realAccuracy <= range.max + kTolerance);
+    const MetricRange range = variants.front().outcome.rangeOf(mainScore()).value_or(MetricRange{});
+    return !realScore ||
+           (*realScore >= range.min - kTolerance && *realScore <= std::max(0.0, range.max) + kTolerance);
 }
 
 std::optional<double> Explanation::target() const {
     constexpr double kMaxShortfall = 0.08;
     double best = 0;
-    for (const Variant& variant : variants) best = std::max(best, meanAccuracyOf(variant.outcome));
+    for (const Variant& variant : variants) best = std::max(best, meanScoreOf(variant.outcome));
     std::vector<const RunOutcome*> good;
     for (const Variant& variant : variants)
-        if (meanAccuracyOf(variant.outcome) + kMaxShortfall >= best) good.push_back(&variant.outcome);
+        if (meanScoreOf(variant.outcome) + kMaxShortfall >= best) good.push_back(&variant.outcome);
     return commonTarget(good);
 }
 
 std::vector<std::vector<std::string>> Explanation::table() const {
     const auto level = target();
     std::vector<std::vector<std::string>> lines{
-        {"Trained again with " + counted(seeds, "seed"), "Test accuracy", "Simulated time"}};
-    if (level) lines.front().push_back("Time to " + formatPercent(*level));
+        {"Trained again with " + counted(seeds, "seed"), infoOf(mainScore()).label, "Simulated time"}};
+    if (level) lines.front().push_back("Time to " + targetTitle(mainScore(), *level));
     for (const auto& [label, outcome, remedy] : variants) {
-        const auto range = outcome.rangeOf(Metric::TestAccuracy);
-        std::string accuracy = range ? formatPercent(meanAccuracyOf(outcome)) : "failed";
-        if (range && measureText(Metric::TestAccuracy, *range) != accuracy)
-            accuracy += " (" + measureText(Metric::TestAccuracy, *range) + ')';
+        const auto range = outcome.rangeOf(mainScore());
+        const char* const flaw = outcome.ending.diverged ? "diverged" : "failed";
+        std::string accuracy = range ? boundedText(mainScore(), meanScoreOf(outcome)) : flaw;
+        if (range && range->max > 0 && measureText(mainScore(), *range) != accuracy)
+            accuracy += " (" + measureText(mainScore(), *range) + ')';
         lines.push_back(
             {label, accuracy, measureText(Metric::Seconds, meanOverSeeds(outcome, Metric::Seconds))});
         if (!level) continue;
@@ -142,10 +156,12 @@ boost::json::object toJson(const Explanation& explanation) {
     for (const auto& [label, outcome, remedy] : explanation.variants) {
         boost::json::array accuracies;
         for (const RunOutcome* seed : outcome.seeds())
-            accuracies.push_back(jsonNumber((*seed)[Metric::TestAccuracy]));
-        boost::json::object variant{{"label", label},
-                                    {"test_accuracies", std::move(accuracies)},
-                                    {"seconds", meanOverSeeds(outcome, Metric::Seconds)}};
+            accuracies.push_back(jsonNumber((*seed)[explanation.mainScore()]));
+        boost::json::object variant{
+            {"label", label},
+            {explanation.mainScore() == Metric::TestR2 ? "test_r2s" : "test_accuracies",
+             std::move(accuracies)},
+            {"seconds", meanOverSeeds(outcome, Metric::Seconds)}};
         if (remedy) variant["set"] = boost::json::array(remedy->set.begin(), remedy->set.end());
         variants.push_back(std::move(variant));
     }
@@ -156,7 +172,7 @@ boost::json::object toJson(const Explanation& explanation) {
                              {"harmless", findingsJson(explanation.harmless)},
                              {"uncertain", findingsJson(explanation.uncertain)},
                              {"variants", std::move(variants)}};
-    if (explanation.realAccuracy) json["reproduced"] = explanation.isReproduced();
+    if (explanation.realScore) json["reproduced"] = explanation.isReproduced();
     return json;
 }
 

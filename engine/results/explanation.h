@@ -34,10 +34,13 @@ struct Explanation {
     int rateExponent = 0;  ///< the power of ten that improves the learning rate, if that is a cause
     double jointCost = 0;  ///< of all suspects and the rate together, if no single one is a cause
     Trend trend = Trend::Unknown;
-    std::optional<double> realAccuracy;  ///< of a run that was not simulated
-    std::string staleness;               ///< a sentence
-    std::vector<Variant> variants;       ///< the run itself comes first
+    std::optional<double> realScore;  ///< of a run that was not simulated
+    std::string staleness;            ///< a sentence
+    std::vector<Variant> variants;    ///< the run itself comes first
 
+    Metric mainScore() const {
+        return variants.empty() ? Metric::TestAccuracy : variants.front().outcome.mainScore();
+    }
     /// The causes, and what costs nothing.
     std::string headline() const;
     /// The sentences that follow it.
@@ -51,8 +54,10 @@ struct Explanation {
     std::vector<std::vector<std::string>> table() const;
 };
 
-/// The mean test accuracy over the seeds.
-double meanAccuracyOf(const RunOutcome& outcome);
+/// A run's main score, or 0 if it has failed or is worse than that. An R² has no lower limit.
+double boundedScoreOf(const RunOutcome& run);
+/// Its mean over the seeds.
+double meanScoreOf(const RunOutcome& outcome);
 
 boost::json::object toJson(const Explanation& explanation);
 

@@ -8,6 +8,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
+#include "engine/results/answer.h"
 
 namespace rondo {
 
@@ -23,21 +24,27 @@ std::int64_t trainingLength(const Report& report) {
     return report.steps * (traitsOf(report.spec).trainsLocally() ? 10 : 1);
 }
 
+double finalScore(const Report& report) {
+    return infoOf(mainScoreOf(report)).measured(report).value_or(NAN);
+}
+
 bool isJudged(const Report& report) {
     constexpr std::int64_t kMinSteps = 20;
     const RunSpec& spec = report.spec;
-    return traitsOf(spec).trains && !spec.weights.modelled && !isOutside(spec) && report.testAccuracy &&
-           report.status != RunState::Failed && trainingLength(report) >= kMinSteps && classesOf(report) > 1;
+    return traitsOf(spec).trains && !spec.weights.modelled && !isOutside(spec) &&
+           std::isfinite(finalScore(report)) && report.status != RunState::Failed &&
+           trainingLength(report) >= kMinSteps && (report.data.target || classesOf(report) > 1);
 }
 
-double guessingAccuracy(const Report& report) {
+double scoreOfGuessing(const Report& report) {
+    if (report.data.target) return 0;
     return report.data.majority ? report.data.majority->accuracy : 1 / static_cast<double>(classesOf(report));
 }
 
 /// The fall in accuracy that the chance of a small test set does not explain.
 double notableFall(const Report& report) {
     constexpr double kMinFall = 0.1, kDeviations = 4;
-    double samples = 0;
+    double samples = report.data.target ? static_cast<double>(report.data.test) : 0;
     for (const ClassCounts& counts : report.classes) samples += static_cast<double>(counts.testSamples);
     return samples > 0 ? std::max(kMinFall, kDeviations * 0.5 / std::sqrt(samples)) : kMinFall;
 }
@@ -46,15 +53,19 @@ double notableFall(const Report& report) {
 
 std::vector<std::string> noLearningSentences(const Report& report) {
     const RunSpec& spec = report.spec;
-    if (!report.testAccuracy || !isJudged(report)) return {};
+    if (!isJudged(report)) return {};
     const auto& majority = report.data.majority;
-    const double baseline = guessingAccuracy(report);
-    if (*report.testAccuracy > baseline + marginOver(baseline)) return {};
+    const double baseline = scoreOfGuessing(report);
+    constexpr double kMinR2 = 0.01;
+    if (finalScore(report) > (report.data.target ? kMinR2 : baseline + marginOver(baseline))) return {};
     const std::string length =
         isTooShortToLearn(report)
             ? " in " + counted(report.steps, traitsOf(spec).hasClients() ? "round" : "step")
             : "";
-    const std::string accuracy = formatPercent(*report.testAccuracy) + " test accuracy";
+    const std::string accuracy = testScoreText(mainScoreOf(report), finalScore(report));
+    if (report.data.target)
+        return {"The model learnt nothing useful" + length + ": it has " + accuracy +
+                ", and always predicting the mean gives 0."};
     if (!majority) return {"The model learnt nothing" + length + ": " + accuracy + " is chance level."};
     // It may still rank the classes well, so only its accuracy is judged.
     return {std::string("The model ") + (*report.testAccuracy > baseline ? "barely beats" : "does not beat") +
@@ -69,44 +80,45 @@ bool isTooShortToLearn(const Report& report) {
 }
 
 std::optional<PoorLearning> poorLearningOf(const Report& report) {
-    if (!report.testAccuracy || !report.testLoss || !isJudged(report)) return std::nullopt;
-    const double accuracy = *report.testAccuracy, loss = *report.testLoss, notable = notableFall(report);
+    if (!report.testLoss || !isJudged(report)) return std::nullopt;
+    const Metric score = mainScoreOf(report);
+    const double accuracy = finalScore(report), loss = *report.testLoss, notable = notableFall(report);
     double best = 0, lossAtBest = 0, previous = 0, previousLoss = 0, largestFall = 0;
     int falls = 0;
     for (const HistoryEntry& entry : report.history) {
-        if (!entry.testAccuracy || !entry.testLoss) continue;
-        const double fall = previous - *entry.testAccuracy;
+        if (!entry.score() || !entry.testLoss) continue;
+        const double fall = previous - std::max(0.0, *entry.score());
         falls += fall >= notable && *entry.testLoss > previousLoss ? 1 : 0;
         largestFall = std::max(largestFall, fall);
-        previous = *entry.testAccuracy;
+        previous = std::max(0.0, *entry.score());
         previousLoss = *entry.testLoss;
         if (previous > best) lossAtBest = previousLoss;
         best = std::max(best, previous);
     }
     if (falls > 1)
         return PoorLearning{"Training is unstable",
-                            "Training is unstable: the test loss swings widely, and the "
-                            "accuracy fell by up to " +
-                                pointsText(largestFall) + " at a time."};
-    if (best - accuracy >= notable && loss > lossAtBest)
-        return PoorLearning{"The loss rose again", "The test loss rose again, and the accuracy fell from " +
-                                                       formatPercent(best) + " to " +
-                                                       formatPercent(accuracy) + '.'};
+                            "Training is unstable: the test loss swings widely, and the " + scoreNoun(score) +
+                                " fell by up to " + pointsText(largestFall, score) + " at a time."};
+    if (best - std::max(0.0, accuracy) >= notable && loss > lossAtBest)
+        return PoorLearning{"The loss rose again", "The test loss rose again, and the " + scoreNoun(score) +
+                                                       " fell from " + measureText(score, best) + " to " +
+                                                       measureText(score, accuracy) + '.'};
     constexpr double kLittleLoss = 0.7, kLittleAccuracy = 0.4;  // of the way from guessing
     constexpr std::int64_t kLongRun = 100;
-    const double guess = guessingAccuracy(report),
+    const double guess = scoreOfGuessing(report),
                  lossOfGuess = std::log(static_cast<double>(classesOf(report)));
-    const bool isLittle =
-        loss > kLittleLoss * lossOfGuess && accuracy < std::lerp(guess, 1.0, kLittleAccuracy);
+    const bool isLittle = (report.data.target || loss > kLittleLoss * lossOfGuess) &&
+                          accuracy < std::lerp(guess, 1.0, kLittleAccuracy);
     if (!isLittle || trainingLength(report) < kLongRun || report.status != RunState::Finished ||
         suspectsOf(report.spec).empty())
         return std::nullopt;
     return PoorLearning{"The model learnt little",
-                        "The model learnt little: it has " + formatPercent(accuracy) +
-                            " test accuracy, and guessing has " + formatPercent(guess) + '.'};
+                        "The model learnt little: it has " + testScoreText(score, accuracy) +
+                            ", and guessing has " + measureText(score, guess) + '.'};
 }
 
-std::string pointsText(double difference) {
+std::string pointsText(double difference, Metric mainScore) {
+    if (mainScore == Metric::TestR2) return plainNumber(std::round(100 * std::abs(difference)) / 100);
     return counted(std::llround(100 * std::abs(difference)), "point");
 }
 

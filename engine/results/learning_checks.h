@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/results/learning_suspects.h"
+#include "engine/results/metrics.h"
 #include "engine/results/report.h"
 
 namespace rondo {
@@ -22,8 +23,8 @@ struct PoorLearning {
 /// Set if the accuracy fell while the loss rose, if it swung widely, or if a run with suspects learnt little.
 std::optional<PoorLearning> poorLearningOf(const Report& report);
 
-/// A difference of two accuracies: "12 points".
-std::string pointsText(double difference);
+/// A difference of two scores: "12 points" of accuracy, or "0.12" of R².
+std::string pointsText(double difference, Metric mainScore);
 /// "A gradient was 7 updates old on average."; empty if none was stale.
 std::string stalenessSentence(const Report& report);
 /// "The suspects are stale gradients and the learning rate."

@@ -14,8 +14,12 @@ namespace {
 /// Smaller ratios of times or steps are not worth a mention.
 constexpr double kNotableRatio = 1.15;
 
+double bestScoreOf(const RunOutcome& run) {
+    return run[counterpartOf(Metric::BestAccuracy, run.mainScore())].value_or(0);
+}
+
 std::optional<double> neededBySeed(const RunOutcome& seed, double target, CurveAxis axis) {
-    const std::vector<LearningPoint> curve = learningCurve(seed, Metric::TestAccuracy, axis);
+    const std::vector<LearningPoint> curve = learningCurve(seed, seed.mainScore(), axis);
     const auto first = std::ranges::find_if(
         curve, [target](double y) { return y >= target; }, &LearningPoint::y);
     if (first == curve.end()) return std::nullopt;
@@ -66,6 +70,8 @@ std::vector<LearningPoint> learningCurve(const RunOutcome& run, Metric metric, C
     for (const HistoryEntry& entry : run.history) {
         std::optional<double> value;
         if (metric == Metric::TestAccuracy) value = entry.testAccuracy;
+        if (metric == Metric::TestR2) value = entry.testR2;
+        if (metric == Metric::TestRmse) value = entry.testRmse;
         if (metric == Metric::TestLoss) value = entry.testLoss;
         if (metric == Metric::TrainLoss) value = entry.trainLoss;
         const double x =
@@ -81,10 +87,12 @@ std::optional<Metric> curveMetricFor(std::span<const Metric> measure, std::span<
         return run.outcome[StepsToTarget] != runs.front().outcome[StepsToTarget];
     };
     for (const Metric metric : measure) {
-        const bool isLoss = metric == TestLoss || metric == TrainLoss;
-        const bool isAccuracy = metric == TestAccuracy || metric == BestAccuracy || metric == StepsToTarget ||
+        const bool isLoss = metric == TestLoss || metric == TrainLoss || metric == TestRmse;
+        const Metric ofClasses = counterpartOf(metric, TestAccuracy);
+        const bool isAccuracy = ofClasses == TestAccuracy || ofClasses == BestAccuracy ||
+                                metric == StepsToTarget ||
                                 (metric == SecondsToTarget && std::ranges::any_of(runs, stepsDiffer));
-        const Metric plotted = isLoss ? metric : TestAccuracy;
+        const Metric plotted = isLoss || runs.empty() ? metric : runs.front().outcome.mainScore();
         const auto hasCurve = [plotted](const NamedOutcome& run) {
             return learningCurve(run.outcome, plotted, CurveAxis::Steps).size() > 2;
         };
@@ -110,8 +118,7 @@ std::optional<double> commonTarget(std::span<const RunOutcome* const> runs) {
     if (runs.front()->spec.stop.accuracy) return runs.front()->spec.stop.accuracy;
     double lowest = 1;
     for (const RunOutcome* run : runs)
-        for (const RunOutcome* seed : run->seeds())
-            lowest = std::min(lowest, (*seed)[Metric::BestAccuracy].value_or(0));
+        for (const RunOutcome* seed : run->seeds()) lowest = std::min(lowest, bestScoreOf(*seed));
     const double target = std::floor((lowest - kMargin) * kLevels) / kLevels;
     return target > kMinTarget ? std::optional(target) : std::nullopt;
 }
@@ -119,7 +126,7 @@ std::optional<double> commonTarget(std::span<const RunOutcome* const> runs) {
 std::string tradeOffSentence(std::span<const NamedOutcome> runs) {
     // A target for which the best run needs only its first steps would say nothing about the race.
     constexpr double kMaxShortfall = 0.1;
-    const auto bestOf = [](const NamedOutcome& run) { return run.outcome[Metric::BestAccuracy].value_or(0); };
+    const auto bestOf = [](const NamedOutcome& run) { return bestScoreOf(run.outcome); };
     std::vector<const RunOutcome*> contenders;
     for (const NamedOutcome& run : runs)
         if (bestOf(run) + kMaxShortfall >= bestOf(*std::ranges::max_element(runs, {}, bestOf)))
@@ -145,7 +152,7 @@ std::string tradeOffSentence(std::span<const NamedOutcome> runs) {
     const std::string unit = clientsOf(quick.run->outcome.spec) ? "round" : "step";
     return capitalised(withPhrase(quick.run->phrase)) + ", a " + unit + " is " +
            quantityText(faster, Quantity::Times) + " faster than " + withPhrase(frugal.run->phrase) +
-           ", but reaching " + formatPercent(*target) + " accuracy takes " +
+           ", but reaching " + scoreText(quick.run->outcome.mainScore(), *target) + " takes " +
            quantityText(longer, Quantity::Times) + " as many " + unit + "s. " +
            winnerSentence(entries, *target);
 }

@@ -17,7 +17,7 @@ struct LearningPoint {
     double x = 0, y = 0;
 };
 
-/// The test accuracy, or one of the two losses, at each evaluation. It is empty for any other metric.
+/// A test score, or one of the two losses, at each evaluation. It is empty for any other metric.
 std::vector<LearningPoint> learningCurve(const RunOutcome& run, Metric metric, CurveAxis axis);
 
 /// The metric whose curves answer a question with this measure; empty if the question is not about learning.

@@ -67,21 +67,35 @@ Value perClient(const Report& report) {
 Value meanOfCompared(const Report& report, const auto& valueOf) {
     double sum = 0, count = 0;
     for (const ClientScore& score : report.clientScores) {
-        if (!score.aloneAccuracy) continue;
+        if (!score.alone) continue;
         sum += valueOf(score);
         ++count;
     }
     return count > 0 ? sum / count : Value();
 }
 
-template <auto Member>
-Value meanAccuracy(const Report& report) {
+template <auto Member, TargetKind kTarget>
+Value meanScore(const Report& report) {
+    if (report.data.targetKind() != kTarget) return {};
     return meanOfCompared(report, [](const ClientScore& score) { return (score.*Member).value_or(0); });
 }
 
 Value clientsThatGain(const Report& report) {
-    return meanOfCompared(
-        report, [](const ClientScore& score) { return score.testAccuracy > score.aloneAccuracy ? 1 : 0; });
+    return meanOfCompared(report, [&](const ClientScore& score) {
+        return report.data.target ? score.federated < score.alone : score.federated > score.alone;
+    });
+}
+
+Value worstClientRmse(const Report& report) {
+    if (!report.data.target || report.clientScores.empty()) return {};
+    return std::ranges::max(report.clientScores, {}, &ClientScore::federated).federated;
+}
+
+/// JSON has lost the NaN of a run that diverged.
+Value testR2(const Report& report) {
+    const bool isLost =
+        !report.testR2 && report.data.target && !report.history.empty() && !report.spec.weights.modelled;
+    return isLost ? Value(NAN) : report.testR2;
 }
 
 template <auto Member>
@@ -110,17 +124,18 @@ Value stepSeconds(const Prediction& prediction) {
     return *prediction.seconds / static_cast<double>(*prediction.steps);
 }
 
-Value bestAccuracy(const Report& report) {
+template <auto Member>
+Value bestOf(const Report& report) {
     Value best;
-    for (const HistoryEntry& entry : report.history) best = std::max(best, entry.testAccuracy);
+    for (const HistoryEntry& entry : report.history) best = std::max(best, entry.*Member);
     return best;
 }
 
-/// At the first evaluation with the accuracy at which the run was to stop.
+/// At the first evaluation with the score at which the run was to stop.
 template <auto Member>
 Value atTarget(const Report& report) {
     for (const HistoryEntry& entry : report.history)
-        if (report.spec.stop.accuracy && entry.testAccuracy >= report.spec.stop.accuracy)
+        if (report.spec.stop.accuracy && entry.score() >= report.spec.stop.accuracy)
             return Value(entry.*Member);
     return {};
 }
@@ -144,6 +159,13 @@ Value activationMemory(const Report& report) {
 constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::TestAccuracy, "test_accuracy", "Test accuracy", Unit::Fraction, Better::Higher,
      field<&Report::testAccuracy>, nullptr, kInResults | kInKeptRuns | kInCompare | kInSweepCharts},
+    {Metric::TestR2, "test_r2", "Test R²", Unit::R2, Better::Higher, testR2, nullptr,
+     kInResults | kInKeptRuns | kInCompare | kInSweepCharts,
+     "The fraction of the label's variance that the model explains. Always predicting the mean gives 0, and "
+     "a perfect model 1."},
+    {Metric::TestRmse, "test_rmse", "Test RMSE", Unit::Target, Better::Lower, field<&Report::testRmse>,
+     nullptr, kInResults | kInKeptRuns | kInCompare | kInSweepCharts,
+     "The root mean squared error of the predictions, in the label's own units."},
     {Metric::MajorityAccuracy, "majority_accuracy", "Majority baseline", Unit::Fraction, Better::Neither,
      [](const Report& r) -> Value {
          return r.data.majority && r.testAccuracy ? Value(r.data.majority->accuracy) : Value();
@@ -165,19 +187,33 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      Better::Higher, field<&Report::worstClientAccuracy>, nullptr, kInResults | kInCompare | kInTerminal,
      "The final model's lowest test accuracy on any client's data."},
     {Metric::AloneAccuracy, "alone_accuracy", "Clients alone", Unit::Fraction, Better::Higher,
-     meanAccuracy<&ClientScore::aloneAccuracy>, nullptr, kInResults | kInTerminal,
+     meanScore<&ClientScore::alone, TargetKind::Class>, nullptr, kInResults | kInTerminal,
      "The clients' mean accuracy if each trains only on its own data."},
     {Metric::FederatedAccuracy, "federated_accuracy", "Clients federated", Unit::Fraction, Better::Higher,
-     meanAccuracy<&ClientScore::testAccuracy>, nullptr, kInResults | kInTerminal,
+     meanScore<&ClientScore::federated, TargetKind::Class>, nullptr, kInResults | kInTerminal,
      "The same clients' mean accuracy with the federated model."},
     {Metric::PooledAccuracy, "pooled_accuracy", "Data pooled", Unit::Fraction, Better::Higher,
-     meanAccuracy<&ClientScore::pooledAccuracy>, nullptr, kInResults | kInTerminal,
+     meanScore<&ClientScore::pooled, TargetKind::Class>, nullptr, kInResults | kInTerminal,
      "The same clients' mean accuracy with one model trained on all their data."},
+    {Metric::WorstClientRmse, "worst_client_rmse", "Worst client RMSE", Unit::Target, Better::Lower,
+     worstClientRmse, nullptr, kInResults | kInCompare | kInTerminal,
+     "The final model's highest test RMSE on any client's data."},
+    {Metric::AloneRmse, "alone_rmse", "Alone RMSE", Unit::Target, Better::Lower,
+     meanScore<&ClientScore::alone, TargetKind::Number>, nullptr, kInResults | kInTerminal,
+     "The clients' mean RMSE if each trains only on its own data."},
+    {Metric::FederatedRmse, "federated_rmse", "Federated RMSE", Unit::Target, Better::Lower,
+     meanScore<&ClientScore::federated, TargetKind::Number>, nullptr, kInResults | kInTerminal,
+     "The same clients' mean RMSE with the federated model."},
+    {Metric::PooledRmse, "pooled_rmse", "Pooled RMSE", Unit::Target, Better::Lower,
+     meanScore<&ClientScore::pooled, TargetKind::Number>, nullptr, kInResults | kInTerminal,
+     "The same clients' mean RMSE with one model trained on all their data."},
     {Metric::ClientsThatGain, "clients_that_gain", "Clients that gain", Unit::Fraction, Better::Higher,
      clientsThatGain, nullptr, kInResults | kInTerminal,
      "The fraction of these clients for which the federated model beats their own."},
-    {Metric::BestAccuracy, "best_accuracy", "Best accuracy", Unit::Fraction, Better::Higher, bestAccuracy,
-     nullptr, 0},
+    {Metric::BestAccuracy, "best_accuracy", "Best accuracy", Unit::Fraction, Better::Higher,
+     bestOf<&HistoryEntry::testAccuracy>, nullptr, 0},
+    {Metric::BestR2, "best_r2", "Best R²", Unit::R2, Better::Higher, bestOf<&HistoryEntry::testR2>, nullptr,
+     0},
     {Metric::BackdoorAccuracy, "backdoor_accuracy", "Backdoor success", Unit::Fraction, Better::Lower,
      field<&Report::backdoorAccuracy>, nullptr, kInResults | kInKeptRuns | kInCompare,
      "The fraction of test images of other classes that get the target label once the trigger is added."},
@@ -193,6 +229,9 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      "The privacy loss for all private data of one machine, which is split among several clients."},
     {Metric::TestLoss, "test_loss", "Test loss", Unit::Loss, Better::Lower, field<&Report::testLoss>, nullptr,
      kInResults | kInKeptRuns | kInCompare | kInSweepCharts | kInSweepTable},
+    {Metric::ExactTestLoss, "exact_test_loss", "Exact fit's loss", Unit::Loss, Better::Neither,
+     field<&Report::exactTestLoss>, nullptr, kInResults,
+     "The test loss of the exact least-squares solution, which gradient descent approaches."},
     {Metric::TrainLoss, "train_loss", "Training loss", Unit::Loss, Better::Lower, field<&Report::trainLoss>,
      nullptr, kInResults | kInKeptRuns | kInCompare},
     {Metric::ConsensusDistance, "history.last.consensus_distance", "Consensus distance", Unit::Number,
@@ -207,10 +246,10 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::Seconds, "seconds", "Time", Unit::Seconds, Better::Lower, field<&Report::seconds>,
      field<&Prediction::seconds>, kInResults | kInKeptRuns | kInCompare},
     {Metric::SecondsToTarget, "seconds_to_target", "Time to target", Unit::Seconds, Better::Lower,
-     atTarget<&HistoryEntry::seconds>, nullptr, 0, "The time until the accuracy at which the run stops."},
+     atTarget<&HistoryEntry::seconds>, nullptr, 0, "The time until the score at which the run stops."},
     {Metric::StepsToTarget, "steps_to_target", "Steps to target", Unit::Count, Better::Lower,
      atTarget<&HistoryEntry::step>, nullptr, 0,
-     "The steps or rounds until the accuracy at which the run stops."},
+     "The steps or rounds until the score at which the run stops."},
     {Metric::StepSeconds, "step_seconds", "Step time", Unit::Seconds, Better::Lower, stepSeconds, stepSeconds,
      kInKeptRuns | kInCompare, "The mean duration of a step or round, without evaluations."},
     {Metric::SlowestStep, "slowest_step_seconds", "Slowest step", Unit::Seconds, Better::Lower,
@@ -349,6 +388,41 @@ std::vector<Metric> metricsIn(unsigned lists) {
     return metrics;
 }
 
+Metric mainScoreFor(bool isRegression) {
+    return isRegression ? Metric::TestR2 : Metric::TestAccuracy;
+}
+
+Metric mainScoreOf(const Report& report) {
+    return mainScoreFor(report.data.target || report.testR2);
+}
+
+Metric mainScoreOf(const Evaluated& evaluation) {
+    return mainScoreFor(evaluation.regression.has_value());
+}
+
+Metric counterpartOf(Metric metric, Metric mainScore) {
+    using enum Metric;
+    for (const auto& [ofClasses, ofNumbers] : {std::pair(TestAccuracy, TestR2),
+                                               {BestAccuracy, BestR2},
+                                               {MacroF1, TestRmse},
+                                               {WorstClientAccuracy, WorstClientRmse},
+                                               {AloneAccuracy, AloneRmse},
+                                               {FederatedAccuracy, FederatedRmse},
+                                               {PooledAccuracy, PooledRmse}})
+        if (metric == ofClasses || metric == ofNumbers) return mainScore == TestR2 ? ofNumbers : ofClasses;
+    return metric;
+}
+
+std::string scoreNoun(Metric mainScore) {
+    const std::string label = infoOf(mainScore).label;
+    return label.substr(label.find(' ') + 1);
+}
+
+std::vector<std::pair<Metric, double>> scoresIn(const Evaluated& evaluation) {
+    if (!evaluation.regression) return {{Metric::TestAccuracy, evaluation.testAccuracy}};
+    return {{Metric::TestR2, evaluation.regression->r2}, {Metric::TestRmse, evaluation.regression->rmse}};
+}
+
 MetricValues MetricValues::measuredIn(const Report& report) {
     MetricValues values;
     for (const MetricInfo& row : metric_table::kRows) values[row.metric] = row.measured(report);
@@ -368,6 +442,7 @@ void MetricValues::update(const MetricValues& other) {
 }
 
 std::string preciseText(double value, MetricUnit unit) {
+    if (std::isnan(value) && (unit == MetricUnit::R2 || unit == MetricUnit::Target)) return "undefined";
     switch (unit) {
         case MetricUnit::Count:
             return quantityText(
@@ -382,6 +457,9 @@ std::string preciseText(double value, MetricUnit unit) {
             return roundedNumber(value / byteUnitFor(value).size, 6) + ' ' + byteUnitFor(value).name;
         case MetricUnit::Joules:
             return roundedNumber(value, 4) + " J";
+        case MetricUnit::R2:
+            return value > -100 ? formatText("%.4f", value) : roundedNumber(value, 4);
+        case MetricUnit::Target:
         case MetricUnit::Loss:
             return roundedNumber(value, 6);
         case MetricUnit::Number:

@@ -14,6 +14,8 @@ namespace rondo {
 /// The numbers by which runs are judged and compared, in the order of every list of them.
 enum class Metric {
     TestAccuracy,
+    TestR2,
+    TestRmse,
     MajorityAccuracy,
     MacroPrecision,
     MacroRecall,
@@ -23,12 +25,18 @@ enum class Metric {
     AloneAccuracy,
     FederatedAccuracy,
     PooledAccuracy,
+    WorstClientRmse,
+    AloneRmse,
+    FederatedRmse,
+    PooledRmse,
     ClientsThatGain,
     BestAccuracy,
+    BestR2,
     BackdoorAccuracy,
     Epsilon,
     MachineEpsilon,
     TestLoss,
+    ExactTestLoss,
     TrainLoss,
     ConsensusDistance,
     ReconstructionError,
@@ -71,8 +79,20 @@ enum class Metric {
 };
 inline constexpr auto kMetrics = static_cast<std::size_t>(Metric::kCount);
 
-/// The unit of a metric, which also decides how it is written.
-enum class MetricUnit { Count, Number, Fraction, Seconds, Milliseconds, Bytes, Joules, Loss, Epsilon };
+/// The unit of a metric, which also decides how it is written. Target is the unit of a regression's label.
+enum class MetricUnit {
+    Count,
+    Number,
+    Fraction,
+    Seconds,
+    Milliseconds,
+    Bytes,
+    Joules,
+    Loss,
+    Epsilon,
+    R2,
+    Target
+};
 
 /// The lists that show a metric whenever a run has it.
 enum MetricLists : unsigned {
@@ -110,6 +130,19 @@ std::optional<Metric> metricWithKey(std::string_view key);
 /// The metrics of any of these lists, in order.
 std::vector<Metric> metricsIn(unsigned lists);
 
+// A run is judged by its main score: the test accuracy, or the test R² in regression. Both are better if they
+// are higher, and reach 1 at best.
+Metric mainScoreFor(bool isRegression);
+Metric mainScoreOf(const Report& report);
+Metric mainScoreOf(const Evaluated& evaluation);
+/// The metric that takes the place of `metric` in a run with this main score, such as BestR2 for
+/// BestAccuracy.
+Metric counterpartOf(Metric metric, Metric mainScore);
+/// "accuracy" or "R²"
+std::string scoreNoun(Metric mainScore);
+/// What an evaluation has measured besides the losses, with the main score first.
+std::vector<std::pair<Metric, double>> scoresIn(const Evaluated& evaluation);
+
 /// A value for each metric; empty where it is unknown or does not apply.
 class MetricValues {
   public:
@@ -120,6 +153,7 @@ class MetricValues {
     const std::optional<double>& operator[](Metric metric) const {
         return values_[static_cast<std::size_t>(metric)];
     }
+    Metric mainScore() const { return mainScoreFor((*this)[Metric::TestR2].has_value()); }
     /// Takes the values that `other` has.
     void update(const MetricValues& other);
 

@@ -54,7 +54,12 @@ class RunReader {
                        [this](const RunEnded& e) { ended_ = e; },
                        [this](const Evaluated& e) {
                            run_.report.testLoss = e.testLoss;
-                           run_.report.testAccuracy = e.testAccuracy;
+                           if (e.regression) {
+                               run_.report.testRmse = e.regression->rmse;
+                               run_.report.testR2 = e.regression->r2;
+                           } else {
+                               run_.report.testAccuracy = e.testAccuracy;
+                           }
                            run_.losses[{e.step, LossKey::Of::Test}] = e.testLoss;
                        },
                        [this](const StepCompleted& e) {

@@ -45,6 +45,8 @@ struct ReportFields {
         io("train_loss", entry.trainLoss);
         io("test_accuracy", entry.testAccuracy);
         io("test_loss", entry.testLoss);
+        ifSet(io, "test_rmse", entry.testRmse);
+        ifSet(io, "test_r2", entry.testR2);
         ifSet(io, "consensus_distance", entry.consensusDistance);
         ifSet(io, "backdoor_accuracy", entry.backdoorAccuracy);
         ifSet(io, "epsilon", entry.epsilon);
@@ -101,14 +103,15 @@ struct ReportFields {
         io("joules", client.joules);
     }
 
-    static void score(Io& io, auto& scores, std::size_t index) {
+    static void score(Io& io, auto& scores, std::size_t index, bool isRegression) {
         if (!io.has("name", index < scores.size())) return;
         if constexpr (requires { scores.resize(index); }) scores.resize(index + 1);
         io("name", scores[index].name);
         io("test_samples", scores[index].testSamples);
-        io("test_accuracy", scores[index].testAccuracy);
-        io.optional("alone_accuracy", scores[index].aloneAccuracy);
-        io.optional("pooled_accuracy", scores[index].pooledAccuracy);
+        const std::string measure = io.has("test_rmse", isRegression) ? "_rmse" : "_accuracy";
+        io("test" + measure, scores[index].federated);
+        io.optional("alone" + measure, scores[index].alone);
+        io.optional("pooled" + measure, scores[index].pooled);
     }
 
     static void classScores(Io& io, auto& r) {
@@ -150,6 +153,9 @@ struct ReportFields {
         io("test_accuracy", r.testAccuracy);
         io("test_loss", r.testLoss);
         io("train_loss", r.trainLoss);
+        ifSet(io, "test_rmse", r.testRmse);
+        ifSet(io, "test_r2", r.testR2);
+        ifSet(io, "exact_test_loss", r.exactTestLoss);
         if (io.has("class_scores", !r.classes.empty())) classScores(io, r);
         io("seconds", r.seconds);
         io("wall_seconds", r.wallSeconds);
@@ -188,7 +194,8 @@ struct ReportFields {
         if (io.has("clients", !r.clients.empty()))
             io.objects("clients", r.clients, [&](Io& item, auto& one) {
                 client(item, one, &one - r.clients.data());
-                score(item, r.clientScores, static_cast<std::size_t>(&one - r.clients.data()));
+                score(item, r.clientScores, static_cast<std::size_t>(&one - r.clients.data()),
+                      r.data.target.has_value());
             });
         io.optional("worst_client_accuracy", r.worstClientAccuracy);
         io.optional("client_scores_are_estimates", r.clientScoresAreEstimates);
@@ -378,6 +385,17 @@ std::optional<double> meanStaleness(const std::vector<std::int64_t>& histogram) 
 
 json::value jsonNumber(const std::optional<double>& value) {
     return value && std::isfinite(*value) ? json::value(*value) : json::value(nullptr);
+}
+
+Evaluated evaluationOf(const HistoryEntry& entry, const Stamp& stamp, const SampleShape& shape) {
+    Evaluated event{stamp,
+                    static_cast<std::int32_t>(entry.step),
+                    entry.trainLoss.value_or(NAN),
+                    entry.testLoss.value_or(NAN),
+                    entry.testAccuracy.value_or(NAN),
+                    entry.payloadBytes};
+    if (shape.isRegression()) event.regression = {entry.testRmse.value_or(NAN), entry.testR2.value_or(NAN)};
+    return event;
 }
 
 }  // namespace rondo

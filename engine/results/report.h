@@ -33,8 +33,14 @@ struct HistoryEntry {
     std::optional<double> trainLoss, testAccuracy, testLoss;
     std::optional<double> consensusDistance;  ///< set if the workers' weights differ
     std::optional<double> backdoorAccuracy, epsilon;
-    std::optional<double> learningRate = {};  ///< of the last step; set if the rate has a schedule
+    std::optional<double> learningRate = {};           ///< of the last step; set if the rate has a schedule
+    std::optional<double> testRmse = {}, testR2 = {};  ///< in regression, instead of the accuracy
+
+    /// The value of the run's main score (metrics.h).
+    std::optional<double> score() const { return testR2 ? testR2 : testAccuracy; }
 };
+/// The event for an entry of a run with such samples.
+Evaluated evaluationOf(const HistoryEntry& entry, const Stamp& stamp, const SampleShape& shape);
 
 struct LinkReport {
     Rank from, to;
@@ -82,13 +88,12 @@ struct LargeModelReport {
     double mfu = 0, tokensPerSecond = 0;
 };
 
-/// How well the final model does for one client.
+/// How well the final model does for one client: its test accuracy, or its RMSE in regression.
 struct ClientScore {
     std::string name;
     std::int64_t testSamples = 0;
-    std::optional<double> testAccuracy;  ///< empty if no test sample stands for the client's data
-    std::optional<double> aloneAccuracy = {},
-                          pooledAccuracy = {};  ///< of the baselines, if they were trained
+    std::optional<double> federated;                ///< empty if no test sample stands for the client's data
+    std::optional<double> alone = {}, pooled = {};  ///< of the baselines, if they were trained
 };
 
 /// How many test samples have a class, how many are predicted as it, and how many are both.
@@ -107,7 +112,9 @@ struct Report {
     DataSchema data;
     std::int64_t steps = 0, rounds = 0, parameters = 0;
     std::optional<double> testAccuracy, testLoss, trainLoss;
-    std::vector<ClassCounts> classes;  ///< at the last evaluation; see class_scores.h
+    std::optional<double> testRmse, testR2;  ///< in regression, instead of the accuracy
+    std::optional<double> exactTestLoss;     ///< of the least-squares solution, beside a linear regression
+    std::vector<ClassCounts> classes;        ///< at the last evaluation; see class_scores.h
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;
     std::optional<double> slowestStepSeconds;  ///< only in simulated time
     std::optional<double> coreWait;            ///< for diagnose(), as in MeasuredInterval; not stored in JSON

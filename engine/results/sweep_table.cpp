@@ -9,6 +9,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
+#include "engine/results/answer.h"
 
 namespace rondo {
 
@@ -119,6 +120,20 @@ SweepTable::SweepTable(std::vector<std::string> keys, std::span<const RunSpec> s
         if (measuresTrust) add({{BackdoorAccuracy}, {Epsilon}});
     }
     for (const Metric metric : metricsIn(kInSweepTable)) add({{metric}});
+    summarised_.assign(kSummarised.begin(), kSummarised.end());
+    const auto regressions =
+        std::ranges::count_if(specs, [](const RunSpec& spec) { return mainScoreOf(spec) == TestR2; });
+    if (regressions == 0) return;
+    summarised_.insert(summarised_.end(), {{TestR2, "%.4f"}, {TestRmse, "%.6g"}});
+    if (regressions < std::ssize(specs)) {
+        columns_.insert(columns_.end() - std::ssize(metricsIn(kInSweepTable)),
+                        {{TestR2, "%.4f"}, {TestRmse}});
+        return;
+    }
+    std::erase_if(summarised_, [](const auto& one) { return one.first == TestAccuracy; });
+    for (Column& column : columns_)
+        if (const Metric other = counterpartOf(column.metric, TestR2); other != column.metric)
+            column = {other, "%.6g"};
 }
 
 std::optional<double> SweepTable::Column::valueIn(const SweepRow& row) const {
@@ -159,7 +174,7 @@ std::vector<SweepGroup> SweepTable::groups() const {
     }
     for (std::size_t i = 0; i < groups.size(); ++i) {
         groups[i].runs = members[i].size();
-        for (const auto& [metric, pattern] : kSummarised)
+        for (const auto& [metric, pattern] : summarised_)
             groups[i].summaries[metric] = summaryOf(members[i], metric);
     }
     return groups;
@@ -179,7 +194,7 @@ std::string SweepTable::text() const {
     const Line keys = keysButSeed();
     lines = {keys + Line{"runs"}};
     for (const SweepGroup& group : all) lines.push_back(group.values + Line{std::to_string(group.runs)});
-    for (const auto& [metric, pattern] : kSummarised) {
+    for (const auto& [metric, pattern] : summarised_) {
         lines.front().emplace_back(infoOf(metric).column);
         for (std::size_t i = 0; i < all.size(); ++i)
             lines[i + 1].push_back(summaryText(pattern, all[i].summaries.at(metric)));
@@ -210,7 +225,7 @@ json::array SweepTable::groupsJson() const {
         json::object line;
         for (std::size_t i = 0; i < keys.size(); ++i) line[keys[i]] = valueOf(group.values[i]);
         line["runs"] = group.runs;
-        for (const auto& [metric, pattern] : kSummarised)
+        for (const auto& [metric, pattern] : summarised_)
             line[infoOf(metric).column] = summaryJson(group.summaries.at(metric));
         all.push_back(std::move(line));
     }

@@ -65,6 +65,7 @@ class SweepTable {
 
     std::vector<std::string> keys_;
     std::vector<Column> columns_;
+    std::vector<std::pair<Metric, const char*>> summarised_;  ///< over the seeds, with their patterns
     std::vector<SweepRow> rows_;
 };
 

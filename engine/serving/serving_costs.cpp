@@ -30,7 +30,7 @@ std::int64_t ServingCosts::passedOnBytes(Rank worker, std::int64_t samples) cons
 }
 
 std::int64_t ServingCosts::responseBytes(std::int64_t samples) const {
-    return model_.input.positions * samples;
+    return (model_.input.isRegression() ? std::int64_t{sizeof(float)} : model_.input.positions) * samples;
 }
 
 }  // namespace rondo

@@ -92,6 +92,10 @@ bool usesImportedSchedule(const RunSpec& run) {
 /// Ordered by prominence: a message names the first one that a run uses.
 constexpr std::array kCapabilities{
     Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
+    Capability{"regression", "regression", "data.target",
+               [](const RunSpec& run) {
+                   return isKind<LinearData>(run.data) || targetOf(run.data) != TargetKind::Auto;
+               }},
     Capability{"zero", "ZeRO", "algorithm.kind",
                [](const RunSpec& run) { return !serves(run) && isKind<ZeroAlgorithm>(run.algorithm); }},
     Capability{"local_sgd", "local SGD", "algorithm.kind",

@@ -55,8 +55,8 @@ void checkClientColumn(const ResolvedRun& run, const ColumnSplit& split, const O
 /// There must be enough samples and labels for all owners.
 void checkAmounts(const SplitSpec& split, const DataFacts& data, const Owners& owners, RuleCheck& check) {
     if (const auto* labels = std::get_if<LabelsSplit>(&split))
-        check.require(labels->perWorker <= data.shape.classes || !data.shapeKnown, "split.per_worker",
-                      labels->perWorker, ", expected at most the ", counted(data.shape.classes, "label"));
+        check.require(labels->perWorker <= data.shape.labels() || !data.shapeKnown, "split.per_worker",
+                      labels->perWorker, ", expected at most the ", counted(data.shape.labels(), "label"));
     if (!data.trainSamples) return;
     const std::string samples = counted(*data.trainSamples, "training sample");
     check.require(owners.count <= *data.trainSamples, owners.path, owners.count, ", expected at most the ",
@@ -163,7 +163,7 @@ void checkModel(const ResolvedRun& run, RuleCheck& check) {
 
     const auto* listed = std::get_if<LayersModel>(&spec.model);
     const std::int64_t classes = run.data().shape.classes;
-    check.require(!listed || listed->output != OutputKind::Sigmoid || classes == 2 || !run.data().shapeKnown,
+    check.require(!listed || listed->output != OutputKind::Sigmoid || classes <= 2 || !run.data().shapeKnown,
                   "model.output", "a single sigmoid output can only tell 2 classes apart, but the data has ",
                   classes, "; choose other data, or use softmax");
 

@@ -1,5 +1,6 @@
 #include "engine/settings/validate.h"
 
+#include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/stage_traffic.h"
 #include "engine/model/cost_model.h"
@@ -39,6 +40,7 @@ Problems validate(const ResolvedRun& run) {
         return {{"origin",
                  "these are the settings of a script or trace, which they cannot start; open the script or "
                  "trace itself, or use rondo-cli launch or trace"}};
+    if (Problems problems = regressionProblems(spec, run.data().shape); !problems.empty()) return problems;
     RuleCheck check;
     try {
         run.model();
@@ -72,6 +74,16 @@ Problems validate(const ResolvedRun& run) {
 
 Problems validate(const RunSpec& spec) {
     return validate(resolveRun(spec));
+}
+
+Problems regressionProblems(const RunSpec& spec, const SampleShape& shape) {
+    if (!shape.isRegression() || serves(spec)) return {};
+    const char* const why = " needs classes, but this run predicts a number (regression); ";
+    RuleCheck check;
+    check.require(!poisons(spec.attack), "attack.kind", spec.attack, why,
+                  "use another attack, such as sign_flip");
+    check.require(spec.distill.from.empty(), "distill.teacher", "distillation", why, "remove the teacher");
+    return std::move(check.problems);
 }
 
 Problems savingProblems(const RunSpec& spec) {

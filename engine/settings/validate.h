@@ -33,4 +33,7 @@ OnMachines onMachines(RunSpec spec);
 /// Returns false if it is not such a cluster.
 bool dropSharedNetwork(ClusterSpec& cluster);
 
+/// The settings that need classes, if samples of this shape have none. validate() includes them.
+Problems regressionProblems(const RunSpec& spec, const SampleShape& shape);
+
 }  // namespace rondo

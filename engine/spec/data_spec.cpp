@@ -31,6 +31,15 @@ void imageOrTable(SpecVisitor& v, ReadAs& readAs) {
             .unset = readAs == ReadAs::Auto},
            readAs);
 }
+void classOrNumber(SpecVisitor& v, TargetKind& target) {
+    choose(v,
+           {.key = "target",
+            .label = "Label type",
+            .help = "Whether the model predicts a class (classification) or a number (regression); auto "
+                    "guesses it from the label's values",
+            .unset = target == TargetKind::Auto},
+           target);
+}
 void whiteLevel(SpecVisitor& v, std::optional<double>& pixelMax) {
     v.optionalReal({"pixel_max", "White level", "The pixel value that means white; guessed if empty"},
                    pixelMax, RealLimits::positive());
@@ -59,6 +68,15 @@ void SpiralsData::describe(SpecVisitor& v) {
 void MoonsData::describe(SpecVisitor& v) {
     generated(v, train, test);
     strayingPoints(v, noise);
+}
+
+void LinearData::describe(SpecVisitor& v) {
+    generated(v, train, test);
+    v.integer({"features", "Features", "Number of inputs, of which the target is a linear function"},
+              features, {1, 10'000});
+    v.real({"noise", "Noise",
+            "Standard deviation of the noise in the target, which has a variance of 1 without it"},
+           noise, {.low = 0, .high = 10});
 }
 
 void IdxData::describe(SpecVisitor& v) {
@@ -114,6 +132,25 @@ void namesInFolder(SpecVisitor& v, bool& earlierNames) {
 
 }  // namespace
 
+TargetKind targetOf(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) {
+            if constexpr (requires { kind.target; }) return kind.target;
+            return TargetKind::Auto;
+        },
+        data);
+}
+
+DataSpec withTarget(DataSpec data, TargetKind target) {
+    std::visit(
+        [target](auto& kind) {
+            if constexpr (requires { kind.target; })
+                if (kind.target == TargetKind::Auto) kind.target = target;
+        },
+        data);
+    return data;
+}
+
 bool readsEarlierNames(const DataSpec& data) {
     return std::visit(
         [](const auto& kind) {
@@ -140,6 +177,7 @@ void CsvData::describe(SpecVisitor& v) {
             "Name or number of the column to predict; detected if empty, usually the last one. To bin a "
             "numeric column into classes, write: price in 4 ranges"},
            label);
+    classOrNumber(v, target);
     v.real({.key = "test",
             .label = "Test rows",
             .help = "Rows held out for testing: a fraction if below 1, otherwise a count",
@@ -211,12 +249,15 @@ void ImagesData::describe(SpecVisitor& v) {
 
 void NpyData::describe(SpecVisitor& v) {
     v.file({"path", "File", "NumPy arrays named x_train, y_train, x_test and y_test, or x and y"}, path);
+    classOrNumber(v, target);
     ownSamples(v, test, train);
-    v.boolean({.key = "standardise",
-               .label = "Standardise",
-               .help = "Scale each feature to mean 0 and variance 1; images are not affected",
-               .unset = !standardise},
-              standardise);
+    v.boolean(
+        {.key = "standardise",
+         .label = "Standardise",
+         .help =
+             "Scale each feature, and a regression target, to mean 0 and variance 1; images are not affected",
+         .unset = !standardise},
+        standardise);
     imageOrTable(v, readAs);
     whiteLevel(v, pixelMax);
     v.optionalBoolean({"keep_values", "Keep values",

@@ -15,13 +15,20 @@ class SpecVisitor;
 struct Dataset;
 struct LoadOptions;
 
+/// In regression, a sample's label is the decile of its target. Non-IID splits and colours use it.
+inline constexpr std::int64_t kTargetQuantiles = 10;
+
 /// Shape of one sample, {1, 28, 28}, {2}, or {T} of a sequence, and the classes its labels are from.
 struct SampleShape {
     std::vector<std::int64_t> dims;
-    std::int64_t classes = 0;
+    std::int64_t classes = 0;    ///< also the number of outputs, so it is 1 in regression
     std::int64_t positions = 1;  ///< with a label each; more than one in sequences, where dims is {T}
 
     bool isSequence() const { return positions > 1; }
+    /// True if the model predicts a number instead of a class.
+    bool isRegression() const { return classes == 1 && !isSequence(); }
+    /// The number of different labels.
+    std::int64_t labels() const { return isRegression() ? kTargetQuantiles : classes; }
     /// Numbers without an order, like those of a table.
     bool isPoint() const { return !isSequence() && dims.size() == 1; }
     bool isInPlane() const { return isPoint() && dims[0] == 2; }
@@ -64,6 +71,16 @@ struct MoonsData {
     Dataset load(const LoadOptions&) const;
     void describe(SpecVisitor&);
     bool operator==(const MoonsData&) const = default;
+};
+/// Regression: the target is a random linear function of the features, plus noise.
+struct LinearData {
+    static constexpr std::string_view kind = "linear";
+    std::int64_t train = 2000, test = 1000, features = 20;
+    double noise = 0.3;
+    SampleShape shape() const { return {{features}, 1}; }
+    Dataset load(const LoadOptions&) const;
+    void describe(SpecVisitor&);
+    bool operator==(const LinearData&) const = default;
 };
 /// MNIST's own file format, plain or .gz, from a folder. 0 = all samples there are.
 struct IdxData {
@@ -127,6 +144,11 @@ enum class ReadAs : std::uint8_t { Auto, Table, Image };
 constexpr auto namesOf(ReadAs) {
     return nameList("auto", "table", "image");
 }
+/// Whether the model predicts a class (classification) or a number (regression).
+enum class TargetKind : std::uint8_t { Auto, Class, Number };
+constexpr auto namesOf(TargetKind) {
+    return nameList("auto", "class", "number");
+}
 /// What the rest of a run's settings require of its data. These are not settings themselves: dataOf(RunSpec)
 /// derives them from `split` and `privacy`.
 struct DataUse {
@@ -136,6 +158,7 @@ struct DataUse {
     /// Shuffles and holds out the private rows of all clients together. Runs that were saved that way need
     /// it.
     bool pooledRows = false;
+    bool needsClasses = false;  ///< TargetKind::Auto then finds classes wherever it can
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell
@@ -164,6 +187,7 @@ struct CsvData {
     /// Reads the names in a folder as Rondo 0.6 did, which trained on val.csv, for models that were saved
     /// then.
     bool earlierNames = false;
+    TargetKind target = TargetKind::Auto;
     /// Of a file that isn't there. Pictures fit most models, so no rule refuses one before the file is known.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -207,6 +231,7 @@ struct NpyData {
     std::optional<bool> keepValues = {};  ///< images are neither rescaled nor rounded; guessed if not given
     DataUse use = {};
     bool groupCopies = false, earlierNames = false;  ///< see CsvData
+    TargetKind target = TargetKind::Auto;
     /// Of a file that isn't there: pictures, as for tables.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -228,7 +253,7 @@ struct CifarData {
     bool operator==(const CifarData&) const = default;
 };
 using DataSpec = std::variant<DigitsData, SpiralsData, MoonsData, IdxData, SequencesData, TextData, CsvData,
-                              ImagesData, NpyData, CifarData>;
+                              ImagesData, NpyData, CifarData, LinearData>;
 
 /// Maps each channel's values to (value − mean) / std. Empty lists leave them as they are.
 struct Normalisation {
@@ -251,6 +276,11 @@ struct ImageTransforms {
 
 /// Has no effect on kinds of data whose schema never depends on their samples.
 void setUse(DataSpec& data, const DataUse& use);
+
+/// Auto for kinds of data that have no such setting.
+TargetKind targetOf(const DataSpec& data);
+/// `data` with this target in the place of Auto.
+DataSpec withTarget(DataSpec data, TargetKind target);
 
 bool readsEarlierNames(const DataSpec& data);
 /// Has no effect on kinds of data that do not depend on the names in a folder.

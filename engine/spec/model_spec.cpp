@@ -217,17 +217,18 @@ void LayersModel::describe(SpecVisitor& v) {
     makePlain(layers);
     v.boolean({.key = "output_bias",
                .label = "Output bias",
-               .help = "The final classification layer has a bias",
+               .help = "The output layer has a bias",
                .unset = outputBias},
               outputBias);
-    choose(v,
-           {.key = "output",
-            .label = "Output",
-            .help = "softmax has an output for each class. sigmoid has a single output for two classes, "
-                    "and trains with the binary cross-entropy",
-            .newer = true,
-            .unset = output == OutputKind::Softmax},
-           output);
+    choose(
+        v,
+        {.key = "output",
+         .label = "Output",
+         .help = "softmax has an output for each class. sigmoid has a single output for two classes, "
+                 "and trains with the binary cross-entropy. In regression, either has a single linear output",
+         .newer = true,
+         .unset = output == OutputKind::Softmax},
+        output);
 }
 
 void WeightsSpec::describe(SpecVisitor& v) {

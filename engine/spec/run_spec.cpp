@@ -13,8 +13,9 @@ void StopSpec::describe(SpecVisitor& v) {
     v.optionalInteger(
         {"rounds", "Rounds", "Communication rounds, in which the workers or clients synchronise"}, rounds,
         count);
-    v.optionalReal({"accuracy", "Accuracy", "Target test accuracy, checked at every evaluation"}, accuracy,
-                   {.low = 0, .high = 1, .aboveLow = true});
+    v.optionalReal(
+        {"accuracy", "Accuracy", "Target test accuracy, or R² in regression, checked at every evaluation"},
+        accuracy, {.low = 0, .high = 1, .aboveLow = true});
     v.optionalReal({"seconds", "Seconds", "Training time; a simulated run counts simulated time", "s"},
                    seconds, {.low = 0, .high = RunLimits::seconds, .aboveLow = true});
 }
@@ -223,9 +224,15 @@ DataSpec dataOf(const RunSpec& spec) {
     const auto* byColumn = serves(spec) ? nullptr : std::get_if<ColumnSplit>(&spec.split);
     DataSpec data = spec.data;
     const auto* table = std::get_if<CsvData>(&data);
+    const auto* byLabel = std::get_if<LabelsSplit>(&spec.split);
+    const bool needsClasses = std::holds_alternative<LabelFlipAttack>(spec.attack) ||
+                              std::holds_alternative<BackdoorAttack>(spec.attack) ||
+                              !spec.distill.from.empty() ||
+                              (byLabel && byLabel->perWorker > kTargetQuantiles);
     setUse(data, {.clientColumn = byColumn ? byColumn->column : std::string(),
                   .privateRows = std::holds_alternative<DifferentialPrivacySpec>(spec.privacy),
-                  .pooledRows = table && table->use.pooledRows});
+                  .pooledRows = table && table->use.pooledRows,
+                  .needsClasses = needsClasses});
     return data;
 }
 

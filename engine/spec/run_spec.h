@@ -44,7 +44,8 @@ constexpr auto namesOf(BatchSplit) {
 /// Any of these ends the run; the first that is reached counts.
 struct StopSpec {
     std::optional<std::int64_t> steps, epochs, rounds;
-    std::optional<double> accuracy, seconds;
+    std::optional<double> accuracy;  ///< the main score to reach, which is R² in regression
+    std::optional<double> seconds;
     void describe(SpecVisitor&);
     bool operator==(const StopSpec&) const = default;
 };

@@ -90,7 +90,7 @@ void EventFeed::remember(const Event& event) {
     }
     // Only the latest predictions are needed.
     if (std::holds_alternative<DecisionBoundary>(event) || std::holds_alternative<PreviewClassified>(event) ||
-        std::holds_alternative<PredictionsCounted>(event))
+        std::holds_alternative<PredictionsCounted>(event) || std::holds_alternative<ValuesPredicted>(event))
         evaluations_ -= std::erase_if(known_, [&](const Event& one) { return one.index() == event.index(); });
     known_.push_back(event);
     if (kind != EventClass::Evaluation || ++evaluations_ <= kMostEvaluations) return;

@@ -47,6 +47,7 @@ std::optional<Event> withReleasedSettings(const Event& event) {
 void appendForLegacyViewer(const Event& event, std::vector<Event>& out) {
     if (event.index() > AnyEvent(ClientReturned{}).index()) return;
     out.push_back(event);
+    if (auto* evaluated = std::get_if<Evaluated>(&out.back())) evaluated->regression.reset();
     if (auto* client = std::get_if<ClientReturned>(&out.back())) {
         using Outcome = ClientReturned::Outcome;
         if (client->outcome == Outcome::LeftOut) client->outcome = Outcome::Refused;

@@ -34,6 +34,12 @@ bool addsBatches(const RunSpec& spec) {
     return traitsOf(spec).trains && !traitsOf(spec).shardsModel() && !clientsOf(spec);
 }
 
+/// A batch with the whole training set is divided among the workers instead.
+bool addsWork(const RunSpec& spec) {
+    const auto* generated = std::get_if<LinearData>(&spec.data);
+    return addsBatches(spec) && !(generated && spec.batch >= generated->train);
+}
+
 std::vector<Direction> knownDirections() {
     using enum Metric;
     using enum Trend;
@@ -43,7 +49,7 @@ std::vector<Direction> knownDirections() {
             {"cluster.link.latency_us", StepSeconds, Rises},
             {"cluster.overrides.0.speed", StepSeconds, Falls},
             {"cluster.pass_overhead_ms", StepSeconds, Rises},
-            {"workers", StepSeconds, Rises, addsBatches},
+            {"workers", StepSeconds, Rises, addsWork},
             {"workers", StepTraffic, Rises, addsBatches},
             {"workers", PeakMemory, Falls, [](const RunSpec& spec) { return traitsOf(spec).shardsModel(); }},
             {"accumulation", PeakMemory, Falls},

@@ -37,7 +37,9 @@ class OwnRun(Walkthrough):
         self.find(r".*[Ss]low(ed| motion).*step [3-9]\d.*", "TopBar")
         self.screenshot("own-run-real")
         server = self.await_run(3)
-        self.assertAlmostEqual(server["test_loss"], ring["test_loss"], places=3)
+        # The two add in another order, and Adam amplifies that rounding in later steps.
+        self.assertAlmostEqual(server["history"][0]["test_loss"], ring["history"][0]["test_loss"], places=3)
+        self.assertAlmostEqual(server["test_loss"], ring["test_loss"], delta=0.03)
         self.find("A step takes .* with the parameter server, and .* with the ring.*", "PresetHint")
         self.assertEqual([tab for tab in self.widgets("Updates", "Tab$") if tab["box"][2]], [], "this tab would be empty")
         self.click(r"Compare \(3\)", "Tab$")

@@ -53,21 +53,23 @@ class tst_class_scores : public QObject {
     }
 
     void tenClasses_areRecordedAtEveryEvaluation() {
-        PredictionLog log;
+        const Dataset data;
+        PredictionLog log(data);
         for (int step = 1; step <= 50; ++step)
-            QCOMPARE(log.add(step, scoresWithCells(10)).value().step, step);
+            QCOMPARE(std::get<PredictionsCounted>(log.add(step, scoresWithCells(10)).value()).step, step);
         QVERIFY(!log.flush());
     }
 
     void manyClassesOrClients_areRecordedRarely_butAlwaysAtTheEnd() {
         for (const bool hasClients : {false, true}) {
-            PredictionLog log;
+            const Dataset data;
+            PredictionLog log(data);
             if (hasClients) log.scoreClientsWith([](auto) { return std::vector<float>(10'000); });
             int recorded = 0;
             for (int step = 1; step <= 300; ++step)
                 recorded += log.add(step, scoresWithCells(hasClients ? 2 : 100)) ? 1 : 0;
             QVERIFY2(recorded >= 5 && recorded <= 15, qPrintable(QString::number(recorded)));
-            QCOMPARE(log.flush().value().step, 300);
+            QCOMPARE(std::get<PredictionsCounted>(log.flush().value()).step, 300);
         }
     }
 };

@@ -13,6 +13,7 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/sources/recordings.h"
+#include "ui/run/store/data_names.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/tr.h"
@@ -178,9 +179,11 @@ class RunPageWriter {
             hasLoss(store_) ? tr("The curves of training.") : tr("The progress of the run.");
         if (const auto& report = store_.result(); report && report->trainLoss)
             description += u' ' + tr("The final training loss is %1.").arg(*report->trainLoss, 0, 'g', 3);
-        if (const auto& report = store_.result(); report && report->testAccuracy)
+        const MetricInfo& score = infoOf(mainScoreOf(store_));
+        if (const auto value = store_.result() ? score.measured(*store_.result()) : std::nullopt)
             description +=
-                u' ' + tr("The final test accuracy is %1.").arg(percentText(*report->testAccuracy));
+                u' ' + tr("The final %1 is %2.")
+                           .arg(QString::fromStdString(score.lowerLabel()), metricText(score.metric, *value));
         if (const auto& report = store_.result(); report && report->testLoss)
             description += u' ' + tr("The final test loss is %1.").arg(significantText(*report->testLoss));
         still(ViewPair<CurvePlot>(store_, focus_, size, 380), description);

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cmath>
+#include <stdexcept>
 
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -28,6 +29,8 @@ const QuantityInfo& infoOf(CurveQuantity quantity) {
          Unit::Fraction,
          {tr("Test accuracy"), tr("Accuracy")},
          tr("The fraction of the test samples that the model predicts correctly.")},
+        {"r2", "test_r2", Unit::R2, {tr("Test R²"), tr("R²")}, metricHelp(Metric::TestR2)},
+        {"rmse", "test_rmse", Unit::Target, {tr("Test RMSE"), tr("RMSE")}, metricHelp(Metric::TestRmse)},
         {"f1", "macro_f1", Unit::Fraction, {tr("Macro F1"), tr("F1")}, metricHelp(Metric::MacroF1)},
         {"clientAccuracy",
          "worst_client_accuracy",
@@ -106,12 +109,24 @@ std::optional<CurveQuantity> quantityNamed(const QString& name) {
     return index < 0 ? std::nullopt : std::optional(static_cast<CurveQuantity>(index));
 }
 
+CurveQuantity quantityOf(Metric metric) {
+    for (std::size_t i = 0; i < kQuantities; ++i)
+        if (const auto quantity = static_cast<CurveQuantity>(i);
+            std::string_view(infoOf(quantity).column) == infoOf(metric).column)
+            return quantity;
+    throw std::logic_error("this metric has no curve");
+}
+
 QString curveValueText(CurveQuantity quantity, double value) {
     const CurveUnit unit = infoOf(quantity).unit;
     if (unit == CurveUnit::Epsilon) return epsilonText(value);
     if (unit == CurveUnit::Fraction) return percentText(value);
     if (!std::isfinite(value)) return std::isnan(value) ? tr("NaN") : QStringLiteral("∞");
     switch (unit) {
+        case CurveUnit::R2:
+            return metricText(Metric::TestR2, value);
+        case CurveUnit::Target:
+            return metricText(Metric::TestRmse, value);
         case CurveUnit::Count:
             return wholeText(value);
         case CurveUnit::Seconds:

@@ -4,6 +4,10 @@
 #include <bitset>
 #include <optional>
 
+namespace rondo {
+enum class Metric;
+}
+
 namespace rondo::ui {
 
 /// What changes over the course of a run. The last two are only drawn beside another quantity.
@@ -11,6 +15,8 @@ enum class CurveQuantity {
     TestLoss,
     Loss,  ///< the training loss
     Accuracy,
+    R2,
+    Rmse,
     F1,
     ClientAccuracy,  ///< of the worst client
     Backdoor,
@@ -34,7 +40,7 @@ constexpr std::size_t indexOf(CurveQuantity quantity) {
 }
 using QuantitySet = std::bitset<kQuantities>;
 
-enum class CurveUnit { Loss, Fraction, Epsilon, Count, Number, Seconds, Bytes, BitsPerSecond };
+enum class CurveUnit { Loss, Fraction, R2, Target, Epsilon, Count, Number, Seconds, Bytes, BitsPerSecond };
 
 struct QuantityInfo {
     const char* name;    ///< in demos and comparison files; empty if it has no plot of its own
@@ -46,6 +52,8 @@ struct QuantityInfo {
 };
 const QuantityInfo& infoOf(CurveQuantity quantity);
 std::optional<CurveQuantity> quantityNamed(const QString& name);
+/// The curve of a test score, or of another metric that has one under its key.
+CurveQuantity quantityOf(Metric metric);
 /// The names of all plots.
 QStringList plotNames();
 

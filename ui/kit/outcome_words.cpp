@@ -5,6 +5,7 @@
 
 #include "engine/algorithms/pipeline/pipeline_theory.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/base/plain_number.h"
 #include "engine/estimate/step_cost.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
@@ -30,6 +31,11 @@ QString metricText(Metric metric, double value) {
             return bytesText(value);
         case MetricUnit::Joules:
             return numberText(value, 0.1) + QStringLiteral(" J");
+        case MetricUnit::R2:
+            if (std::abs(value) < 100) return QString::number(std::round(1000 * value) / 1000 + 0.0, 'f', 3);
+            [[fallthrough]];
+        case MetricUnit::Target:
+            return std::isfinite(value) ? QString::fromStdString(roundedNumber(value)) : lossText(value);
         case MetricUnit::Loss:
             return lossText(value);
         case MetricUnit::Epsilon:

@@ -195,7 +195,9 @@ void LabModes::onReplaced() {
 void LabModes::resetPanels() {
     parts_.form.showTop();
     parts_.panels.reset();
-    if (parts_.document.resolved().data().shape.isInPlane()) parts_.panels.feature(QStringLiteral("data"));
+    if (const SampleShape& shape = parts_.document.resolved().data().shape;
+        shape.isInPlane() && !shape.isRegression())
+        parts_.panels.feature(QStringLiteral("data"));
 }
 
 void LabModes::showDemo(bool isReplaced) {

@@ -124,6 +124,10 @@ std::vector<std::string> settingsIgnoredByPhones(const RunSpec& spec) {
 }
 
 Problems phoneModelProblems(const ModelPlan& model) {
+    if (model.input.isRegression())
+        return {
+            {"data.kind",
+             "phones classify the digits that students draw, but this run predicts a number (regression)"}};
     if (model.input != DigitsData().shape())
         return {{"data.kind",
                  "students draw digits, so the data must be grey images of 28 × 28 pixels and 10 classes, "

@@ -63,11 +63,11 @@ std::vector<AccountingRule> accountingRules() {
     return {
         // These apply within one client, or to the noisy sum, or change only the time that a round takes.
         {"", "name origin task seed run_on workers batch batch_split accumulation evaluate_every"},
-        {"data.kind=", "digits spirals moons idx sequences csv images npy cifar"},
+        {"data.kind=", "digits spirals moons idx sequences csv images npy cifar linear"},
         {"data.",
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "
          "categorical client date_order read_as pixel_max side colour coarse keep_totals keep_values "
-         "group_copies earlier_names "
+         "group_copies earlier_names target features "
          "normalise mean std random_crop random_flip"},
         {"split.kind=", "iid same shards dirichlet labels writers column"},
         {"split.", "quantity_skew missing per_worker alpha column"},

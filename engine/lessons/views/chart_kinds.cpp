@@ -17,6 +17,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/lessons/view_kinds.h"
+#include "engine/results/answer.h"
 
 namespace rondo {
 
@@ -64,6 +65,8 @@ std::string whyNoChartCurve(const LessonView& view, const ResolvedRun& run) {
         return "all replicas have the same weights";
     if (y == "epsilon" && !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy))
         return "it does not use differential privacy";
+    if (y == "test_accuracy" && mainScoreOf(spec) != Metric::TestAccuracy)
+        return "a regression has no accuracy; use y: test_loss";
     if (y == "backdoor_accuracy" && !std::holds_alternative<BackdoorAttack>(spec.attack))
         return "it has no backdoor attack";
     return whyBadChartOptions(view);

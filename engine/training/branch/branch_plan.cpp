@@ -28,6 +28,7 @@ struct PastReader {
     std::optional<std::int64_t> firstStep = {}, workersChangedAt = {};
     std::int64_t steps = 0;
     bool pooledRows = false;
+    TargetKind target = TargetKind::Auto;
     bool hasClients = false, renumbered = false;
 
     void take(const Event& event) {
@@ -36,6 +37,9 @@ struct PastReader {
                            *this = {step, e};
                        },
                        [this](const RunEnded& e) { pooledRows = recordedSchema(e).poolsPrivateRows(); },
+                       [this](const Evaluated& e) {
+                           target = e.regression ? TargetKind::Number : TargetKind::Class;
+                       },
                        [this](const RunBranched& e) { branches.push_back(e); },
                        [this](const ClientsDescribed&) { hasClients = true; },
                        [this](const FaultHappened& e) {
@@ -110,6 +114,7 @@ bool isOfPast(const Event& event, std::int64_t step) {
             [step](const ConsensusMeasured& e) { return e.step <= step; },
             [step](const TrustMeasured& e) { return e.step <= step; },
             [step](const PredictionsCounted& e) { return e.step <= step; },
+            [step](const ValuesPredicted& e) { return e.step <= step; },
             [](const auto&) { return false; },
         },
         event);
@@ -127,7 +132,8 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     if (!spec) return Problem{file, "the recorded settings cannot run here: " + spec.error()};
 
     const Lineage whole{forksOf(reader.branches), *spec, reader.started->unixMilliseconds};
-    RunPast past{whole.upTo(step), {}, std::move(reader.events), reader.firstStepBegan, reader.pooledRows};
+    RunPast past{whole.upTo(step),  {},           std::move(reader.events), reader.firstStepBegan,
+                 reader.pooledRows, reader.target};
     for (const std::string& why : {whyNoBranch(past.lineage.spec), reader.whyStepIsUnusable()})
         if (!why.empty()) return Problem{file, why};
     if (past.lineage.forks.size() == whole.forks.size())

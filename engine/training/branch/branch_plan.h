@@ -18,7 +18,8 @@ struct RunPast {
     /// The recorded events that belong to these steps (isOfPast); empty for settings that have not run.
     std::vector<Event> events = {};
     std::optional<Nanoseconds> firstStepBegan = {};
-    bool pooledRows = false;  ///< see DataUse
+    bool pooledRows = false;               ///< see DataUse
+    TargetKind target = TargetKind::Auto;  ///< as the recorded run read its label
 };
 
 /// True for the events that a branch at `step` takes over: losses, evaluations and warnings of divergence.

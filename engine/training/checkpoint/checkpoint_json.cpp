@@ -90,7 +90,7 @@ struct CheckpointFormat : PlainJson {
 
     static void fields(auto& io, MaybeConst<HistoryEntry> auto& entry) {
         auto& [step, round, payloadBytes, seconds, trainLoss, testAccuracy, testLoss, consensusDistance,
-               backdoorAccuracy, epsilon, learningRate] = entry;
+               backdoorAccuracy, epsilon, learningRate, testRmse, testR2] = entry;
         io("step", step);
         io("round", round);
         io("payload_bytes", payloadBytes);
@@ -102,6 +102,8 @@ struct CheckpointFormat : PlainJson {
         newer(io, "backdoor_accuracy", backdoorAccuracy);
         newer(io, "epsilon", epsilon);
         newer(io, "learning_rate", learningRate);
+        newer(io, "test_rmse", testRmse);
+        newer(io, "test_r2", testR2);
     }
     static void fields(auto& io, MaybeConst<FaultHappened> auto& fault) {
         auto& [stamp, kind, peer, step, seconds, factor] = fault;

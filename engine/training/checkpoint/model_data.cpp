@@ -79,6 +79,11 @@ ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bo
 std::string checkStartingData(const std::string& file, const DataSchema& now, const std::string& setting) {
     const Result<TensorFile> opened = TensorFile::open(file);
     if (!opened) return {};  // reading the weights reports this
+    if (now.target && opened->metadata().contains("rondo_final_sigmoid"))
+        throw BadInput(
+            Problem{setting,
+                    "the converted module ends with a sigmoid, but this run predicts a number (regression), "
+                    "which needs a linear output. Remove the sigmoid, and convert the module again"});
     const std::optional<DataSchema> before = schemaIn(*opened, file);
     if (!before)
         return now.columns.empty() ? ""
@@ -125,9 +130,13 @@ std::string cFileOf(const SavedModel& model, const std::string& file, Precision 
     return cFileOf(integers, footprintOf(model.plan, precision), name, exportedDataOf(model, file, raw));
 }
 
-std::optional<ImageSchema> imageSchemaIn(const std::string& file) {
+std::optional<DataSchema> storedSchemaIn(const std::string& file) {
     const Result<TensorFile> opened = TensorFile::open(file);
-    return opened ? schemaIn(*opened, file).value_or(DataSchema{}).image : std::nullopt;
+    return opened ? schemaIn(*opened, file) : std::nullopt;
+}
+
+std::optional<ImageSchema> imageSchemaIn(const std::string& file) {
+    return storedSchemaIn(file).value_or(DataSchema{}).image;
 }
 
 }  // namespace rondo

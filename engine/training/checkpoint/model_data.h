@@ -39,6 +39,8 @@ std::string checkStartingData(const std::string& file, const DataSchema& now, co
 std::string cFileOf(const SavedModel& model, const std::string& file, Precision precision = Precision::Int8,
                     bool raw = false);
 
+/// Empty if the file has none, or cannot be opened.
+std::optional<DataSchema> storedSchemaIn(const std::string& file);
 /// How the images were scaled on which the model in this file was trained; empty if the file does not say.
 std::optional<ImageSchema> imageSchemaIn(const std::string& file);
 

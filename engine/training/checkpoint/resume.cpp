@@ -16,6 +16,7 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/comm/control/recovery.h"
+#include "engine/results/answer.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/same_data.h"
@@ -116,6 +117,9 @@ RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
     if (auto* table = std::get_if<CsvData>(&now.data); table && saved && !saved->keepTotals)
         table->keepTotals = false;
     setEarlierNames(now.data, readsEarlierNames(checkpoint.spec.data));
+    // Naming the target that was guessed changes nothing. The fingerprint shows whether it is the same.
+    if (checkpoint.schema && withTarget(checkpoint.spec.data, targetOf(now.data)) == now.data)
+        now.data = checkpoint.spec.data;
     return now;
 }
 
@@ -314,9 +318,9 @@ StepTimes stepTimes(const RunProgress& progress) {
 
 std::string metStopCondition(const Checkpoint& checkpoint, const RunSpec& spec) {
     for (const HistoryEntry& entry : checkpoint.progress.history)
-        if (spec.stop.accuracy && entry.testAccuracy >= spec.stop.accuracy)
-            return "the run had already reached " + formatPercent(*spec.stop.accuracy) +
-                   " test accuracy after " +
+        if (spec.stop.accuracy && entry.score() >= spec.stop.accuracy)
+            return "the run had already reached " +
+                   testScoreText(mainScoreFor(entry.testR2.has_value()), *spec.stop.accuracy) + " after " +
                    counted(entry.step, traitsOf(spec).hasClients() ? "round" : "step");
     const StepTimes times = stepTimes(checkpoint.progress);
     if (spec.stop.seconds && secondsOf(times.ended - times.began) >= *spec.stop.seconds)

@@ -29,6 +29,14 @@ std::string firstListChange(const std::string& item, const std::vector<std::stri
            "\" instead of \"" + plainCell(*was) + "\"";
 }
 
+/// Another split of the same table moves the statistics slightly, which is harmless and gives an empty text.
+std::string statisticsChange(const auto& was, const auto& is) {
+    constexpr double kTolerance = 0.25;  // standard deviations
+    if (std::max(std::abs(was.mean - is.mean), std::abs(was.std - is.std)) <= kTolerance * was.std) return {};
+    return " has mean " + roundedNumber(is.mean) + " and standard deviation " + roundedNumber(is.std) +
+           " instead of " + roundedNumber(was.mean) + " and " + roundedNumber(was.std);
+}
+
 /// Earlier releases took only rows of 784 numbers for images, and divided pixels above 1 by at least 255.
 void setReleasedArrayGuesses(NpyData& data) {
     constexpr std::int64_t kFlatImage = 784;
@@ -72,6 +80,9 @@ std::vector<std::string> columnChanges(const DataSchema& before, const DataSchem
 
 std::vector<std::string> scalingChanges(const DataSchema& before, const DataSchema& now) {
     std::vector<std::string> changes;
+    if (before.target && now.target)
+        if (const std::string change = statisticsChange(*before.target, *now.target); !change.empty())
+            changes.push_back("its label" + change);
     if (before.image && now.image) {
         const ImageSchema &was = *before.image, &is = *now.image;
         if (was.keepsValues != is.keepsValues && was.black == is.black && is.black < 0)
@@ -92,21 +103,18 @@ std::vector<std::string> scalingChanges(const DataSchema& before, const DataSche
                                               : "it is not standardised, but the model's data was");
         return changes;
     }
-    // Another split of the same table moves the statistics slightly, which is harmless.
-    constexpr double kTolerance = 0.25;  // standard deviations
     for (std::size_t i = 0; now.standardised && i < was.size(); ++i)
-        if (std::max(std::abs(was[i].mean - is[i].mean), std::abs(was[i].std - is[i].std)) >
-            kTolerance * was[i].std) {
-            changes.push_back("column \"" + plainCell(is[i].title()) + "\" has mean " +
-                              roundedNumber(is[i].mean) + " and standard deviation " +
-                              roundedNumber(is[i].std) + " instead of " + roundedNumber(was[i].mean) +
-                              " and " + roundedNumber(was[i].std));
+        if (const std::string change = statisticsChange(was[i], is[i]); !change.empty()) {
+            changes.push_back("column \"" + plainCell(is[i].title()) + '"' + change);
             break;
         }
     return changes;
 }
 
 std::vector<std::string> classChanges(const DataSchema& before, const DataSchema& now) {
+    if (before.targetKind() != now.targetKind())
+        return {"its label is a " + std::string(nameOf(now.targetKind())) + " instead of a " +
+                std::string(nameOf(before.targetKind()))};
     if (before.classes.empty() || now.classes.empty() || before.classes == now.classes) return {};
     return {firstListChange("class", before.classes, now.classes)};
 }
@@ -138,6 +146,7 @@ std::string changesText(const std::vector<std::string>& changes) {
 }
 
 DataSpec asReleased(DataSpec data) {
+    data = withTarget(std::move(data), TargetKind::Class);
     if (auto* table = std::get_if<CsvData>(&data)) *table = withReleasedGuesses(*table);
     if (auto* images = std::get_if<ImagesData>(&data); images && !images->pixelMax) images->pixelMax = 65535;
     if (auto* arrays = std::get_if<NpyData>(&data)) setReleasedArrayGuesses(*arrays);

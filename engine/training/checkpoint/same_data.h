@@ -32,6 +32,7 @@ DataSpec asReleased(DataSpec data);
 template <class Read>
 auto readAsTrained(DataSpec data, const std::optional<DataSchema>& schema, const Read& read) {
     if (!schema) return read(asReleased(data));
+    data = withTarget(std::move(data), schema->targetKind());
     if (schema->image) data = withScalingOf(*schema->image, std::move(data));
     if (schema->poolsPrivateRows()) data = withPooledRows(std::move(data));
     std::optional<decltype(read(data))> present;
@@ -58,6 +59,22 @@ auto readAsTrained(DataSpec data, const std::optional<DataSchema>& schema, const
         if (auto earlier = readIfSame([&] { return layout; })) return *earlier;
     if (refusal) throw BadInput(*refusal);
     return *present;
+}
+
+/// A pretrained model decides whether its own label is a class or a number. Returns `present` unless that has
+/// guessed otherwise.
+template <class Data, class Read>
+Data withTargetOfModel(Data present, const DataSpec& data, const std::optional<DataSchema>& model,
+                       const Read& read) {
+    if (!model || model->targetKind() == present->schema.targetKind()) return present;
+    try {
+        Data other = read(withTarget(data, model->targetKind()));
+        const bool isSameLabel =
+            other->schema.label == model->label && other->schema.classes == model->classes;
+        return isSameLabel && !model->label.empty() ? other : present;
+    } catch (const BadInput&) {
+        return present;  // the model is fine-tuned for another task
+    }
 }
 
 }  // namespace rondo

@@ -318,11 +318,18 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
                                "does not record its model architecture (files from Rondo 0.1 and other "
                                "programs don't); pass the run's settings with --settings RUN.json"});
     if (note == opened->metadata().end()) requireWeights(*settings);
+    // Releases that did not record the model had only classifiers, with an output for each class.
+    const bool hasOneOutput = std::ranges::any_of(opened->tensors(), [](const TensorFile::Tensor& tensor) {
+        return !tensor.shape.empty() && tensor.shape.front() == 1;
+    });
+    const TargetKind target = hasOneOutput ? TargetKind::Auto : TargetKind::Class;
     SavedModel saved =
         note != opened->metadata().end()
             ? modelFrom(file, note->second)
-            : SavedModel{
-                  planModel(settings->model, inspectData(settings->data).shape), {}, {}, settings->model};
+            : SavedModel{planModel(settings->model, inspectData(withTarget(settings->data, target)).shape),
+                         {},
+                         {},
+                         settings->model};
     std::int64_t there = 0;
     for (const TensorFile::Tensor& tensor : opened->tensors()) there += tensor.elements();
     std::string misfit = counted(there, "value") + ", expected " + std::to_string(saved.plan.parameters());
@@ -341,6 +348,8 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
          (note == opened->metadata().end() && std::holds_alternative<NpyData>(settings->data))))
         schema = normalisedSchema(loadDataset(settings->data, static_cast<std::uint64_t>(settings->seed)),
                                   settings->images, {});
+    if (!schema && settings && saved.plan.input.isRegression())
+        schema = loadDataset(settings->data, static_cast<std::uint64_t>(settings->seed)).schema;
     if (schema) followSchema(saved.plan, *schema);
     if (saved.trained) saved.trained->schema = std::move(schema);
     return saved;

@@ -198,10 +198,11 @@ class PastRun final : public EventSink {
 };
 
 /// The parent, its ancestors and the branch all train on the same data.
-DataSource readingOnce(DataSource source, bool pooledRows) {
+DataSource readingOnce(DataSource source, const RunPast& past) {
     using Read = std::pair<DataSpec, std::shared_ptr<const Dataset>>;
-    return [source = std::move(source), pooledRows, last = std::make_shared<Read>()](RunSpec spec,
-                                                                                     const LoadWatch& watch) {
+    return [source = std::move(source), pooledRows = past.pooledRows, target = past.target,
+            last = std::make_shared<Read>()](RunSpec spec, const LoadWatch& watch) {
+        spec.data = withTarget(std::move(spec.data), target);
         if (pooledRows) spec.data = withPooledRows(std::move(spec.data));
         if (!last->second || !(last->first == spec.data)) *last = {spec.data, source(spec, watch)};
         return last->second;
@@ -229,7 +230,7 @@ std::vector<Event> eventsBeforeBranch(std::vector<Event> events, const std::vect
 
 std::optional<TrainingOptions> recomputePast(const BranchPlan& plan, const RunControl& control,
                                              EventSink& sink, TrainingOptions options) {
-    options.source = readingOnce(std::move(options.source), plan.past.pooledRows);
+    options.source = readingOnce(std::move(options.source), plan.past);
     PastRun past(plan, sink, options);
     std::vector<Fork> forks = plan.forks;
     std::shared_ptr<const Checkpoint> start;

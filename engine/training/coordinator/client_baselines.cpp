@@ -58,7 +58,8 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
         for (std::int64_t round = 0; round < rounds && !stop.stop_requested(); ++round)
             lone.clients.train(round + 1 < rounds ? 0 : 1, round * report.steps / rounds);
         Report scored{.spec = report.spec};
-        scoreClients(scored, data, split, evaluate(lone.replica, data.test).predicted);
+        const Scores evaluated = evaluate(lone.replica, data.test);
+        scoreClients(scored, data, split, evaluated.predicted, evaluated.outputs);
         return scored.clientScores;
     };
     std::vector<std::int64_t> all;
@@ -67,12 +68,12 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
     std::vector<ClientScore> scores = report.clientScores;
     const std::vector<ClientScore> pooled = scoresAfterTraining(all);
     for (std::size_t client = 0; client < scores.size(); ++client)
-        scores[client].pooledAccuracy = pooled[client].testAccuracy;
+        scores[client].pooled = pooled[client].federated;
     const std::int64_t alone = std::min<std::int64_t>(split.clients(), kMaxClientsAlone);
     for (std::int64_t i = 0; i < alone && !stop.stop_requested(); ++i) {
         const std::int64_t client = i * split.clients() / alone;
         const auto place = static_cast<std::size_t>(client);
-        scores[place].aloneAccuracy = scoresAfterTraining(split.samplesOf(client))[place].testAccuracy;
+        scores[place].alone = scoresAfterTraining(split.samplesOf(client))[place].federated;
     }
     if (stop.stop_requested()) return "The run was stopped, so it has no baselines.";
     report.clientScores = std::move(scores);

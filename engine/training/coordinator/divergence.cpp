@@ -18,11 +18,13 @@ std::string adviceOnDivergence(const RunSpec& spec) {
 
 }  // namespace
 
-DivergenceWatch::DivergenceWatch(const RunSpec& spec)
+DivergenceWatch::DivergenceWatch(const RunSpec& spec, std::span<const float> targets)
     : unit_(traitsOf(spec).hasClients() ? "round" : "step"), advice_(adviceOnDivergence(spec)) {
     // Local steps can blow up within the first round, so its loss is no baseline. An untrained model has a
     // cross-entropy of ln(classes), which is below 10 for up to 22,000 classes.
-    if (traitsOf(spec).trainsLocally()) baseline_ = 10;
+    double meanSquare = 0;
+    for (const double target : targets) meanSquare += target * target / static_cast<double>(targets.size());
+    if (traitsOf(spec).trainsLocally()) baseline_ = std::max(10.0, meanSquare);
 }
 
 std::optional<std::string> DivergenceWatch::afterTraining(std::int64_t steps, double loss) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "engine/spec/run_spec.h"
@@ -13,7 +14,8 @@ namespace rondo {
 /// given once per run.
 class DivergenceWatch {
   public:
-    explicit DivergenceWatch(const RunSpec& spec);
+    /// `targets` are those of a regression, whose loss has their scale.
+    explicit DivergenceWatch(const RunSpec& spec, std::span<const float> targets = {});
     /// `steps` counts the steps or rounds so far, including the one with this loss.
     std::optional<std::string> afterTraining(std::int64_t steps, double loss);
     std::optional<std::string> afterTest(std::int64_t steps, double loss);

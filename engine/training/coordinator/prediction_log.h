@@ -20,15 +20,20 @@ class PredictionLog {
     /// Each client's accuracy, given the predicted class of each test sample.
     using ClientScorer = std::function<std::vector<float>(std::span<const std::uint8_t>)>;
 
+    explicit PredictionLog(const Dataset& data) : data_(data) {}
     void scoreClientsWith(ClientScorer scorer);
     /// Returns the event of this evaluation, without a stamp, if one is due.
-    std::optional<PredictionsCounted> add(std::int64_t step, Scores scores);
+    std::optional<Event> add(std::int64_t step, Scores scores);
     /// Returns the event of the latest evaluation, unless it has been returned already.
-    std::optional<PredictionsCounted> flush();
+    std::optional<Event> flush();
     /// The latest evaluation, if it was at this step; otherwise null.
     const Scores* at(std::int64_t step) const { return latest_ && step_ == step ? &*latest_ : nullptr; }
 
   private:
+    /// Delays the next event according to the size of this one.
+    void recorded(std::int64_t values);
+
+    const Dataset& data_;
     ClientScorer scorer_;
     std::optional<Scores> latest_;
     std::int64_t step_ = 0;

@@ -84,7 +84,7 @@ Samples firstOf(const Samples& all, std::int64_t most) {
 /// A GPT or Llama reads no data. Blank samples stand in for its global batch, so that batches can be planned.
 std::shared_ptr<const Dataset> blankBatch(const DataFacts& facts) {
     const auto samples = static_cast<std::size_t>(*facts.trainSamples);
-    const SampleShape shape{{1}, 1};
+    const SampleShape shape{{1}, 2};
     return std::make_shared<const Dataset>(Dataset{
         {.shape = shape, .values = std::vector<float>(samples), .labels = std::vector<std::uint8_t>(samples)},
         {.shape = shape}});
@@ -339,6 +339,10 @@ std::vector<std::string> RunFrame::readData(const DataSource& source, const Load
         resumed_ ? resumed_->schema.value_or(DataSchema{}).image : imageSchemaIn(spec_.weights.startFrom);
     data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read)
                      : read(trained && trained->black < 0 ? withScalingOf(*trained, spec_.data) : spec_.data);
+    if (!resumed_ && fromFile())
+        data_ = withTargetOfModel(data_, spec_.data, storedSchemaIn(spec_.weights.startFrom), read);
+    if (Problems problems = regressionProblems(spec_, data_->train.shape); !problems.empty())
+        throw BadInput(std::move(problems));
     std::vector<std::string> warnings;
     if (resumed_) {
         readAsItWas();
@@ -442,13 +446,8 @@ void RunFrame::publishHistory() {
     const double began = secondsOf(stepTimes(resumed_->progress).began);
     for (const HistoryEntry& entry : startOf(*resumed_, spec_).progress.history) {
         constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
-        Evaluated event;
-        event.stamp = sequence_.stamp(nanosecondsOf(picosecondsOf(began + entry.seconds)));
-        event.step = static_cast<std::int32_t>(entry.step);
-        event.trainLoss = entry.trainLoss.value_or(kUnknown);
-        event.testAccuracy = entry.testAccuracy.value_or(kUnknown);
-        event.testLoss = entry.testLoss.value_or(kUnknown);
-        event.payloadBytes = entry.payloadBytes;
+        const Evaluated event = evaluationOf(
+            entry, sequence_.stamp(nanosecondsOf(picosecondsOf(began + entry.seconds))), data_->train.shape);
         sink_.publish(event);
         if (entry.backdoorAccuracy || entry.epsilon) {
             TrustMeasured trust;

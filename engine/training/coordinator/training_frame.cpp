@@ -117,14 +117,14 @@ bool TrainingFrame::canScoreClients() const {
 }
 
 void TrainingFrame::recordClientAccuracies() {
-    if (!canScoreClients()) return;
+    if (!canScoreClients() || data_->schema.target) return;
     monitor_->predictions().scoreClientsWith([this](std::span<const std::uint8_t> predicted) {
         Report scored{.spec = spec_};
         scoreClients(scored, *data_, split_, predicted);
         std::vector<float> accuracies;
         accuracies.reserve(scored.clientScores.size());
         for (const ClientScore& score : scored.clientScores)
-            accuracies.push_back(static_cast<float>(score.testAccuracy.value_or(std::nan(""))));
+            accuracies.push_back(static_cast<float>(score.federated.value_or(std::nan(""))));
         return accuracies;
     });
 }
@@ -144,7 +144,10 @@ void TrainingFrame::scoreFinalModel() {
     monitor_->publish(log.flush());
     const Scores& scores = *log.at(step);
     if (!scores.predicted.empty()) report.classes = scores.confusion.byClass();
-    if (canScoreClients()) scoreClients(report, *data_, split_, scores.predicted);
+    if (canScoreClients()) scoreClients(report, *data_, split_, scores.predicted, scores.outputs);
+    // No noise protects the exact solution, and it knows only the host's samples.
+    if (!report.data.fromTestRows && !usedPrivateData_)
+        report.exactTestLoss = exactTestLoss(result_.model, *data_);
 }
 
 void TrainingFrame::compareWithBaselines() {
@@ -170,6 +173,8 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
     if (!report.history.empty()) {
         report.testAccuracy = report.history.back().testAccuracy;
         report.testLoss = report.history.back().testLoss;
+        report.testRmse = report.history.back().testRmse;
+        report.testR2 = report.history.back().testR2;
         report.trainLoss = report.history.back().trainLoss;
         report.backdoorAccuracy = report.history.back().backdoorAccuracy;
     }

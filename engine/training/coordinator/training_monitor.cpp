@@ -8,6 +8,7 @@
 #include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/model/learning_rates.h"
+#include "engine/results/regression_scores.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/evaluator.h"
 
@@ -60,7 +61,7 @@ TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runti
       sink_(sink),
       sequence_(sequence),
       model_(model),
-      divergence_(spec),
+      divergence_(spec, data.test.targets),
       privacy_(accountantOf(spec)) {}
 
 void TrainingMonitor::beginWorld(int workers, StepTotals& totals, std::int64_t plannedSteps) {
@@ -291,7 +292,13 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
     evaluatedAt_ = stepsDone;
     entry.seconds = secondsOf(worker.lastStepEnded() - worker.firstStepBegan());
     entry.trainLoss = totals_->lossOf(Step{static_cast<std::int32_t>(stepsDone - 1)});
-    entry.testAccuracy = scores.accuracy;
+    if (replica && data_.schema.target) {
+        const RegressionScores fit = regressionScores(data_.test, scores.outputs, *data_.schema.target);
+        entry.testRmse = fit.rmse;
+        entry.testR2 = fit.r2;
+    } else {
+        entry.testAccuracy = scores.accuracy;
+    }
     entry.testLoss = scores.loss;
     entry.consensusDistance = distance;
     if (privacy_)
@@ -300,13 +307,7 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         entry.learningRate = LearningRates(spec_, plannedSteps_).at(stepsDone - 1);
     history_.push_back(entry);
 
-    Evaluated event;
-    event.stamp = stamp();
-    event.step = static_cast<std::int32_t>(stepsDone);
-    event.trainLoss = entry.trainLoss.value_or(kUnknown);
-    event.testAccuracy = scores.accuracy;
-    event.testLoss = scores.loss;
-    event.payloadBytes = entry.payloadBytes;
+    const Evaluated event = evaluationOf(entry, stamp(), data_.train.shape);
     sink_.publish(event);
     if (distance) {
         ConsensusMeasured measured;
@@ -324,14 +325,14 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         boundary->step = event.step;
         sink_.publish(*std::move(boundary));
     }
-    if (spec_.stop.accuracy && scores.accuracy >= *spec_.stop.accuracy) end();
+    if (spec_.stop.accuracy && event.score() >= *spec_.stop.accuracy) end();
     if (replica) publish(predictions_.add(stepsDone, std::move(scores)));
 }
 
-void TrainingMonitor::publish(std::optional<PredictionsCounted> counts) {
-    if (!counts) return;
-    counts->stamp = stamp();
-    sink_.publish(*std::move(counts));
+void TrainingMonitor::publish(std::optional<Event> predictions) {
+    if (!predictions) return;
+    stampOf(*predictions) = stamp();
+    sink_.publish(*std::move(predictions));
 }
 
 std::optional<double> TrainingMonitor::tryBackdoor(const Replica& replica) {

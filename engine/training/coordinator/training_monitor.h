@@ -135,7 +135,7 @@ class TrainingMonitor {
 
     PredictionLog& predictions() { return predictions_; }
     /// Does nothing without an event.
-    void publish(std::optional<PredictionsCounted> counts);
+    void publish(std::optional<Event> predictions);
 
     std::vector<HistoryEntry> takeHistory();
     /// Reports of some ranks may be missing in the last entries. Thread: rank 0's.
@@ -180,7 +180,7 @@ class TrainingMonitor {
     std::int64_t plannedSteps_ = 0;
     std::optional<EvaluationSchedule> times_;
     std::vector<HistoryEntry> history_;
-    PredictionLog predictions_;
+    PredictionLog predictions_{data_};
     const ModelPlan& model_;
     LiveModel* live_ = nullptr;
     // Where no worker has the weights of the run: the mean of all, or the parts put together.

@@ -29,6 +29,9 @@ void requireImages(const RunSpec& spec, const SampleShape& shape) {
     const std::string kind = shape.isSequence() ? "text or sequences" : "points or tables";
     if (shape.isSequence() || shape.isPoint())
         throw BadInput(Problem{"data", "gradient inversion needs images, not " + kind});
+    if (shape.isRegression())
+        throw BadInput(
+            Problem{"data", "gradient inversion needs classes, but this run predicts a number (regression)"});
 }
 
 /// Puts the reconstructed image and the original with the lowest mean squared error into the event.

@@ -20,7 +20,7 @@ namespace rondo {
 ClientsDescribed describeClients(const RunSpec& spec, const ClientSplit& split, const Samples& train,
                                  std::span<const std::int64_t> withOwnData) {
     ClientsDescribed described;
-    described.classes = static_cast<std::int32_t>(train.shape.classes);
+    described.classes = static_cast<std::int32_t>(train.shape.labels());
     described.samples = labelCounts(split, train);
     const auto width = static_cast<std::size_t>(described.classes);
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);

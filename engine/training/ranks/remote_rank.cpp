@@ -7,6 +7,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/functions.h"
 #include "engine/base/json/read_json.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/platform/memory.h"
 #include "engine/base/platform/resident_memory.h"
 #include "engine/base/quantity.h"
@@ -14,6 +15,7 @@
 #include "engine/base/text.h"
 #include "engine/comm/control/fault_plan.h"
 #include "engine/results/memory_need.h"
+#include "engine/results/regression_scores.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/messages/control_commands.h"
@@ -165,9 +167,13 @@ void RemoteRank::World::evaluateOwnData() const {
     if (weights.empty()) return;
     const bool hasTest = data_->test.size() > 0;
     const Samples& samples = hasTest ? data_->test : data_->train;
+    const Scores scores = evaluate(Replica(model_, std::span(weights)), samples);
+    const auto& target = data_->schema.target;
+    const std::string score =
+        target ? "an RMSE of " + roundedNumber(regressionScores(samples, scores.outputs, *target).rmse)
+               : formatPercent(scores.accuracy) + " accuracy";
     environment_.tellOwner("The global model that round " + std::to_string(round + 1) + " started from has " +
-                           formatPercent(evaluate(Replica(model_, std::span(weights)), samples).accuracy) +
-                           " accuracy on this machine's " +
+                           score + " on this machine's " +
                            counted(samples.size(), hasTest ? "test sample" : "training sample") +
                            ". The host does not get this figure.");
 }

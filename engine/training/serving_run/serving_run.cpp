@@ -146,7 +146,7 @@ void ServingRun::report(const ServingOutcome& outcome) {
     report.steps = outcome.batches;
     report.seconds = secondsOf(outcome.ended);
     report.samplesPerSecond = outcome.figures.answersPerSecond.value_or(0);
-    report.testAccuracy = outcome.right;
+    if (!report.data.target) report.testAccuracy = outcome.right;
     report.serving = outcome.figures;
     FiguresOfRanks ranks;
     for (ServingRankFigures& rank : replicas_->figures()) {

@@ -16,6 +16,13 @@ torch::Tensor inputsOf(const Samples& samples, std::span<const std::int64_t> cho
 }
 
 Batch batchOf(const Samples& samples, std::span<const std::int64_t> chosen) {
+    if (samples.shape.isRegression()) {
+        Batch batch{inputsOf(samples, chosen), torch::empty({std::ssize(chosen)}), {}};
+        std::ranges::transform(chosen, batch.targets.data_ptr<float>(), [&](std::int64_t sample) {
+            return samples.targets.at(static_cast<std::size_t>(sample));
+        });
+        return batch;
+    }
     std::vector<std::int64_t> labels{static_cast<std::int64_t>(chosen.size())};
     if (samples.shape.positions > 1) labels.push_back(samples.shape.positions);
     Batch batch{inputsOf(samples, chosen), torch::empty(labels, torch::kLong), {}};
@@ -49,6 +56,7 @@ torch::Tensor sumOfMeans(const torch::Tensor& values, const torch::Tensor& count
 }  // namespace
 
 torch::Tensor lossSum(ModelPlan::Loss loss, const torch::Tensor& outputs, const torch::Tensor& targets) {
+    if (loss == ModelPlan::Loss::Regression) return (outputs.squeeze(1) - targets).square().sum();
     if (loss == ModelPlan::Loss::SquaredError) {
         const torch::Tensor wanted = torch::one_hot(targets, outputs.size(1)).to(outputs.dtype());
         return (outputs - wanted).square().sum().mul(0.5);

@@ -11,7 +11,7 @@ namespace rondo {
 /// A batch of samples as tensors.
 struct Batch {
     torch::Tensor inputs;   ///< floats [B, …] in the samples' shape
-    torch::Tensor targets;  ///< [B], for sequences [B, T]
+    torch::Tensor targets;  ///< [B], for sequences [B, T]; floats in regression
     torch::Tensor answers;  ///< of a trained model to learn from, [B, classes]; undefined without one
     std::vector<std::uint64_t> keys = {};  ///< each sample's seed for dropout; empty outside training
 

@@ -52,6 +52,10 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
         std::iota(chosen.begin(), chosen.end(), begin);
         const Batch batch = batchOf(samples, chosen);
         const torch::Tensor logits = replica.forward(batch.inputs);
+        if (samples.shape.isRegression()) {
+            sums[part] = {0, replica.lossSum(logits, batch.targets).item<double>(), {}, logits.contiguous()};
+            return;
+        }
         sums[part] = {rightAnswers(logits, batch.targets),
                       replica.lossSum(logits, batch.targets).item<double>(), batch.targets.contiguous(),
                       logits.argmax(-1).contiguous()};
@@ -61,6 +65,12 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
     for (const Part& sum : sums) {
         scores.accuracy += sum.right;
         scores.loss += sum.loss;
+        if (samples.shape.isRegression()) {
+            std::copy_n(sum.predicted.data_ptr<float>(), sum.predicted.numel(),
+                        std::back_inserter(scores.outputs));
+            scores.accuracy = std::nan("");
+            continue;
+        }
         const auto* labels = sum.labels.data_ptr<std::int64_t>();
         const auto* predicted = sum.predicted.data_ptr<std::int64_t>();
         for (std::int64_t i = 0, count = sum.labels.numel(); i < count; ++i) {
@@ -76,10 +86,36 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
     return scores;
 }
 
+std::optional<double> exactTestLoss(const ModelPlan& model, const Dataset& data) {
+    constexpr std::int64_t kMaxFeatures = 500, kMaxValues = 5'000'000;
+    const std::int64_t features = model.input.features();
+    const OpPlan& first = model.layers.front().ops.front();
+    const bool isLinear =
+        model.parameters() == features + 1 && first.parameters() == features + 1 && first.before.empty();
+    if (!model.input.isRegression() || !isLinear || features > kMaxFeatures ||
+        features * (data.train.size() + data.test.size()) > kMaxValues)
+        return std::nullopt;
+    const auto whole = [](const Samples& samples) {
+        std::vector<std::int64_t> all(samples.labels.size());
+        std::iota(all.begin(), all.end(), 0);
+        const Batch batch = batchOf(samples, all);
+        return std::pair(batch.inputs.flatten(1).to(torch::kDouble), batch.targets.to(torch::kDouble));
+    };
+    const auto [x, y] = whole(data.train);
+    // Centring replaces the bias. With equal scales, only columns that truly depend on others fall below the
+    // cut-off.
+    constexpr double kCutOff = 1e-6;
+    const torch::Tensor mean = x.mean(0), range = x.amax(0) - x.amin(0), scale = range + range.eq(0);
+    const torch::Tensor weights =
+        std::get<0>(at::linalg_lstsq((x - mean) / scale, y - y.mean(), kCutOff, "gelsd"));
+    const auto [testX, testY] = whole(data.test);
+    return (((testX - mean) / scale).mv(weights) + y.mean() - testY).square().mean().item<double>();
+}
+
 std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const Samples& samples) {
     constexpr std::int64_t kMostClasses = 16;  // 4 bits
     const SampleShape& input = replica.plan().input;
-    if (!input.isInPlane() || input.classes > kMostClasses) return std::nullopt;
+    if (!input.isInPlane() || input.isRegression() || input.classes > kMostClasses) return std::nullopt;
     const torch::NoGradGuard noGrad;
     DecisionBoundary boundary;
     boundary.side = kBoundarySide;
@@ -107,7 +143,7 @@ std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const S
 }
 
 std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples) {
-    if (samples.pixels.empty() || samples.shape.dims.size() != 3) return {};
+    if (samples.pixels.empty() || samples.shape.dims.size() != 3 || samples.shape.isRegression()) return {};
     const torch::NoGradGuard noGrad;
     std::vector<std::int64_t> chosen(previewedImages(samples));
     if (chosen.empty()) return {};
@@ -118,6 +154,7 @@ std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples&
 }
 
 std::optional<DataPreview> previewOf(const Samples& samples) {
+    if (samples.shape.isRegression()) return std::nullopt;  // a preview shows classes
     DataPreview preview;
     const auto& dims = samples.shape.dims;
     if (!samples.values.empty() && samples.shape.isInPlane()) {

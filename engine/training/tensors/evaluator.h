@@ -13,11 +13,16 @@ struct Scores {
     double accuracy = 0, loss = 0;
     ConfusionMatrix confusion = ConfusionMatrix();  ///< for sequences, it counts tokens
     std::vector<std::uint8_t> predicted = {};       ///< by sample; empty for sequences
+    std::vector<float> outputs = {};  ///< by sample in regression, which has only these and the loss
 };
 
 /// Accuracy, mean loss and predictions over all samples. Leaves gradients unchanged. Cost: one forward pass
 /// over the set.
 Scores evaluate(const Replica& replica, const Samples& samples);
+
+/// The test loss of the exact least-squares solution on the training samples. Empty unless the model is a
+/// linear regression, and for more than 500 features or five million values.
+std::optional<double> exactTestLoss(const ModelPlan& model, const Dataset& data);
 
 /// The model's predictions over the part of the plane where nearly all of `samples` are, for display; only
 /// for samples with two features and up to 16 classes.

@@ -19,6 +19,8 @@ constexpr std::size_t kMostOfCell = 12, kMostShownBytes = 1'000'000;
 
 /// outputs: [N, classes].
 torch::Tensor probabilities(ModelPlan::Loss loss, const torch::Tensor& outputs) {
+    if (loss == ModelPlan::Loss::Regression)
+        throw BadInput(Problem{"", "This model predicts a number, so it has no class probabilities."});
     if (loss == ModelPlan::Loss::CrossEntropy) return torch::softmax(outputs, -1);
     const torch::Tensor estimates = outputs.clamp_min(0);
     return estimates / estimates.sum(-1, true).clamp_min(1e-9);
@@ -80,9 +82,7 @@ void show(const Samples& test, std::vector<Case> cases, ModelExamined& examined)
     }
 }
 
-}  // namespace
-
-std::vector<float> classProbabilities(const Replica& model, std::span<const double> sample) {
+torch::Tensor outputsFor(const Replica& model, std::span<const double> sample) {
     const SampleShape& input = model.plan().input;
     if (static_cast<std::int64_t>(sample.size()) != input.features())
         throw BadInput(Problem{
@@ -97,7 +97,17 @@ std::vector<float> classProbabilities(const Replica& model, std::span<const doub
     const torch::Tensor x = torch::empty(shape);
     std::ranges::transform(sample, x.data_ptr<float>(), [](double v) { return static_cast<float>(v); });
     const torch::NoGradGuard noGrad;
-    return requireNumbers(probabilities(model.plan().loss, model.forward(x)));
+    return model.forward(x);
+}
+
+}  // namespace
+
+std::vector<float> classProbabilities(const Replica& model, std::span<const double> sample) {
+    return requireNumbers(probabilities(model.plan().loss, outputsFor(model, sample)));
+}
+
+double predictedValue(const Replica& model, std::span<const double> sample, const TargetSchema& target) {
+    return target.valueOf(requireNumbers(outputsFor(model, sample)).front());
 }
 
 Continuation goOn(const Replica& model, std::vector<std::uint8_t> symbols, std::int64_t count, bool draws,

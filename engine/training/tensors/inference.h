@@ -20,6 +20,9 @@ namespace rondo {
 /// size or impossible values, and if the weights are no longer numbers.
 std::vector<float> classProbabilities(const Replica& model, std::span<const double> sample);
 
+/// The prediction of a regression model, in the target's units. Throws BadInput like classProbabilities().
+double predictedValue(const Replica& model, std::span<const double> sample, const TargetSchema& target);
+
 /// How a model of sequences goes on after these symbols.
 struct Continuation {
     std::vector<float> shares;          ///< of the first symbol that follows

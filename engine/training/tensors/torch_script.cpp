@@ -95,7 +95,7 @@ std::string kindLine(const OpPlan& op) {
 }
 
 /// The forward pass as Python, as engine/training/tensors/layers.cpp computes it.
-std::string forwardOf(const ModelPlan& plan, bool preprocesses) {
+std::string forwardOf(const ModelPlan& plan, bool preprocesses, bool scalesOutput) {
     std::string text = "def forward(self, x: Tensor) -> Tensor:\n";
     const auto line = [&text](const std::string& code) {
         if (!code.empty()) text += "    " + code + "\n";
@@ -113,7 +113,7 @@ std::string forwardOf(const ModelPlan& plan, bool preprocesses) {
             else if (op.closesBranch)
                 line("x = self.shortcut(stream, x, " + std::to_string(op.shortcutStride) + ")");
         }
-    line("return x");
+    line(scalesOutput ? "return x * self.target_std + self.target_mean" : "return x");
     return text;
 }
 
@@ -217,7 +217,12 @@ std::string torchScriptOf(const ModelPlan& plan, std::span<const float> weights,
     if (shortcut) module.define(kShortcut);
     for (const auto& [key, value] : data.metadata())
         module.register_attribute(key, c10::StringType::get(), value);
-    module.define(forwardOf(plan, data.raw && definePreprocessing(module, *data.raw)));
+    const std::optional<TargetSchema> target = data.schema ? data.schema->target : std::nullopt;
+    if (target) {
+        module.register_attribute("target_mean", c10::FloatType::get(), target->mean);
+        module.register_attribute("target_std", c10::FloatType::get(), target->std);
+    }
+    module.define(forwardOf(plan, data.raw && definePreprocessing(module, *data.raw), target.has_value()));
     module.eval();
     std::ostringstream bytes;
     module.save(bytes);

@@ -235,7 +235,8 @@ class TestCsv : public QObject {
         QFETCH(QByteArray, text);
         QFETCH(QString, problem);
         const std::string path = file(text);
-        refuses(CsvData{.path = path}, problem.replace("FILE", QString::fromStdString(path)).toStdString());
+        refuses(CsvData{.path = path, .target = TargetKind::Class},
+                problem.replace("FILE", QString::fromStdString(path)).toStdString());
     }
     void amounts_areClassesWithAWarning_orRanges() {
         QByteArray text("weight,mpg\n");

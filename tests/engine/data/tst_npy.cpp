@@ -424,7 +424,7 @@ class TestNpy : public QObject {
         VERIFY_FACTS(says({{"x.npy", x}, {"y.npy", file("|u1", "(12,)", std::string(12, '\1'))}}),
                      "/y.npy: …one class…");
         VERIFY_FACTS(says({{"x.npy", x}, {"y.npy", labels().divided(2).file("<f4")}}),
-                     "/y.npy: …index 1 …not an integer");
+                     "/y.npy: …index 1 …not an integer…data.target…");
         VERIFY_FACTS(says({{"x.npy", x}, {"y.npy", file("|u1", "(12, 2)", std::string(24, '\1'))}}),
                      "/y.npy: …2 columns…index 0 …one-hot…");
         Array broken = pictures();

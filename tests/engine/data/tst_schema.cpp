@@ -122,7 +122,9 @@ class TestSchema : public QObject {
     }
 
     void target_thatIsAQuantity_isNotReplacedByAnotherColumn() {
-        QVERIFY_EXCEPTION_THROWN(schemaOf({.path = students("hours,passed,target")}), BadInput);
+        const std::string path = students("hours,passed,target");
+        QVERIFY(schemaOf({.path = path}).label == "target" && schemaOf({.path = path}).target);
+        QVERIFY_EXCEPTION_THROWN(schemaOf({.path = path, .target = TargetKind::Class}), BadInput);
     }
 
     void savedSchema_restoresItsLabel_andTheLineThatWasReadAsARow() {

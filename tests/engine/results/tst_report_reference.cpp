@@ -61,7 +61,15 @@ std::vector<Section> sections() {
              {"test_accuracy", "number", "0 to 1",
               "Accuracy on the test set at the last evaluation. In a serving run, the accuracy of the "
               "responses.",
-              "null if nothing was evaluated"},
+              "null if nothing was evaluated, and in regression"},
+             {"test_rmse", "number", "", "Root mean squared error on the test set, in the label's units.",
+              "only in regression"},
+             {"test_r2", "number", "up to 1",
+              "R²: 1 minus the test set's mean squared error divided by the variance of its labels.",
+              "only in regression; null if those labels are all equal"},
+             {"exact_test_loss", "number", "", "The `test_loss` of the exact least-squares solution.",
+              "only for a linear regression on up to 500 features and five million values that are not "
+              "private"},
              {"test_loss", "number", "", "Mean loss on the test set at the last evaluation.",
               "null if nothing was evaluated"},
              {"train_loss", "number", "",
@@ -132,6 +140,8 @@ std::vector<Section> sections() {
               "null for a shape-only model"},
              {"history[].test_loss", "number", "", "Mean loss on the test set.",
               "null for a shape-only model"},
+             {"history[].test_rmse", "number", "", "RMSE on the test set.", "only in regression"},
+             {"history[].test_r2", "number", "up to 1", "R² on the test set.", "only in regression"},
              {"history[].consensus_distance", "number", "",
               "Root mean square L2 distance of the workers' weights from their mean.",
               "absent if all replicas have the same weights"},
@@ -434,6 +444,12 @@ std::vector<Section> sections() {
               "only with `algorithm.baselines`, for at most 50 clients"},
              {"clients[].pooled_accuracy", "number", "0 to 1",
               "The same for a model trained on all data pooled.", "only with `algorithm.baselines`"},
+             {"clients[].test_rmse", "number", "", "The RMSE that replaces `test_accuracy`.",
+              "only in regression"},
+             {"clients[].alone_rmse", "number", "", "The RMSE that replaces `alone_accuracy`.",
+              "only in regression"},
+             {"clients[].pooled_rmse", "number", "", "The RMSE that replaces `pooled_accuracy`.",
+              "only in regression"},
              {"worst_client_accuracy", "number", "0 to 1",
               "The final model's lowest accuracy for any client.", "absent without any"},
              {"client_scores_are_estimates", "boolean", "",
@@ -637,6 +653,12 @@ std::vector<Section> sections() {
              {"data.image.white", "number", "", "The stored value that becomes 1."},
              {"data.image.background", "string", "",
               "`dark`, `light` or `mixed`: the brightness along the border of most images."},
+             {"data.target", "object", "",
+              "The label of a regression. The model learns (label − mean) / std.", "only in regression"},
+             {"data.target.mean", "number", "", "Its mean, or 0 if it is not standardised."},
+             {"data.target.std", "number", "", "Its standard deviation, or 1 if it is not standardised."},
+             {"data.target.deciles", "list of numbers", "",
+              "The nine boundaries by which non-IID splits group the samples."},
              {"data.majority", "object", "", "The baseline of always predicting the most frequent class.",
               "only for files with an imbalanced test set"},
              {"data.majority.label", "integer", "", "That class, as an index into `data.classes`."},
@@ -693,6 +715,7 @@ class TestReportReference : public QObject {
         Report report = test::fullReport();
         report.predicted[kClassStepRatioKey] = 0.9;
         collectKeys(toJson(report), "", written);
+        collectKeys(toJson(test::fullRegressionReport()), "", written);
         // The page documents the predictions for serving under the keys of the measurements.
         Prediction serving;
         serving.serving = test::fullServingFigures();

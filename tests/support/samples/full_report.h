@@ -62,19 +62,20 @@ inline Prediction fullPrediction() {
 inline Report fullReport() {
     HistoryEntry entry;
     auto& [step, round, payloadBytes, at, entryTrainLoss, entryAccuracy, entryTestLoss, consensusDistance,
-           entryBackdoor, entryEpsilon, learningRate] = entry;
+           entryBackdoor, entryEpsilon, learningRate, entryRmse, entryR2] = entry;
+    entryRmse = entryR2 = std::nullopt;
     step = 4, round = 8, payloadBytes = 1200, at = 0.5;
     entryTrainLoss = 0.1, entryAccuracy = 0.9, entryTestLoss = 0.2, consensusDistance = 0.01,
     entryBackdoor = 0.3, entryEpsilon = 2.5, learningRate = 0.05;
 
     Report report;
-    auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, classes,
-           seconds, wallSeconds, samplesPerSecond, slowestStepSeconds, coreWait, weightsSha256, weightsL2,
-           updateL2, history, links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax,
-           stages, batchSizes, branch, memory, largeModel, outside, clients, clientScores,
-           worstClientAccuracy, clientScoresAreEstimates, compression, serving, faults, secondEigenvalue,
-           backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs,
-           measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
+    auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, testRmse,
+           testR2, exactTestLoss, classes, seconds, wallSeconds, samplesPerSecond, slowestStepSeconds,
+           coreWait, weightsSha256, weightsL2, updateL2, history, links, traffic, rankTraffic, phases,
+           timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory, largeModel, outside,
+           clients, clientScores, worstClientAccuracy, clientScoresAreEstimates, compression, serving, faults,
+           secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut,
+           bottleneck, signs, measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -132,6 +133,7 @@ inline Report fullReport() {
     epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;
     coreWait.reset();
+    testRmse = testR2 = exactTestLoss = std::nullopt;
     machinePrivacy = MachinePrivacy{5, 40.5};
     liars = {0};
     leftOut = std::vector<std::int64_t>{0};
@@ -155,6 +157,16 @@ inline Report fullReport() {
     deadlocked = true;
     predicted = toJson(fullPrediction());
     eventsDropped = 3;
+    return report;
+}
+
+/// The same with the keys that a regression has instead of accuracies.
+inline Report fullRegressionReport() {
+    Report report = fullReport();
+    report.data.target = {300, 20, {270, 280, 290, 295, 300, 305, 310, 320, 330}};
+    report.testRmse = report.history.back().testRmse = 8.5;
+    report.testR2 = report.history.back().testR2 = 0.75;
+    report.exactTestLoss = 0.125;
     return report;
 }
 

@@ -5,6 +5,7 @@
 
 #include "engine/base/result.h"
 #include "ui/kit/number_text.h"
+#include "ui/run/store/data_names.h"
 #include "ui/run/store/run_store.h"
 #include "ui/views/comparison/sweep_trainer.h"
 
@@ -45,6 +46,7 @@ void AccuracyExplainer::refreshAction() {
     const std::optional<Report>& report = store_.result();
     QString why = report ? QString::fromStdString(whyNotExplainable(*report)) : tr("Finish a run first.");
     if (focus_.liarsHidden()) why = tr("The explanation would give away the attack, which is hidden.");
+    action_.setText(tr("Explain the %1").arg(QString::fromStdString(scoreNoun(mainScoreOf(store_)))));
     action_.setEnabled(why.isEmpty());
     action_.setToolTip(
         why.isEmpty() ? tr("Simulates this run again without each suspect, and shows what each one costs.")
@@ -108,8 +110,9 @@ void AccuracyExplainer::forget() {
 
 QString AccuracyExplainer::progressText() const {
     if (!isTraining_)
-        return progress_.ablation && !progress_.next ? QString()
-                                                     : tr("Stopped. Explain the accuracy again to continue.");
+        return progress_.ablation && !progress_.next
+                   ? QString()
+                   : tr("Stopped. %1 again to continue.").arg(action_.text());
     if (!progress_.ablation) return tr("Looking for suspects…");
     const std::size_t done = progress_.ablation->runsDone();
     const std::optional<Report>& report = store_.result();

@@ -55,6 +55,8 @@ QStringList runningStatus(const RunController& controller, const RunStore& store
 QString resultStatus(const Report& report) {
     QString text;
     if (report.testAccuracy) text += tr(" · %1 test accuracy").arg(percentText(*report.testAccuracy));
+    if (report.testRmse) text += tr(" · test RMSE %1").arg(metricText(Metric::TestRmse, *report.testRmse));
+    if (report.testR2) text += tr(" · R² %1").arg(metricText(Metric::TestR2, *report.testR2));
     if (report.testAccuracy && report.data.majority)
         text += tr(" (majority class: %1)").arg(percentText(report.data.majority->accuracy));
     if (report.testLoss) text += tr(" · test loss %1").arg(significantText(*report.testLoss));

@@ -181,6 +181,7 @@ QString RunListModel::textOf(std::size_t row, int column) const {
             return differenceOf(row);
         case Accuracy:
             if (run.latencyMs) return tr("p95 %1").arg(millisecondsText(*run.latencyMs));
+            if (run.r2) return tr("R² %1").arg(metricText(Metric::TestR2, *run.r2));
             return run.accuracy ? percentText(*run.accuracy) : run.read ? kNotInFile : QString();
         case TestLoss:
             if (run.testLoss) return metricText(Metric::TestLoss, *run.testLoss);
@@ -231,7 +232,7 @@ QVariant RunListModel::data(const QModelIndex& index, int role) const {
                 .join('\n');
         case kSortRole:
             if (index.column() == Date) return run.when();
-            if (index.column() == Accuracy) return run.accuracy.value_or(-1);
+            if (index.column() == Accuracy) return run.accuracy.value_or(run.r2.value_or(-1));
             if (index.column() == TestLoss) return run.testLoss.value_or(-1);
             if (index.column() == Size) return run.bytes;
             return textOf(row, index.column());
@@ -260,8 +261,10 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
 
 QVariant RunListModel::headerData(int section, Qt::Orientation orientation, int role) const {
     if (orientation != Qt::Horizontal) return {};
-    const QString names[] = {tr("Name"),     tr("Started"),   tr("Ran on"), tr("Changes"),
-                             tr("Accuracy"), tr("Test loss"), tr("Status"), tr("Size")};
+    const bool hasR2 = std::ranges::any_of(runs_, [](const RecordedRun& run) { return run.r2.has_value(); });
+    const QString names[] = {
+        tr("Name"),      tr("Started"), tr("Ran on"), tr("Changes"), hasR2 ? tr("Score") : tr("Accuracy"),
+        tr("Test loss"), tr("Status"),  tr("Size")};
     if (role == Qt::DisplayRole) return names[section];
     if (role == Qt::ToolTipRole && section == Changed) return tr("What differs from the previous run");
     if (role == Qt::TextAlignmentRole) return runAlignment(section);

@@ -39,6 +39,7 @@ void readFigures(RecordedRun& run) {
     if (!report) return;
     if (run.spec) run.spec = std::make_shared<const RunSpec>(withLiveFaults(*run.spec, report->faults));
     run.accuracy = report->testAccuracy;
+    run.r2 = report->testR2;
     run.testLoss = report->testLoss;
     if (report->serving) run.latencyMs = report->serving->latencyMs.p95;
 }

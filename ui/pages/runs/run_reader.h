@@ -28,7 +28,7 @@ struct RecordedRun {
     qint64 begun = 0;                     ///< milliseconds since 1970
     std::optional<RunState> end;          ///< how it ended
     bool over = false;                    ///< no program was still recording it
-    std::optional<double> accuracy, testLoss;
+    std::optional<double> accuracy, r2, testLoss;
     std::optional<double> latencyMs;  ///< within which 95 % were answered, of a run that answers requests
 
     explicit RecordedRun(const QFileInfo& info);

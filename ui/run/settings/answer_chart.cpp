@@ -133,7 +133,7 @@ QString AnswerChart::valueText(std::size_t entry, Metric metric) const {
 }
 
 double AnswerChart::largest(Metric metric) const {
-    double largest = isAccuracy(metric) ? 1 : 0;
+    double largest = isScore(metric) ? 1 : 0;
     for (std::size_t entry = 0; entry < entries.size(); ++entry)
         for (const double other : {value(entry, metric).value_or(0), previousValue(entry, metric).value_or(0),
                                    range(entry, metric).value_or(MetricRange{}).max})

@@ -214,7 +214,8 @@ void DataPreviewBox::drawPictures() {
                           layout, theme()));
         painter.setPen(theme().text);
         const std::size_t label = samples.labels[static_cast<std::size_t>(i)];
-        const QString name = QString::fromStdString(overview_->schema.classes[label]);
+        const QString name =
+            QString::fromStdString(overview_->schema.className(static_cast<std::int64_t>(label)));
         painter.drawText(QRect(box.left(), box.bottom() + 1, kTile + kGap - 2, metrics.height()),
                          Qt::AlignLeft | Qt::AlignVCenter,
                          metrics.elidedText(name, Qt::ElideRight, kTile + kGap - 2));

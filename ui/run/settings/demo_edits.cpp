@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "engine/base/typed_input.h"
+#include "engine/results/answer.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/form_sections.h"
 #include "ui/run/settings/large_models.h"
@@ -73,8 +74,8 @@ json::array suggestedMeasure(const RunSpec& spec, const std::string& path) {
     if (!learns || section == Section::Cluster || isWithin(path, "faults") ||
         (section == Section::Strategy && !clientsOf(spec)))
         return json::array(1, keyOf(speed));
-    if (section == Section::Compression) return {keyOf(Metric::TestAccuracy), keyOf(speed)};
-    return json::array(1, keyOf(Metric::TestAccuracy));
+    if (section == Section::Compression) return {keyOf(mainScoreOf(spec)), keyOf(speed)};
+    return json::array(1, keyOf(mainScoreOf(spec)));
 }
 
 /// A file may have anything in the place of the demo and of its controls.
@@ -109,7 +110,8 @@ std::vector<Metric> measuresFor(const RunSpec& spec) {
         if (apply) metrics.insert(metrics.end(), more);
     };
     const AlgorithmTraits traits = traitsOf(spec);
-    add(!spec.weights.modelled, {TestAccuracy, TestLoss, TrainLoss});
+    add(!spec.weights.modelled, {mainScoreOf(spec), TestLoss, TrainLoss});
+    add(!spec.weights.modelled && mainScoreOf(spec) == TestR2, {TestRmse});
     add(spec.stop.accuracy.has_value(), {SecondsToTarget, StepsToTarget});
     add(traits.shardsLayers, {Bubble, Activations});
     add(true, {PeakMemory, Traffic, StepTraffic, Messages, SlowestStep, Steps});

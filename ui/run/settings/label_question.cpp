@@ -40,9 +40,9 @@ QComboBox* labelOptionsBox(const DataOverview& overview) {
     box->setAccessibleName(tr("Label column"));
     for (const auto& [index, classes] : overview.labelOptions) {
         const ColumnSchema& column = overview.schema.columns[index];
-        box->addItem(
-            QString::fromStdString(plainCell(column.title()) + " (" + counted(classes, "value") + ")"),
-            columnKey(overview.schema, index));
+        box->addItem(QString::fromStdString(plainCell(column.title()) + " (" +
+                                            (classes > 0 ? counted(classes, "value") : "a number") + ")"),
+                     columnKey(overview.schema, index));
         if (column.role == ColumnRole::Label) box->setCurrentIndex(box->count() - 1);
     }
     return box;
@@ -63,9 +63,9 @@ void confirmLabel(SettingsDocument& document, QWidget& window, const std::functi
     auto* question = new QLabel(tr("Which &column should the model predict?"));
     QComboBox* columns = labelOptionsBox(*overview);
     question->setBuddy(columns);
-    auto* remark =
-        new QLabel(tr("Rondo has guessed this column. Each of its values becomes a class.\n"
-                      "You can change the label later under Data."));
+    auto* remark = new QLabel(
+        tr("Rondo has guessed this column. A few values become classes, and a number means regression.\n"
+           "You can change the label later under Data."));
     remark->setProperty("muted", true);
     auto* layout = new QVBoxLayout(dialog);
     layout->setSizeConstraint(QLayout::SetFixedSize);

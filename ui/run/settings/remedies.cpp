@@ -219,7 +219,7 @@ void headsFromWidth(RunSpec& spec, Facts) {
         model->heads = std::gcd(model->heads, model->width);
 }
 void onePartPerOwner(RunSpec& spec, Facts data) {
-    if (auto* labels = std::get_if<LabelsSplit>(&spec.split)) labels->perWorker = data.shape.classes;
+    if (auto* labels = std::get_if<LabelsSplit>(&spec.split)) labels->perWorker = data.shape.labels();
     if (auto* shards = std::get_if<ShardsSplit>(&spec.split)) shards->perWorker = 1;
 }
 void stopAfterSteps(RunSpec& spec, Facts) {

@@ -9,6 +9,7 @@
 #include "engine/data/data_files.h"
 #include "engine/model/named_models.h"
 #include "engine/results/demo_file.h"
+#include "engine/results/metrics.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -188,6 +189,11 @@ QString SettingsDocument::problemText() const {
 
 std::vector<FormRow> SettingsDocument::rows() const {
     std::vector<FormRow> rows = allFormRows(readable_.spec());
+    if (const auto target = std::ranges::find(rows, "stop.accuracy", &FormRow::path);
+        target != rows.end() && readable_.data().shape.isRegression()) {
+        target->label = infoOf(Metric::TestR2).label;
+        target->help = "Target test R², checked at every evaluation";
+    }
     for (FormRow& row : rows) {
         using Editor = FormRow::Editor;
         if (row.editor == Editor::Heading || row.editor == Editor::List || row.editor == Editor::Item)

@@ -22,6 +22,9 @@ QString clientName(const RunStore& store, int client) {
 }
 
 QString labelName(const RunStore& store, int label) {
+    if (mainScoreOf(store) == Metric::TestR2)
+        return store.result() ? QString::fromStdString(store.result()->data.className(label))
+                              : tr("decile %1").arg(label + 1);
     return nameAmong(store.result() ? store.result()->data.classes : store.resolved().data().classNames,
                      label);
 }
@@ -29,6 +32,12 @@ QString labelName(const RunStore& store, int label) {
 QString clientTitle(const RunStore& store, int client) {
     const QString name = clientName(store, client);
     return name.isEmpty() ? tr("Client %1").arg(client) : name;
+}
+
+Metric mainScoreOf(const RunStore& store) {
+    if (!store.evaluations().empty()) return mainScoreOf(store.evaluations().back());
+    if (store.result() && store.result()->data.train > 0) return mainScoreOf(*store.result());
+    return mainScoreFor(store.resolved().data().shape.isRegression());
 }
 
 }  // namespace rondo::ui

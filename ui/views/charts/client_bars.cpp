@@ -5,7 +5,7 @@
 #include <QToolTip>
 #include <algorithm>
 
-#include "engine/base/quantity.h"
+#include "engine/results/answer.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/widgets.h"
@@ -13,10 +13,6 @@
 namespace rondo::ui {
 
 namespace {
-
-QString accuracyTextOf(const ClientScore& score) {
-    return QString::fromStdString(formatPercent(score.testAccuracy.value_or(0)));
-}
 
 /// Paler than the other bars in every theme.
 QColor pooledColour(const Theme& theme) {
@@ -34,22 +30,32 @@ ClientBars::ClientBars() {
 void ClientBars::present(const std::optional<Report>& report) {
     scores_ = report ? report->clientScores : std::vector<ClientScore>();
     estimates_ = report && report->clientScoresAreEstimates;
-    std::erase_if(scores_, [](const ClientScore& score) { return !score.testAccuracy; });
-    std::ranges::stable_sort(scores_, {}, &ClientScore::testAccuracy);
+    std::erase_if(scores_, [](const ClientScore& score) { return !score.federated; });
+    std::ranges::stable_sort(scores_, {}, &ClientScore::federated);
+    showsErrors_ = report && report->data.target;
+    if (showsErrors_) std::ranges::reverse(scores_);
+    fullScale_ = showsErrors_ ? std::numeric_limits<double>::min() : 1;
+    for (const ClientScore& score : scores_)
+        fullScale_ =
+            std::max({fullScale_, *score.federated, score.alone.value_or(0), score.pooled.value_or(0)});
+    setAccessibleName(showsErrors_ ? tr("Test RMSE of each client") : tr("Test accuracy of each client"));
     setAccessibleDescription(
         isEmpty() ? QString()
                   : tr("Worst: %1. Best: %2.").arg(textOf(scores_.front()), textOf(scores_.back())));
     update();
 }
 
+QString ClientBars::valueText(std::optional<double> score) const {
+    return QString::fromStdString(
+        measureText(showsErrors_ ? Metric::TestRmse : Metric::TestAccuracy, score.value_or(0)));
+}
+
 QString ClientBars::textOf(const ClientScore& score) const {
     QString baselines;
-    if (score.aloneAccuracy)
-        baselines = tr("; alone %1").arg(QString::fromStdString(formatPercent(*score.aloneAccuracy)));
-    if (score.pooledAccuracy)
-        baselines += tr("; pooled %1").arg(QString::fromStdString(formatPercent(*score.pooledAccuracy)));
+    if (score.alone) baselines = tr("; alone %1").arg(valueText(score.alone));
+    if (score.pooled) baselines += tr("; pooled %1").arg(valueText(score.pooled));
     return (estimates_ ? tr("Client %1, about %2, from %3 with its labels") : tr("%1, %2 on %3"))
-               .arg(QString::fromStdString(score.name), accuracyTextOf(score),
+               .arg(QString::fromStdString(score.name), valueText(score.federated),
                     countedText(score.testSamples, tr("1 test sample"), tr("%1 test samples"))) +
            baselines;
 }
@@ -91,20 +97,21 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
                          metrics.elidedText(text, Qt::ElideMiddle, box.width()));
     };
     const double room = showsBaselines() ? paintKey(painter) : width();
+    const QString measure = showsErrors_ ? tr("RMSE") : tr("Accuracy");
     QString title =
-        estimates_ ? tr("Accuracy by client (estimated)") : tr("Accuracy by client (n: test samples)");
-    if (metrics.horizontalAdvance(title) > room) title = estimates_ ? tr("Est. accuracy") : tr("Accuracy");
+        (estimates_ ? tr("%1 by client (estimated)") : tr("%1 by client (n: test samples)")).arg(measure);
+    if (metrics.horizontalAdvance(title) > room) title = estimates_ ? tr("%1 (est.)").arg(measure) : measure;
     if (metrics.horizontalAdvance(title) <= room)
         write(QRectF(0, 0, room, line), Qt::AlignLeft, title, theme().mutedText);
     const bool labelsEach = step >= metrics.horizontalAdvance(QStringLiteral("n = 888 "));
     const double bottom = height() - (labelsEach && !estimates_ ? 2 : 1) * line;
-    const double rise = std::max(0.0, bottom - (labelsEach ? 2 : 1) * line);
+    const double rise = std::max(0.0, bottom - (labelsEach ? 2 : 1) * line) / fullScale_;
     for (std::size_t i = 0; i < scores_.size(); ++i) {
         const ClientScore& score = scores_[i];
         const double left = step * static_cast<double>(i),
                      gap = step < 4 ? 0 : step / (showsBaselines() ? 12 : 5);
         const double wide = (step - 2 * gap) / (showsBaselines() ? 3 : 1);
-        const bool labelsAll = showsBaselines() && wide >= metrics.horizontalAdvance(QStringLiteral("100%"));
+        const bool labelsAll = showsBaselines() && wide >= metrics.horizontalAdvance(valueText(fullScale_));
         const auto bar = [&](int place, std::optional<double> accuracy, const QColor& colour) {
             if (!accuracy) return;
             const QRectF box(left + gap + place * wide, bottom - rise * *accuracy, std::max(1.0, wide),
@@ -112,17 +119,16 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
             painter.fillRect(box, colour);
             if (labelsAll)
                 write({box.left(), box.top() - line, wide, line}, Qt::AlignCenter,
-                      tr("%1%").arg(qRound(100 * *accuracy)), theme().text);
+                      showsErrors_ ? valueText(accuracy) : tr("%1%").arg(qRound(100 * *accuracy)),
+                      theme().text);
         };
-        bar(2, score.pooledAccuracy, pooledColour(theme()));
-        bar(showsBaselines() ? 1 : 0, score.testAccuracy, theme().accent);
-        bar(0, score.aloneAccuracy, theme().update);
+        bar(2, score.pooled, pooledColour(theme()));
+        bar(showsBaselines() ? 1 : 0, score.federated, theme().accent);
+        bar(0, score.alone, theme().update);
         if (!labelsEach) continue;
-        const double top =
-            bottom -
-            rise * std::max({score.aloneAccuracy, score.testAccuracy, score.pooledAccuracy}).value_or(0);
+        const double top = bottom - rise * std::max({score.alone, score.federated, score.pooled}).value_or(0);
         if (!labelsAll)
-            write({left, top - line, step, line}, Qt::AlignCenter, accuracyTextOf(score),
+            write({left, top - line, step, line}, Qt::AlignCenter, valueText(score.federated),
                   showsBaselines() ? theme().accent : theme().text);
         write({left, bottom, step, line}, Qt::AlignCenter, QString::fromStdString(score.name), theme().text);
         if (!estimates_)
@@ -131,8 +137,8 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
     }
     if (labelsEach) return;
     const QRectF axis(0, bottom, width(), line);
-    write(axis, Qt::AlignLeft, tr("Worst: %1").arg(accuracyTextOf(scores_.front())), theme().text);
-    write(axis, Qt::AlignRight, tr("Best: %1").arg(accuracyTextOf(scores_.back())), theme().text);
+    write(axis, Qt::AlignLeft, tr("Worst: %1").arg(valueText(scores_.front().federated)), theme().text);
+    write(axis, Qt::AlignRight, tr("Best: %1").arg(valueText(scores_.back().federated)), theme().text);
 }
 
 }  // namespace rondo::ui

@@ -3,6 +3,7 @@
 #include <QWidget>
 #include <optional>
 
+#include "engine/results/metrics.h"
 #include "ui/kit/plot_frame.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/run_store.h"
@@ -31,6 +32,7 @@ struct LossEffect {
     int step = 0;
     double with = 0, without = 0;
     std::optional<double> accuracyWith, accuracyWithout;  ///< at the latest evaluation of both
+    Metric score = Metric::TestAccuracy;                  ///< what these two are
     QString other;                                        ///< name of the kept run
 };
 /// Compares with the previous run or the latest kept one whose settings differ only in compression, name,

@@ -134,19 +134,22 @@ void paintClassBalance(QPainter& painter, const QRectF& area, const DataSample& 
     const auto& counts = sample.classCounts;
     std::vector<std::size_t> order(counts.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
-    std::ranges::stable_sort(order, [&](std::size_t a, std::size_t b) { return counts[a] > counts[b]; });
+    if (!sample.isRegression)
+        std::ranges::stable_sort(order, [&](std::size_t a, std::size_t b) { return counts[a] > counts[b]; });
     const QFontMetricsF metrics(captionFont(theme));
     QRectF row(area.topLeft(), QSizeF(area.width(), std::ceil(metrics.height()) + theme.space(1)));
     painter.setFont(titleFont(theme));
     painter.setPen(theme.text);
     painter.drawText(
         row, Qt::AlignVCenter,
-        firstFitting({tr("Training samples by class"), tr("Classes")}, painter.font(), area.width()));
+        firstFitting(sample.isRegression ? QStringList{tr("Training samples by decile"), tr("Deciles")}
+                                         : QStringList{tr("Training samples by class"), tr("Classes")},
+                     painter.font(), area.width()));
     painter.setFont(captionFont(theme));
     const auto fit = static_cast<std::size_t>(std::max(1.0, area.height() / row.height() - 1));
     const std::size_t shown = counts.size() <= fit ? counts.size() : fit - 1;
     const auto largest = static_cast<double>(std::max<qint64>(1, counts[order.front()]));
-    const double name = area.width() * 0.38,
+    const double name = area.width() * (sample.isRegression ? 0.6 : 0.38),
                  number = metrics.horizontalAdvance(wholeText(largest)) + theme.space(3);
     for (const std::size_t label : std::span(order).first(shown)) {
         row.translate(0, row.height());

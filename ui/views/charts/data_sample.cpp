@@ -40,9 +40,9 @@ void takeImages(DataSample& sample, const Samples& images) {
     sample.preview.labels.assign(images.labels.begin(), images.labels.begin() + count);
 }
 
-void takePoints(DataSample& sample, const Samples& points) {
+void takePoints(DataSample& sample, const Samples& points, const std::optional<TargetSchema>& target) {
     const std::int64_t features = points.shape.features();
-    if (points.shape.isInPlane()) {
+    if (points.shape.isInPlane() && !target) {
         const auto count = std::min(points.size(), kSampledPoints);
         sample.preview.points.assign(points.values.begin(), points.values.begin() + 2 * count);
         sample.preview.labels.assign(points.labels.begin(), points.labels.begin() + count);
@@ -56,9 +56,12 @@ void takePoints(DataSample& sample, const Samples& points) {
             column.cells << significantText(
                 points.values[static_cast<std::size_t>(row * features + feature)]);
     }
-    auto& label = sample.columns.emplace_back(DataSample::Column{tr("Class"), tr("label"), {}, true});
+    auto& label = sample.columns.emplace_back(
+        DataSample::Column{target ? tr("Target") : tr("Class"), tr("label"), {}, true});
     for (std::int64_t row = 0; row < rows; ++row)
-        label.cells << sample.classes.value(points.labels[static_cast<std::size_t>(row)]);
+        label.cells << (target
+                            ? significantText(target->valueOf(points.targets[static_cast<std::size_t>(row)]))
+                            : sample.classes.value(points.labels[static_cast<std::size_t>(row)]));
 }
 
 void takeSequences(DataSample& sample, const DataSpec& data, const Dataset& dataset) {
@@ -105,14 +108,15 @@ void takeDataset(DataSample& sample, const DataSpec& data, const Dataset& datase
     const Samples& train = dataset.train;
     if (train.shape.isSequence()) return takeSequences(sample, data, dataset);
     sample.classes.clear();
-    for (int label = 0; label < train.shape.classes; ++label)
+    sample.isRegression = train.shape.isRegression();
+    for (int label = 0; label < train.shape.labels(); ++label)
         sample.classes << QString::fromStdString(dataset.schema.className(label));
     if (whole) {
-        sample.classCounts.resize(static_cast<std::size_t>(train.shape.classes));
+        sample.classCounts.resize(static_cast<std::size_t>(train.shape.labels()));
         for (const std::uint8_t label : train.labels) ++sample.classCounts.at(label);
     }
     if (!train.shape.isPoint()) return takeImages(sample, train);
-    if (sample.columns.empty()) takePoints(sample, train);
+    if (sample.columns.empty()) takePoints(sample, train, dataset.schema.target);
 }
 
 }  // namespace
@@ -128,6 +132,8 @@ DataSample DataSample::of(const DataSpec& data, std::uint64_t seed, const LoadWa
         sample.summary = QString::fromStdString(overview->schema.summary);
         for (const std::string& name : overview->schema.classes)
             sample.classes << QString::fromStdString(name);
+        for (int decile = 0; overview->schema.target && decile < kTargetQuantiles; ++decile)
+            sample.classes << QString::fromStdString(overview->schema.className(decile));
         takeImages(sample, overview->pictures);
         takeTable(sample, *overview);
         // Loading every image would take as long as the start of a run.

@@ -19,6 +19,7 @@ struct DataSample {
     DataPreview preview;              ///< images, or points in the plane; without labels for other data
     std::vector<Column> columns;      ///< the first rows of a table, or inputs and targets of sequences
     QStringList classes;              ///< the names, by label
+    bool isRegression = false;        ///< the labels are then the deciles of the target
     std::vector<qint64> classCounts;  ///< of the whole training set; empty if it was not read
     QString summary;                  ///< one sentence, or why the data can't be read
 

@@ -25,10 +25,10 @@ std::optional<double> accuracyAfter(const KeptRun& run, double fraction) {
     constexpr double kMaxGap = 0.05;
     const double step = fraction * run.metrics[Metric::Steps].value_or(0);
     const auto stepOf = [](const CurvePoint& point) { return static_cast<double>(point.step); };
-    const auto next = std::ranges::lower_bound(run.accuracy, step, {}, stepOf);
-    if (next == run.accuracy.end()) return std::nullopt;
+    const auto next = std::ranges::lower_bound(run.scores(), step, {}, stepOf);
+    if (next == run.scores().end()) return std::nullopt;
     if (areEqualBudgets(stepOf(*next), step)) return next->value;
-    if (next == run.accuracy.begin()) return std::nullopt;
+    if (next == run.scores().begin()) return std::nullopt;
     const CurvePoint& last = *std::prev(next);
     if (areEqualBudgets(stepOf(last), step)) return last.value;
     if (!(std::abs(next->value - last.value) <= kMaxGap)) return std::nullopt;
@@ -49,22 +49,22 @@ bool ranForEqualTime(const KeptRun& a, const KeptRun& b) {
 }  // namespace
 
 std::pair<RunOutcome, RunOutcome> outcomesAtEqualBudget(const KeptRun& a, const KeptRun& b) {
-    constexpr Metric kAccuracy = Metric::TestAccuracy;
+    const Metric score = a.metrics.mainScore();
     RunOutcome first = a.outcome(), second = b.outcome();
-    if (!first[kAccuracy] || !second[kAccuracy] || differOnlyInLength(first.spec, second.spec))
+    if (!first[score] || !second[score] || differOnlyInLength(first.spec, second.spec))
         return {first, second};
     const double ofA = samplesTrainedBy(a), ofB = samplesTrainedBy(b), common = std::min(ofA, ofB);
     std::string basis = "at equal samples";
     if (ranForEqualTime(a, b)) {
         basis = "at equal time";
     } else if (!(common > 0)) {
-        first.metrics[kAccuracy].reset();
+        first.metrics[score].reset();
     } else if (!areEqualBudgets(ofA, ofB)) {
         basis += " (" + quantityText(std::round(common), Quantity::Count) + ')';
-        if (ofA > ofB) first.metrics[kAccuracy] = accuracyAfter(a, common / ofA);
-        if (ofB > ofA) second.metrics[kAccuracy] = accuracyAfter(b, common / ofB);
+        if (ofA > ofB) first.metrics[score] = accuracyAfter(a, common / ofA);
+        if (ofB > ofA) second.metrics[score] = accuracyAfter(b, common / ofB);
     }
-    if (!first[kAccuracy] || !second[kAccuracy]) first.metrics[kAccuracy] = second.metrics[kAccuracy] = {};
+    if (!first[score] || !second[score]) first.metrics[score] = second.metrics[score] = {};
     first.accuracyBasis = second.accuracyBasis = basis;
     return {first, second};
 }

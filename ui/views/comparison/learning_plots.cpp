@@ -76,15 +76,19 @@ ChartSpec learningChart(const LearningFigure& figure, CurveAxis axis, const QStr
         series.slot = static_cast<int>(i);
         // A loss that explodes must not flatten the other curves.
         constexpr double kMaxLossRatio = 5;
-        if (!isAccuracy(metric))
+        if (!isScore(metric))
             std::ranges::replace_if(
                 series.values, [&](double loss) { return loss > kMaxLossRatio * lowestStart; },
                 std::numeric_limits<double>::quiet_NaN());
+        // Nor must an R² far below 0, which is drawn on the axis.
+        for (double& value : series.values) value = std::max(value, 0.0);
         if (figure.rows[i].outcome.repeats.empty()) continue;
         series.low = resampled(curve.x, curve.low, chart.xs);
         series.high = resampled(curve.x, curve.high, chart.xs);
+        for (auto* edge : {&series.low, &series.high})
+            for (double& value : *edge) value = std::max(value, 0.0);
     }
-    if (isAccuracy(metric)) chart.y.end = 1;
+    if (isScore(metric)) chart.y.end = 1;
     return chart;
 }
 

@@ -29,7 +29,7 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     add(StepsToTarget, reached && clientsOf(a.spec) && clientsOf(b.spec));
     add(SecondsToTarget, reached);
     // A run under attack is often stopped as soon as it has collapsed.
-    add(TestAccuracy, !reached && !serving && (complete || a.spec.defence != b.spec.defence));
+    add(a.mainScore(), !reached && !serving && (complete || a.spec.defence != b.spec.defence));
     add(Epsilon, complete && (a.metrics[Epsilon] || b.metrics[Epsilon]));
     add(ConsensusDistance, complete && traitsOf(a.spec).layout == RankLayout::Neighbours);
     add(SlowestStep, complete && otherFaults);
@@ -59,7 +59,7 @@ std::vector<Metric> measureBetween(const RunOutcome& a, const RunOutcome& b) {
         if (measure == std::vector{metric}) continue;
         // That both runs fail to learn matters more than any difference between them.
         const bool learnsNothing =
-            metric == Metric::TestAccuracy && a.ending.learntNothing && b.ending.learntNothing;
+            metric == a.mainScore() && a.ending.learntNothing && b.ending.learntNothing;
         if (measure.size() < 2 &&
             (learnsNothing || differsNotably(metric, a[metric].value_or(0), b[metric].value_or(0))))
             measure.push_back(metric);

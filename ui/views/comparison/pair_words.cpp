@@ -74,17 +74,19 @@ QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuest
 ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
                             bool hideAttack) {
     constexpr int kIntervals = 100;
-    if (a.accuracy.size() < 2 || b.accuracy.size() < 2) return {};
+    const Metric score = a.metrics.mainScore();
+    if (score != b.metrics.mainScore() || a.scores().size() < 2 || b.scores().size() < 2) return {};
     ChartSpec chart{
         {tr("Time"),
          [](double seconds) { return seconds == 0 ? QStringLiteral("0") : durationText(seconds); }},
-        {tr("Test accuracy"), shortPercentText, false, 1},
+        {metricLabel(score),
+         [score](double value) { return QString::fromStdString(measureText(score, value)); }, false, 1},
         {},
         {}};
-    const double end = std::max(a.accuracy.back().seconds, b.accuracy.back().seconds);
+    const double end = std::max(a.scores().back().seconds, b.scores().back().seconds);
     for (int i = 0; i < kIntervals; ++i) chart.xs.push_back(end * i / kIntervals);
     for (const KeptRun* run : {&a, &b})
-        for (const CurvePoint& point : run->accuracy) chart.xs.push_back(point.seconds);
+        for (const CurvePoint& point : run->scores()) chart.xs.push_back(point.seconds);
     std::ranges::sort(chart.xs);
     for (const KeptRun* run : {&a, &b}) {
         const QString letter = run == &a ? tr("A") : tr("B");
@@ -92,7 +94,7 @@ ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQue
             differenceLabel(run->settingsAsRun(), (run == &a ? b : a).settingsAsRun(), hideAttack, question);
         ChartSeries& series = chart.series.emplace_back(
             ChartSeries{label.isEmpty() ? letter : tr("%1 · %2").arg(letter, label), {}});
-        for (const double seconds : chart.xs) series.values.push_back(accuracyAt(run->accuracy, seconds));
+        for (const double seconds : chart.xs) series.values.push_back(accuracyAt(run->scores(), seconds));
     }
     return chart;
 }
@@ -120,8 +122,8 @@ QString pairWeightsText(const RunStore& a, const RunStore& b) {
 QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString& weights) {
     using enum Metric;
     QStringList different, same;
-    for (const Metric metric : {TestAccuracy, LatencyP95, RequestsPerSecond, Seconds, PeakMemory, Bubble,
-                                Epsilon, Traffic, Steps}) {
+    for (const Metric metric : {TestAccuracy, TestR2, TestRmse, LatencyP95, RequestsPerSecond, Seconds,
+                                PeakMemory, Bubble, Epsilon, Traffic, Steps}) {
         if (!a.metrics[metric] || !b.metrics[metric] || !a.outcome()[metric] || !b.outcome()[metric])
             continue;
         if ((metric == Seconds && (isRealJob(a.spec.origin) || isRealJob(b.spec.origin))) ||
@@ -130,7 +132,7 @@ QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString
 
         const QString title = metricLabel(metric), ofA = a.textOf(metric), ofB = b.textOf(metric);
         if (ofA == ofB)
-            same << title.toLower();
+            same << QString::fromStdString(infoOf(metric).lowerLabel());
         else
             different << tr("%1: %2 vs. %3").arg(title, ofA, ofB);
     }

@@ -88,7 +88,7 @@ void SideBySide::makeCards() {
     }
     auto* chart = new QWidget;
     auto* titled = new QVBoxLayout(chart);
-    titled->addWidget(styledLabel(tr("Test accuracy"), TextStyle::Title));
+    titled->addWidget(scoreTitle_ = styledLabel({}, TextStyle::Title));
     titled->addWidget(accuracy_, 5);
     titled->addWidget(resultLines_, 3);
     resultLines_->setWordWrap(true);
@@ -111,6 +111,7 @@ void SideBySide::showAccuracy(ChartSpec chart) {
     if (shown) {
         chart.series[0].slot = columns_[0]->slot().value_or(0);
         chart.series[1].slot = columns_[1]->slot().value_or(1);
+        scoreTitle_->setText(chart.y.title);
         accuracy_->present(std::move(chart));
     }
     static_cast<QGridLayout*>(layout())->setColumnStretch(2, shown ? 5 : 0);

@@ -41,6 +41,7 @@ class SideBySide final : public Themed<QWidget> {
     FittingLabel* resultLines_;  ///< below the chart, instead of `results_`
     LineChart* accuracy_;
     QWidget* accuracyCard_ = nullptr;
+    QLabel* scoreTitle_ = nullptr;
     ReplayBar* replay_;
     QLabel* clock_;
 };

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/results/answer.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -38,7 +39,7 @@ AxisSpec sweepAxisOf(Metric metric) {
     AxisSpec axis{metricLabel(metric), [metric](double value) { return metricText(metric, value); }};
     if (infoOf(metric).unit == MetricUnit::Fraction) axis.format = shortPercentText;
     if (infoOf(metric).unit == MetricUnit::Loss) axis.format = significantText;
-    if (metric == Metric::TestAccuracy) axis.end = 1;
+    if (isScore(metric)) axis.end = 1;
     return axis;
 }
 

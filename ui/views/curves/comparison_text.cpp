@@ -39,7 +39,7 @@ NamedCells cellsOf(const QString& name, const KeptRun& run, std::optional<double
                                {"payload_bytes_to_target", reached ? wholeCell(reached->bytes) : QString()}});
     add({ClientDownload, ClientUpload, ClientEnergy, RequestsPerSecond, LatencyP50, LatencyP95, LatencyP99,
          MachineSeconds, BackdoorAccuracy, Epsilon, LongestStageIdle, Activations, StepSeconds, PeakMemory,
-         Bubble});
+         Bubble, MacroF1, TestLoss});
     add(std::vector(remaining));
     return cells;
 }

@@ -63,7 +63,7 @@ double roundedUp(double value) {
 
 void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yHigh = kAxisHeadroom;
-    if (infoOf(quantity).unit == CurveUnit::Fraction) return;
+    if (infoOf(quantity).unit == CurveUnit::Fraction || infoOf(quantity).unit == CurveUnit::R2) return;
     VisibleRange own, beside;
     for (const PlottedRun* run : runs) {
         own.cover(*this, (*run)[quantity].line);

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include "ui/run/store/data_names.h"
 #include "ui/views/curves/curve_canvas.h"
 
 namespace rondo::ui {
@@ -114,6 +115,9 @@ PlotChoice::Runs CurveCanvas::plottedRuns() const {
             });
     }
     runs.hasRateSchedule |= std::ranges::any_of(scene_.compared, &PlottedRun::hasRateSchedule);
+    const auto& next = metrics_.preview();
+    runs.isRegression =
+        store_.hasRun() || !next ? mainScoreOf(store_) == Metric::TestR2 : next->data().shape.isRegression();
     runs.isAboutSpeed = kept_ && !kept_->question().measure.empty() && kept_->question().isAboutSpeed();
     return runs;
 }

@@ -16,7 +16,7 @@ constexpr auto kSheetQuantities = [] {
     using enum CurveQuantity;
     return std::array{Loss,           Accuracy,   Backdoor, Epsilon,           TestLoss, F1,
                       ClientAccuracy, Drift,      StepTime, PredictedStepTime, Link,     Capacity,
-                      Traffic,        Efficiency, Bubble,   Staleness};
+                      Traffic,        Efficiency, Bubble,   Staleness,         R2,       Rmse};
 }();
 
 using ExactCurves = std::map<CurveQuantity, std::vector<CurvePoint>>;
@@ -50,11 +50,13 @@ ExactCurves exactCurvesOf(const RunStore& store) {
         exact[CurveQuantity::StepTime].push_back(point);
     }
     for (const Evaluated& one : store.evaluations()) {
-        CurvePoint point{one.step, secondsOf(one.stamp.at), one.testAccuracy,
+        CurvePoint point{one.step, secondsOf(one.stamp.at), one.testLoss,
                          static_cast<double>(one.payloadBytes), one.step};
-        exact[CurveQuantity::Accuracy].push_back(point);
-        point.value = one.testLoss;
         exact[CurveQuantity::TestLoss].push_back(point);
+        for (const auto& [metric, value] : scoresIn(one)) {
+            point.value = value;
+            exact[quantityOf(metric)].push_back(point);
+        }
     }
     return exact;
 }

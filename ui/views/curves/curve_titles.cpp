@@ -113,6 +113,7 @@ QStringList CurveCanvas::notesOf(const CurveChart& chart) const {
     using enum CurveQuantity;
     if (const HeadlineMetric* figure = figureOf(chart.quantity)) {
         if (figure->scope.isEmpty()) return figure->notes;
+        if (figure->notes.value(0).isEmpty()) return {figure->scope};
         return QStringList{tr("%1 · %2").arg(figure->scope, figure->notes.first()), figure->notes.first(),
                            figure->scope};
     }
@@ -140,7 +141,8 @@ QStringList CurveCanvas::notesOf(const CurveChart& chart) const {
         return {tr("the worst client")};
     }
     const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt;
-    if (!index || (chart.quantity != Accuracy && &chart != &scene_.charts.front())) return {};
+    if (!index || (chart.quantity != Accuracy && chart.quantity != R2 && &chart != &scene_.charts.front()))
+        return {};
     const StepPoint& step = store_.steps()[*index];
     const QString when =
         (curves_->countsRounds() ? tr("round %1") : tr("step %1")).arg(countText(stepNumber(step.step)));

@@ -49,6 +49,14 @@ std::vector<CurvePoint> lossOf(const std::vector<StepPoint>& steps, std::size_t 
     return points;
 }
 
+QString nameOfR2Curve() {
+    return QLatin1String(infoOf(CurveQuantity::R2).name);
+}
+
+std::vector<CurvePoint>& scoreCurveOf(KeptRun& run) {
+    return run.metrics.mainScore() == Metric::TestR2 ? run.otherCurves[nameOfR2Curve()] : run.accuracy;
+}
+
 /// The report's metrics replace those from events, which may be incomplete.
 void takeReport(KeptRun& run, const Report& report) {
     const RunOutcome outcome = RunOutcome::of(report);
@@ -62,7 +70,7 @@ void takeReport(KeptRun& run, const Report& report) {
         run.memoryCapacity = report.memory->perRank[fullestRank(report.memory->perRank).index()].capacity;
     // The report's times exclude start-up and evaluation, and its bytes include every rank's part of the
     // step.
-    for (CurvePoint& point : run.accuracy) {
+    for (CurvePoint& point : scoreCurveOf(run)) {
         const auto entry = std::ranges::lower_bound(report.history, point.step, {}, &HistoryEntry::step);
         if (entry == report.history.end() || entry->step != point.step) continue;
         point.seconds = entry->seconds;
@@ -70,7 +78,7 @@ void takeReport(KeptRun& run, const Report& report) {
     }
 }
 
-std::vector<CurvePoint> accuracyOf(const RunStore& store) {
+std::vector<CurvePoint> scoresOf(const RunStore& store) {
     const auto& tests = store.evaluations();
     const std::size_t each = (tests.size() + KeptRun::kMostPoints - 1) / KeptRun::kMostPoints;
     std::vector<CurvePoint> points;
@@ -78,16 +86,16 @@ std::vector<CurvePoint> accuracyOf(const RunStore& store) {
     for (std::size_t i = 0; i < tests.size(); ++i) {
         const Evaluated& one = tests[i];
         const bool record =
-            one.testAccuracy > best;  // better than all before, which decides when a target was reached
-        if (record) best = one.testAccuracy;
+            one.score() > best;  // better than all before, which decides when a target was reached
+        if (record) best = one.score();
         if (!record && i % each != 0 && i + 1 != tests.size()) continue;
-        points.push_back({one.step, secondsOf(one.stamp.at), one.testAccuracy,
+        points.push_back({one.step, secondsOf(one.stamp.at), one.score(),
                           static_cast<double>(one.payloadBytes), one.step});
     }
     return points;
 }
 
-/// All curves but the training loss and the accuracy, which are kept in more detail.
+/// All curves but the training loss and the main score, which are kept in more detail.
 void takeOtherCurves(KeptRun& run, const RunStore& store) {
     using enum CurveQuantity;
     RunCurves curves;
@@ -96,7 +104,7 @@ void takeOtherCurves(KeptRun& run, const RunStore& store) {
     run.privacy = curves[Epsilon].points();
     run.progress = curves[Progress].points();
     for (const CurveQuantity quantity :
-         {TestLoss, F1, ClientAccuracy, Staleness, Drift, Link, Traffic, StepTime, Efficiency, Bubble})
+         {TestLoss, Rmse, F1, ClientAccuracy, Staleness, Drift, Link, Traffic, StepTime, Efficiency, Bubble})
         if (!curves[quantity].empty())
             run.otherCurves[QLatin1String(infoOf(quantity).name)] = curves[quantity].points();
     if (!curves[F1].empty()) run.metrics[Metric::MacroF1] = curves[F1].last().value;
@@ -120,10 +128,11 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
         std::erase_if(logged, [&](const StepPoint& step) { return lacksLoss(store, step); });
         run.stepsAPoint = std::max<std::size_t>(1, (logged.size() + kMostPoints - 1) / kMostPoints);
         run.loss = lossOf(logged, run.stepsAPoint);
-        run.accuracy = accuracyOf(store);
         if (!logged.empty()) run.metrics[Metric::TrainLoss] = logged.back().loss;
         if (!store.evaluations().empty()) {
-            run.metrics[Metric::TestAccuracy] = store.evaluations().back().testAccuracy;
+            for (const auto& [metric, value] : scoresIn(store.evaluations().back()))
+                run.metrics[metric] = value;
+            scoreCurveOf(run) = scoresOf(store);
             run.metrics[Metric::TestLoss] = store.evaluations().back().testLoss;
         }
     }
@@ -188,10 +197,15 @@ std::optional<double> KeptRun::speedupOver(const KeptRun& other) const {
     return bySamples ? own / others : others / own;
 }
 
+const std::vector<CurvePoint>& KeptRun::scores() const {
+    const auto r2 = otherCurves.find(nameOfR2Curve());
+    return r2 == otherCurves.end() ? accuracy : r2->second;
+}
+
 std::optional<CurvePoint> KeptRun::reached(double target) const {
-    const auto it = std::find_if(accuracy.begin(), accuracy.end(),
+    const auto it = std::find_if(scores().begin(), scores().end(),
                                  [target](const CurvePoint& point) { return point.value >= target; });
-    return it == accuracy.end() ? std::nullopt : std::optional(*it);
+    return it == scores().end() ? std::nullopt : std::optional(*it);
 }
 
 }  // namespace rondo::ui

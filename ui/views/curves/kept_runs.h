@@ -71,7 +71,9 @@ struct KeptRun {
     Lineage lineage() const { return {forks, spec, begun}; }
     /// By throughput if the batches differ, and else by step time; empty if that is unknown.
     std::optional<double> speedupOver(const KeptRun& other) const;
-    /// The first evaluation that reached an accuracy (0–1); empty when none did.
+    /// The curve of the main score: `accuracy`, or R² among the other curves.
+    const std::vector<CurvePoint>& scores() const;
+    /// The first evaluation that reached this score (0–1); empty when none did.
     std::optional<CurvePoint> reached(double target) const;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/results/metrics.h"
 #include "engine/spec/origin_traits.h"
 
 namespace rondo::ui {
@@ -15,10 +16,14 @@ bool suitsRuns(CurveQuantity quantity, const PlotChoice::Runs& runs) {
     if (*infoOf(quantity).name == 0) return false;
     if (isOutside(spec)) return runs.occurring[indexOf(quantity)];
     switch (quantity) {
-        case TestLoss:
-        case Loss:
         case Accuracy:
         case F1:
+            return !spec.weights.modelled && (!runs.isRegression || runs.occurring[indexOf(quantity)]);
+        case R2:
+        case Rmse:
+            return !spec.weights.modelled && (runs.isRegression || runs.occurring[indexOf(quantity)]);
+        case TestLoss:
+        case Loss:
         case Rate:
             return !spec.weights.modelled;
         case Progress:
@@ -33,6 +38,14 @@ bool suitsRuns(CurveQuantity quantity, const PlotChoice::Runs& runs) {
         default:
             return runs.occurring[indexOf(quantity)];
     }
+}
+
+/// Plots are listed for classifiers or for regression, and the data may have changed since.
+CurveQuantity forTaskOf(const PlotChoice::Runs& runs, CurveQuantity quantity) {
+    for (const Metric metric : {Metric::TestAccuracy, Metric::MacroF1, Metric::TestR2, Metric::TestRmse})
+        if (quantityOf(metric) == quantity)
+            return quantityOf(counterpartOf(metric, mainScoreFor(runs.isRegression)));
+    return quantity;
 }
 
 std::vector<CurveQuantity> usualPlots(const PlotChoice::Runs& runs) {
@@ -76,10 +89,13 @@ void PlotChoice::reveal(CurveQuantity wanted, const Runs& runs) {
 std::vector<CurveQuantity> PlotChoice::plots(const Runs& runs, std::size_t count) const {
     using enum CurveQuantity;
     std::vector<CurveQuantity> all;
-    for (const CurveQuantity quantity : plots_)
-        if (suitsRuns(quantity, runs) && std::ranges::count(all, quantity) == 0) all.push_back(quantity);
+    for (const CurveQuantity listed : plots_)
+        if (const CurveQuantity quantity = forTaskOf(runs, listed);
+            suitsRuns(quantity, runs) && std::ranges::count(all, quantity) == 0)
+            all.push_back(quantity);
     const bool isUsual = all.empty();
-    if (isUsual) all = usualPlots(runs);
+    if (isUsual)
+        for (const CurveQuantity usual : usualPlots(runs)) all.push_back(forTaskOf(runs, usual));
     std::vector<CurveQuantity> byImportance;
     for (std::size_t place = 0; place < all.size(); ++place) {
         const auto wanted = replacements_[place];
@@ -90,7 +106,8 @@ std::vector<CurveQuantity> PlotChoice::plots(const Runs& runs, std::size_t count
     }
     if (isUsual && runs.isAboutSpeed) byImportance.insert(byImportance.end(), {StepTime, Bubble, TestLoss});
     if (isUsual)
-        byImportance.insert(byImportance.end(), {Backdoor, Accuracy, Epsilon, TestLoss, Progress, StepTime});
+        byImportance.insert(byImportance.end(),
+                            {Backdoor, Accuracy, R2, Epsilon, TestLoss, Progress, StepTime});
     byImportance.insert(byImportance.end(), all.begin(), all.end());
     const auto rank = [&](CurveQuantity quantity) { return std::ranges::find(byImportance, quantity); };
     while (all.size() > std::max<std::size_t>(1, count)) all.erase(std::ranges::max_element(all, {}, rank));

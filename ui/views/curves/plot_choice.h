@@ -19,6 +19,7 @@ class PlotChoice {
         QuantitySet occurring;  ///< in any run that is drawn
         bool hasRateSchedule = false;
         bool isAboutSpeed = false;  ///< the question that the runs answer
+        bool isRegression = false;
     };
 
     /// Replaces the usual plots, unless the list is empty.

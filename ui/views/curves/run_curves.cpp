@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/results/class_scores.h"
+#include "ui/run/store/data_names.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/run/store/run_store.h"
@@ -74,7 +75,7 @@ RunCurves::RunCurves() {
 
 RunCurves::RunCurves(const KeptRun& run) : RunCurves() {
     stepsPerEpoch_ = run.stepsPerEpoch;
-    start(run.spec);
+    start(run.spec, run.metrics.mainScore());
     rates_ = RunRates::of(run);
     for (const CurvePoint& point : run.loss) addLoss(point);
     for (const CurvePoint& point : run.accuracy) curve(CurveQuantity::Accuracy).add(point);
@@ -88,14 +89,15 @@ RunCurves::RunCurves(const KeptRun& run) : RunCurves() {
     for (const Fork& fork : run.forks) forks_.push_back(pointAfter(run, fork.step));
 }
 
-void RunCurves::start(const RunSpec& spec) {
+void RunCurves::start(const RunSpec& spec, Metric mainScore) {
     countsRounds_ = traitsOf(spec).hasClients();
-    trainsLocally_ = traitsOf(spec).trainsLocally();
+    // A regression's loss has the scale of its target, so only its first value can serve as the baseline.
+    hasKnownStartLoss_ = traitsOf(spec).trainsLocally() && mainScore == Metric::TestAccuracy;
 }
 
 void RunCurves::follow(const RunStore& store) {
     if (!store.hasRun()) return;
-    if (stepsTaken_ == 0) start(store.spec());
+    if (stepsTaken_ == 0) start(store.spec(), mainScoreOf(store));
     stepsPerEpoch_ = ui::stepsPerEpoch(store);
     const bool learns = !store.spec().weights.modelled;
     if (learns && !isOutside(store.spec())) followRates(store);
@@ -181,11 +183,14 @@ void RunCurves::takeDivergenceWarning(const RunStore& store) {
 
 void RunCurves::followEvaluations(const RunStore& store) {
     using enum CurveQuantity;
-    for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_))
-        for (const auto& [quantity, value] :
-             {std::pair(Accuracy, one.testAccuracy), {TestLoss, one.testLoss}})
-            curve(quantity).add(
-                {one.step, secondsOf(one.stamp.at), value, static_cast<double>(one.payloadBytes), one.step});
+    for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_)) {
+        auto measured = scoresIn(one);
+        measured.emplace_back(Metric::TestLoss, one.testLoss);
+        for (const auto& [metric, value] : measured)
+            curve(quantityOf(metric))
+                .add({one.step, secondsOf(one.stamp.at), value, static_cast<double>(one.payloadBytes),
+                      one.step});
+    }
     for (const TrustMeasured& one : eventsAfterStep<TrustMeasured>(store, trustStep_))
         for (const auto& [quantity, value] :
              {std::pair(Backdoor, one.backdoorAccuracy), {Epsilon, one.epsilon}})
@@ -237,10 +242,10 @@ void RunCurves::addLoss(const CurvePoint& point) {
     constexpr double kUntrainedLoss = 3;  // about ln(classes)
     constexpr double kDivergedGrowth = 1000, kLocalBaseline = 10;
     if (curve(CurveQuantity::Loss).empty() && std::isfinite(point.value) && point.value > 0)
-        startLoss_ = trainsLocally_ ? std::min(point.value, kUntrainedLoss) : point.value;
+        startLoss_ = hasKnownStartLoss_ ? std::min(point.value, kUntrainedLoss) : point.value;
     curve(CurveQuantity::Loss).add(point);
     addRate(point);
-    const double limit = kDivergedGrowth * (trainsLocally_ ? kLocalBaseline : std::max(1.0, startLoss_));
+    const double limit = kDivergedGrowth * (hasKnownStartLoss_ ? kLocalBaseline : std::max(1.0, startLoss_));
     if (!divergence_ && !(std::abs(point.value) <= limit)) divergence_ = point;
     if (point.value > (spike_ ? spike_->value : ceiling())) spike_ = point;
 }

@@ -59,7 +59,7 @@ class RunCurves {
 
   private:
     ThinnedCurve& curve(CurveQuantity quantity) { return curves_[indexOf(quantity)]; }
-    void start(const RunSpec& spec);
+    void start(const RunSpec& spec, Metric mainScore);
     void addLoss(const CurvePoint& point);
     void takeDivergenceWarning(const RunStore& store);
     void followEvaluations(const RunStore& store);
@@ -80,7 +80,7 @@ class RunCurves {
     std::optional<CurvePoint> divergence_, spike_;
     std::vector<CurvePoint> forks_;
     double stepsPerEpoch_ = 1, startLoss_ = 1;
-    bool countsRounds_ = false, trainsLocally_ = false;
+    bool countsRounds_ = false, hasKnownStartLoss_ = false;
     quint64 stepsTaken_ = 0, evaluationsTaken_ = 0, stepsInIntervals_ = 0, eventsDropped_ = 0;
     std::size_t noticesTaken_ = 0;
     int trustStep_ = -1, driftStep_ = -1;

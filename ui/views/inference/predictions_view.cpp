@@ -4,9 +4,11 @@
 #include <QStackedLayout>
 
 #include "ui/kit/segmented_control.h"
+#include "ui/run/store/data_names.h"
 #include "ui/tr.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
+#include "ui/views/inference/values_panel.h"
 
 namespace rondo::ui {
 
@@ -23,10 +25,12 @@ QStringList predictionSectionTitles() {
 }  // namespace
 
 PredictionsView::PredictionsView(const RunStore& store, ClassNames& names)
-    : choice_(new SegmentedControl(tr("Predictions"), predictionSectionTitles(), this)),
+    : store_(store),
+      choice_(new SegmentedControl(tr("Predictions"), predictionSectionTitles(), this)),
       sections_(new QStackedLayout),
       ownInput_(new AskPanel(store, names)),
-      testSet_(new MistakesPanel(store, names)) {
+      testSet_(new MistakesPanel(store, names)),
+      values_(new ValuesPanel(store)) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
     setAccessibleName(tr("Predictions"));
@@ -36,12 +40,22 @@ PredictionsView::PredictionsView(const RunStore& store, ClassNames& names)
     row->addLayout(sections_, 1);
     sections_->addWidget(testSet_);
     sections_->addWidget(ownInput_);
+    sections_->addWidget(values_);
+    connect(&store, &RunStore::changed, this, &PredictionsView::followTask);
     connect(choice_, &SegmentedControl::chosen, this, &PredictionsView::select);
     connect(testSet_, &MistakesPanel::sampleChosen, this, [this](int sample) {
         select(sections_->indexOf(ownInput_));
         ownInput_->put(sample);
     });
     select(0);
+    followTask();
+}
+
+void PredictionsView::followTask() {
+    const bool isRegression = store_.hasRun() ? mainScoreOf(store_) == Metric::TestR2 : nextIsRegression_;
+    if (std::exchange(isRegression_, isRegression) == isRegression) return;
+    choice_->setVisible(!isRegression);
+    select(section_);
 }
 
 void PredictionsView::themeChanged() {
@@ -59,28 +73,34 @@ void PredictionsView::showSection(const QString& name) {
 
 void PredictionsView::select(int section) {
     choice_->setCurrent(section);
-    sections_->setCurrentIndex(section);
+    section_ = section;
+    sections_->setCurrentIndex(isRegression_ ? sections_->indexOf(values_) : section);
     setFocusProxy(sections_->currentWidget());
 }
 
 void PredictionsView::setPreview(const ResolvedRun& next) {
     ownInput_->setPreview(next);
+    nextIsRegression_ = next.data().shape.isRegression();
+    followTask();
 }
 
 Sheet PredictionsView::sheet() const {
+    if (isRegression_) return values_->sheet();
     return sections_->currentWidget() == testSet_ ? testSet_->sheet() : ownInput_->sheet();
 }
 
 void PredictionsView::mirror(const PredictionsView& shown) {
     choice_->hide();
-    select(shown.sections_->currentIndex());
+    select(shown.section_);
     layout()->setContentsMargins({});
     layout()->activate();
+    if (isRegression_) return values_->mirror(*shown.values_);
     if (sections_->currentWidget() == testSet_) return testSet_->mirror(*shown.testSet_);
     ownInput_->mirror(*shown.ownInput_);
 }
 
 QSize PredictionsView::pictureSize() const {
+    if (isRegression_) return values_->pictureSize();
     return sections_->currentWidget() == testSet_ ? testSet_->pictureSize() : ownInput_->pictureSize();
 }
 

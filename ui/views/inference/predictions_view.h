@@ -13,6 +13,7 @@ namespace rondo::ui {
 class AskPanel;
 class MistakesPanel;
 class SegmentedControl;
+class ValuesPanel;
 
 /// What the model predicts: on its test set, or for an input of the user's. A click on a test sample makes it
 /// that input. Thread: GUI only.
@@ -35,11 +36,17 @@ class PredictionsView final : public Themed<QWidget> {
   private:
     void themeChanged() override;
     void select(int section);
+    /// A regression has its plot in the place of both sections.
+    void followTask();
 
+    const RunStore& store_;
+    bool nextIsRegression_ = false, isRegression_ = false;
+    int section_ = 0;
     SegmentedControl* choice_;
     QStackedLayout* sections_;
     AskPanel* ownInput_;
     MistakesPanel* testSet_;
+    ValuesPanel* values_;
 };
 
 }  // namespace rondo::ui

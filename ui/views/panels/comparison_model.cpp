@@ -74,6 +74,10 @@ ComparisonModel::ComparisonModel(KeptRuns& kept, QObject* parent) : Themed(paren
     rows_ = static_cast<int>(kept_.entries().size() + kept_.groups().size());
 }
 
+Metric ComparisonModel::mainScore() const {
+    return kept_.entries().empty() ? Metric::TestAccuracy : kept_.entries().back().run->metrics.mainScore();
+}
+
 void ComparisonModel::setTarget(std::optional<double> accuracy) {
     target_ = accuracy;
     Q_EMIT headerDataChanged(Qt::Horizontal, SecondsToTarget, BytesToTarget);
@@ -112,7 +116,9 @@ int ComparisonModel::columnCount(const QModelIndex& parent) const {
 std::optional<double> ComparisonModel::figure(const KeptRun& run, int column) const {
     if (const auto metric = metricInColumn(column)) return run.metrics[*metric];
     if (column == Workers) return static_cast<double>(run.spec.workers);
-    const auto reached = isToTarget(column) && target_ ? run.reached(*target_) : std::nullopt;
+    const auto reached = isToTarget(column) && target_ && run.metrics.mainScore() == mainScore()
+                             ? run.reached(*target_)
+                             : std::nullopt;
     if (!reached) return {};
     return column == SecondsToTarget ? reached->seconds
            : column == StepsToTarget ? reached->step
@@ -124,7 +130,11 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     if (column == Algorithm) return run.algorithm;
     if (column == Place) return isOutside(run.spec) ? kNoFigure : QString::fromStdString(placeName(run.spec));
     const auto value = figure(run, column);
-    if (!value) return isToTarget(column) && target_ && !run.accuracy.empty() ? tr("never") : kNoFigure;
+    if (!value)
+        return isToTarget(column) && target_ && !run.scores().empty() &&
+                       run.metrics.mainScore() == mainScore()
+                   ? tr("never")
+                   : kNoFigure;
     const auto metric = metricInColumn(column);
     QString text = metric ? run.textOf(*metric) : figureText(column, *value);
     if (!clientsOf(run.spec)) return text;
@@ -241,7 +251,9 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
     if (metric && role == Qt::ToolTipRole) return metricHelp(*metric);
     if (role != Qt::DisplayRole) return {};
     if (metric) return metricLabel(*metric);
-    const QString target = QString::number(target_.value_or(0) * 100, 'g', 4) + QStringLiteral("%");
+    const QString target = mainScore() == Metric::TestR2
+                               ? QString::fromStdString(targetTitle(mainScore(), target_.value_or(0)))
+                               : QString::number(target_.value_or(0) * 100, 'g', 4) + QStringLiteral("%");
     switch (section) {
         case Name:
             return tr("Run");

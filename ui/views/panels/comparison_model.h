@@ -29,7 +29,9 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
     static constexpr int columnOf(Metric metric) { return FirstMetric + static_cast<int>(metric); }
 
     explicit ComparisonModel(KeptRuns& kept, QObject* parent = nullptr);
-    /// An accuracy from 0 to 1. Without one, the columns that count up to it are empty.
+    /// The main score of the latest run.
+    Metric mainScore() const;
+    /// A value of the main score from 0 to 1. Without one, the columns that count up to it are empty.
     void setTarget(std::optional<double> accuracy);
     std::optional<double> target() const { return target_; }
     /// For a picture, in which nothing can be ticked.

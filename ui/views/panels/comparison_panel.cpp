@@ -34,8 +34,9 @@ constexpr auto columnFor = ComparisonModel::columnOf;
 /// These are shown whenever a run has them, even if all runs agree.
 bool isMainColumn(int column) {
     using enum Metric;
-    return std::ranges::count(std::array{TestAccuracy, TestLoss, Seconds, StepSeconds, Traffic}, column,
-                              columnFor) > 0;
+    return std::ranges::count(
+               std::array{TestAccuracy, TestR2, TestRmse, TestLoss, Seconds, StepSeconds, Traffic}, column,
+               columnFor) > 0;
 }
 
 QToolButton* button(QWidget* parent, QAction& action) {
@@ -78,7 +79,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* pa
     target_->setKeyboardTracking(false);
     target_->setAccessibleName(tr("Target accuracy"));
     target_->setToolTip(
-        tr("The table counts time, steps and bytes up to the first evaluation that reaches this accuracy"));
+        tr("The table counts time, steps and bytes up to the first evaluation that reaches this score"));
     targetName_->setBuddy(target_);
     targetName_->setContentsMargins(0, 0, 4, 0);
 
@@ -174,6 +175,9 @@ void ComparisonPanel::showLatest() {
 }
 
 void ComparisonPanel::followTargetOfRuns() {
+    const QString score = QString::fromStdString(scoreNoun(model_->mainScore()));
+    targetName_->setText(tr("&Target %1").arg(score));
+    target_->setAccessibleName(tr("Target %1").arg(score));
     std::optional<double> target;
     for (const KeptRuns::Entry& entry : kept_.entries())
         if (entry.run->spec.stop.accuracy) target = entry.run->spec.stop.accuracy;
@@ -259,7 +263,7 @@ void ComparisonPanel::chooseColumns() {
             same << model_->titleOf(column).toLower() + u' ' +
                         model_->textOf(*kept_.entries().front().run, column);
     QStringList parts;
-    if (model_->target() && model_->applies(columnFor(Metric::TestAccuracy)) &&
+    if (model_->target() && model_->applies(columnFor(model_->mainScore())) &&
         !model_->applies(StepsToTarget))
         parts << tr("No run reached the target");
     if (!same.isEmpty()) parts << tr("Same in all runs: %1").arg(same.join(QStringLiteral(" · ")));

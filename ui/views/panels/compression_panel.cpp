@@ -46,9 +46,10 @@ QString effectText(const LossEffect& effect) {
                        .arg(lossText(effect.with), lossText(effect.without))
                        .arg(difference.isEmpty() ? QString() : QStringLiteral(" (%1)").arg(difference));
     if (effect.accuracyWith)
-        said += QLatin1Char(' ') +
-                tr("Test accuracy: %1, against %2.")
-                    .arg(percentText(*effect.accuracyWith), percentText(effect.accuracyWithout.value_or(0)));
+        said += QLatin1Char(' ') + tr("%1: %2, against %3.")
+                                       .arg(metricLabel(effect.score),
+                                            metricText(effect.score, *effect.accuracyWith),
+                                            metricText(effect.score, effect.accuracyWithout.value_or(0)));
     return said;
 }
 

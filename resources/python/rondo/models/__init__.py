@@ -12,12 +12,13 @@ from . import tensor_file
 from .graph import InputError, Traced, trace
 from .layers import Layer, UnsupportedModelError, tensor_owners
 from .proof import prove
-from .scaling import InputScaling, image_scaling, scaling_of, table_scaling
+from .scaling import InputScaling, image_scaling, scaled_output, scaling_of, table_scaling, target_scaling
 
 __all__ = ["InputScaling", "UnsupportedModelError", "convert", "load_weights"]
 
 # The attribute of a linear layer that records the scaling folded into it, so that converting it again can undo that.
 FOLDED = "rondo_folded_scaling"
+FOLDED_TARGET = "rondo_folded_target"
 
 
 def convert(module: torch.nn.Module, example_input: torch.Tensor, folder: str | os.PathLike[str]) -> Path:
@@ -34,6 +35,7 @@ def load_weights(module: torch.nn.Module, file: str | os.PathLike[str], fold_sca
 
     If the run standardised a table, that scaling is folded into the first linear layer, so the module takes raw values.
     A scaling that is not folded is returned with a warning, and has to be called on every input.
+    Likewise, the scaling of a regression's target is folded into the last layer, so the module answers in the label's units.
     """
     tensors, metadata = tensor_file.read(Path(file))
     if "rondo_model" not in metadata:
@@ -44,6 +46,14 @@ def load_weights(module: torch.nn.Module, file: str | os.PathLike[str], fold_sca
         stored, expected = (f"shape {tuple(side[name].shape)}" if name in side else "no tensor" for side in (tensors, own))
         if stored != expected:
             raise ValueError(f"{file} has {stored} for {name}, but the module has {expected}")
+    target, last = target_scaling(metadata), _part(module, list(tensor_owners(layers))[-1])
+    if target and not layers[-1].has_one_output():
+        raise ValueError(f"{file} holds a regression model with a linear output, but the module ends with {layers[-1].text}")
+    if target and target != (0, 1) and fold_scaling:
+        _scale_output(tensors, layers, *target)
+        setattr(last, FOLDED_TARGET, target)
+    else:
+        vars(last).pop(FOLDED_TARGET, None)
     scaling, first = table_scaling(metadata), _first_linear(module, layers)
     if first is not None:
         vars(first).pop(FOLDED, None)
@@ -58,6 +68,14 @@ def load_weights(module: torch.nn.Module, file: str | os.PathLike[str], fold_sca
         warnings.warn(f"The model in {file} was trained on scaled inputs, (x - mean) / std. Unless your transforms do the same, "
                       "apply the scaling that load_weights returns: module(scaling(x)).", stacklevel=2)
     return scaling
+
+
+def _scale_output(tensors: dict[str, torch.Tensor], layers: list[Layer], mean: float, std: float) -> None:
+    weight, bias = (f"{list(tensor_owners(layers).values())[-1].name}.{key}" for key in ("weight", "bias"))
+    if bias not in tensors:
+        raise ValueError("the last layer has no bias, so it cannot answer in the label's units. "
+                         f"Pass fold_scaling=False, and compute {mean} + {std} * module(x)")
+    tensors[weight], tensors[bias] = scaled_output(tensors[weight], tensors[bias], mean, std)
 
 
 def _trace_for_samples(module: torch.nn.Module, shape: list[int]) -> Traced:
@@ -108,7 +126,12 @@ def _write(module: torch.nn.Module, traced: Traced, folder: Path) -> Path:
     tensors = _tensors_of(module, layers)
     if scaling := scaling_of(*getattr(_first_linear(module, layers), FOLDED, ([], []))):
         tensors["fc1.weight"], tensors["fc1.bias"] = scaling.inverse().folded(tensors["fc1.weight"], tensors["fc1.bias"])
+    if target := getattr(_part(module, list(tensor_owners(layers))[-1]), FOLDED_TARGET, None):
+        _scale_output(tensors, layers, -target[0] / target[1], 1 / target[1])
+    metadata = {"rondo_module": name}
+    if traced.layers[-1].text == "sigmoid":
+        metadata["rondo_final_sigmoid"] = "true"
     folder.mkdir(parents=True, exist_ok=True)
-    tensor_file.write(folder / weights, tensors, {"rondo_module": name})
+    tensor_file.write(folder / weights, tensors, metadata)
     file.write_text(json.dumps(settings, indent=2) + "\n")
     return file

@@ -32,6 +32,17 @@ class InputScaling(NamedTuple):
         return InputScaling(-self.mean / self.std, 1 / self.std)
 
 
+def scaled_output(weight: torch.Tensor, bias: torch.Tensor, mean: float, std: float) -> tuple[torch.Tensor, torch.Tensor]:
+    """A linear layer whose output is mean + std * the given layer's output."""
+    return (weight.double() * std).float(), (bias.double() * std + mean).float()
+
+
+def target_scaling(metadata: dict[str, str]) -> tuple[float, float] | None:
+    """The mean and standard deviation with which a regression standardised its target; None for a classifier."""
+    target = json.loads(metadata.get("rondo_schema", "{}")).get("target")
+    return (target["mean"], target["std"]) if target else None
+
+
 def scaling_of(mean: list[float], std: list[float]) -> InputScaling | None:
     if not any(mean) and set(std) <= {1}:
         return None

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "engine/data/dataset.h"
+
+// The target of a regression, for tables, arrays and generated data alike.
+
+namespace rondo {
+
+/// Guesses whether a numeric label is a quantity, for `data.target: auto`. It is one if it has many different
+/// decimals, or more than `maxClasses` different values.
+bool looksLikeQuantity(std::vector<double> values, std::size_t maxClasses, const DataUse& use);
+
+/// Measures the target on the reference samples, and warns in `schema` if its scale may hinder training.
+/// Throws BadInput if the values are all equal or too large.
+void fitTarget(DataSchema& schema, std::vector<double> reference, bool standardise);
+
+/// Gives the sample whose features were appended last its target and its label.
+void appendTarget(Samples& samples, const TargetSchema& target, double value);
+
+/// Tells the user of the guess, for DataSchema::notes.
+std::string regressionNote();
+
+}  // namespace rondo
