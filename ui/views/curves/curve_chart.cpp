@@ -59,10 +59,24 @@ double roundedUp(double value) {
     return step > 0 ? kAxisHeadroom * std::ceil(value / step) * step : 1;
 }
 
+/// R² has no lower limit. The axis goes below 0 for a run that ends there, but a diverging run must not
+/// flatten others.
+double lowestShownR2(CurveChart::Runs runs) {
+    double low = 0, best = -HUGE_VAL;
+    for (const PlottedRun* run : runs) {
+        const std::vector<CurveXY>& line = (*run)[CurveQuantity::R2].line;
+        if (!line.empty()) low = std::min(low, line.back().y);
+        for (const CurveXY& point : line) best = std::max(best, point.y);
+    }
+    if (low >= 0 || !std::isfinite(best)) return 0;
+    return -roundedUp(std::clamp(-low, 0.2, std::max(1.0, -2 * best)));
+}
+
 }  // namespace
 
 void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yHigh = kAxisHeadroom;
+    if (infoOf(quantity).unit == CurveUnit::R2) frame.yLow = lowestShownR2(runs);
     if (infoOf(quantity).unit == CurveUnit::Fraction || infoOf(quantity).unit == CurveUnit::R2) return;
     VisibleRange own, beside;
     for (const PlottedRun* run : runs) {
@@ -107,8 +121,8 @@ double CurveChart::gutter(const Theme& theme) const {
     if (frame.yIsPower) {
         widest = metrics.horizontalAdvance(showsLoss() ? QStringLiteral("0.0005") : QStringLiteral("500 ms"));
     } else {
-        const double step = tickStep(frame.yHigh, 6);
-        for (const double tick : ticksBetween(0, frame.yHigh, step))
+        const double step = tickStep(frame.yHigh - frame.yLow, 6);
+        for (const double tick : ticksBetween(frame.yLow, frame.yHigh, step))
             widest = std::max(widest, metrics.horizontalAdvance(yTickText(tick, step)));
     }
     return std::ceil(widest) + 7;

@@ -4,6 +4,7 @@
 #include <array>
 #include <numeric>
 
+#include "ui/run/store/data_names.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -205,6 +206,7 @@ KeyEntry labelKey(const DiagramScene& scene, int labels) {
                           TextStyle::Caption, Theme::inkOn(classColour(label)));
         }
     };
+    if (mainScoreOf(scene.run()) == Metric::TestR2) return {tr("Label deciles"), swatch, 0.9 * shown};
     return {labels > shown ? tr("Last digit of the label") : tr("Labels"), swatch, 0.9 * shown};
 }
 
