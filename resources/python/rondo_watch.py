@@ -65,6 +65,22 @@ def as_callback(function: Function, arguments: Iterator[Any]) -> Function:
     return functools.partial(next, map(function, arguments))
 
 
+def await_native_threads(deadline: float) -> None:
+    """Waits until each thread that Python did not start has been seen asleep. After a callback, Gloo's thread needs the GIL again to
+    release it, and on a busy machine that can be much later."""
+    def is_running(thread: str) -> bool:
+        with contextlib.suppress(OSError, IndexError), open(f"/proc/self/task/{thread}/stat", "rb") as status:
+            return status.read().rpartition(b")")[2].split()[0] == b"R"
+        return False
+
+    with contextlib.suppress(OSError):
+        for _ in range(2):  # The first time, a thread may only have been waiting for the GIL.
+            threads = set(os.listdir("/proc/self/task")) - {str(thread.native_id) for thread in threading.enumerate()}
+            while threads and time.monotonic() < deadline:
+                time.sleep(0.005)
+                threads = set(filter(is_running, threads))
+
+
 def warn(text: str) -> None:
     with contextlib.suppress(Exception):
         print(f"rondo_watch: {text}", file=sys.stderr, flush=True)
@@ -750,6 +766,8 @@ class Watcher:
         # A callback during Python's shutdown would abort the process.
         while any(call.end is None for call in self.callbacks.copy()) and time.monotonic() < deadline:
             time.sleep(0.01)
+        if not self.on_gpu:
+            await_native_threads(deadline)
         if self.step.number == 1 and not error:
             if len(self.step.losses) > 1:  # The optimiser was never used, so these may belong to many steps.
                 self.step.losses.clear()

@@ -1,6 +1,8 @@
 """rondo_watch.py, `follow` and `launch --real` with real Gloo ranks. PyTorch 2 adds FSDP2, pipelining and torch.compile."""
+import _thread
 import ast
 import contextlib
+import hashlib
 import json
 import os
 import re
@@ -8,6 +10,8 @@ import signal
 import socket
 import subprocess
 import textwrap
+import threading
+import time
 import types
 import unittest
 from pathlib import Path
@@ -362,6 +366,15 @@ class Explained(WatchTest):
                  'def move():\n  model.cuda()\nif options.gpu: move()': 0}
         with mock.patch.dict("sys.modules", torch=mock.Mock(**{"cuda.is_available.return_value": False})):
             self.assertEqual({code: real_launch.why_refused(ast.parse(code))[1] for code in cases}, cases)
+
+
+class NativeThreads(unittest.TestCase):
+    def test_the_exit_waits_for_a_thread_that_will_need_the_gil(self):
+        began, results = threading.Event(), []
+        _thread.start_new_thread(lambda: (began.set(), results.append(hashlib.pbkdf2_hmac("sha256", b"", b"", 2_000_000))), ())
+        began.wait()
+        watch.await_native_threads(time.monotonic() + 100)
+        self.assertEqual(len(results), 1)
 
 
 if __name__ == "__main__":
