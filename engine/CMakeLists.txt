@@ -43,7 +43,8 @@ foreach(target rondo_engine rondo_engine_cold)
     target_compile_options(${target} PRIVATE -ffp-contract=off)
     target_precompile_headers(${target} PRIVATE <boost/json.hpp> <engine/events/event.h>)
 endforeach()
-target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE})
+# With a section for each function, the linker can drop what rondo-cli never calls.
+target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE} -ffunction-sections)
 # A new version recompiles only this source.
 set_source_files_properties(base/version.cpp PROPERTIES COMPILE_DEFINITIONS RONDO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
 # These options let the compiler vectorise the pen's loops. They change no result.
@@ -63,6 +64,6 @@ target_include_directories(rondo_training SYSTEM PUBLIC ${TORCH_INCLUDE_DIRS})
 set_target_properties(rondo_training PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY_BUILD_BATCH_SIZE 26)
 target_compile_options(rondo_training PRIVATE -fno-semantic-interposition)
 # Its rounding must be that of LibTorch's own operations.
-set_source_files_properties(training/tensors/fused_sgd.cpp PROPERTIES COMPILE_OPTIONS "-ffp-contract=off;-fno-trapping-math"
+set_source_files_properties(training/tensors/fused_updates.cpp PROPERTIES COMPILE_OPTIONS "-ffp-contract=off;-fno-trapping-math;-fno-math-errno"
     SKIP_PRECOMPILE_HEADERS ON)
 target_precompile_headers(rondo_training PRIVATE <engine/training/tensors/torch.h> <boost/json.hpp> <engine/events/event.h>)

@@ -15,15 +15,35 @@
 
 namespace rondo::cli {
 
+namespace {
+
+/// The shell expands the variable, so its value needs no quoting here.
+const std::string kPeerPython = "\"${RONDO_PYTHON:-/usr/bin/python3}\"";
+
+/// Empty without PyTorch.
+const std::string& peerVersion() {
+    static const std::string version = [] {
+        char text[64] = {};
+        FILE* pipe =
+            popen((kPeerPython + " -c 'import torch; print(torch.__version__)' 2>/dev/null").c_str(), "r");
+        const bool found = pipe && std::fscanf(pipe, "%63s", text) == 1;
+        if (pipe) pclose(pipe);
+        return std::string(found ? text : "");
+    }();
+    return version;
+}
+
+}  // namespace
+
 std::string pythonPeer(const std::string& file) {
-    if (std::system("/usr/bin/python3 -c 'import torch' >/dev/null 2>&1") != 0) return {};
+    if (peerVersion().empty()) return {};
     std::string script = resourcesFolder() + "/bench/" + file;
     return std::filesystem::exists(script) ? script : std::string();
 }
 
 double pythonFigure(const std::string& script, const std::string& arguments) {
     if (script.empty()) return 0;
-    FILE* pipe = popen(("/usr/bin/python3 '" + script + "' " + arguments + " 2>/dev/null").c_str(), "r");
+    FILE* pipe = popen((kPeerPython + " '" + script + "' " + arguments + " 2>/dev/null").c_str(), "r");
     double figure = 0;
     if (pipe && std::fscanf(pipe, "%lf", &figure) != 1) figure = 0;
     if (pipe) pclose(pipe);
@@ -54,7 +74,8 @@ std::string ddpScript() {
 }
 
 std::string ddpWords(const std::string& script) {
-    return script.empty() ? kNoPython : "PyTorch DDP over Gloo, one thread per process";
+    return script.empty() ? kNoPython
+                          : "PyTorch DDP over Gloo, one thread per process, version " + peerVersion();
 }
 
 DdpPeer::DdpPeer(const std::string& script, int workers) {
@@ -66,10 +87,11 @@ DdpPeer::DdpPeer(const std::string& script, int workers) {
     for (const int stream : {STDIN_FILENO, STDOUT_FILENO})
         ::posix_spawn_file_actions_adddup2(&actions, ends[1], stream);
     ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-    std::array<std::string, 4> words{"/usr/bin/python3", script, std::to_string(workers),
-                                     std::to_string(kBenchBatch)};
+    const char* const chosen = std::getenv("RONDO_PYTHON");
+    std::array<std::string, 4> words{chosen && *chosen ? chosen : "/usr/bin/python3", script,
+                                     std::to_string(workers), std::to_string(kBenchBatch)};
     const std::array<char*, 5> arguments{words[0].data(), words[1].data(), words[2].data(), words[3].data()};
-    if (::posix_spawn(&process_, arguments[0], &actions, nullptr, arguments.data(), ::environ) != 0)
+    if (::posix_spawnp(&process_, arguments[0], &actions, nullptr, arguments.data(), ::environ) != 0)
         process_ = 0;
     ::posix_spawn_file_actions_destroy(&actions);
     ::close(ends[1]);

@@ -9,9 +9,11 @@
 
 namespace rondo::cli {
 
-// Benchmarks compare with PyTorch by the scripts of resources/bench, if the system's Python has PyTorch.
+// Benchmarks compare with PyTorch by the scripts of resources/bench, if $RONDO_PYTHON, or else the system's
+// Python, has PyTorch.
 
-inline constexpr const char* kNoPython = "none: python3-torch is not installed";
+inline constexpr const char* kNoPython =
+    "none: python3-torch is not installed, or RONDO_PYTHON has no PyTorch";
 
 /// The path of that script; empty if this computer has no PyTorch.
 std::string pythonPeer(const std::string& file);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "app/bench/bench.h"
+#include "app/bench/course_models.h"
 #include "app/bench/python_peer.h"
 #include "app/command_line/event_stream.h"
 #include "engine/base/platform/cores.h"
@@ -141,13 +142,15 @@ boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
             {"openblas", blasInfo().openblas},
             {"rounds", rounds()},
             {"peer", ddpWords(script)},
-            {"results", std::move(results)}};
+            {"results", std::move(results)},
+            {"course_models", measureCourseModels(two, printRow)}};
 }
 
 std::string describe(const boost::json::value& result) {
     return formatText(
         "Independent workers never synchronise. \"With events\" is the throughput while streaming events to "
-        "a window,\nrelative to none. Medians of %d alternating trials. DDP baseline: %s",
+        "a window,\nrelative to none. Medians of %d alternating trials, or of up to 3 for the CIFAR-sized "
+        "models, where one worker\nmay use all cores on both sides. DDP baseline: %s",
         rounds(), result.at("peer").as_string().c_str());
 }
 

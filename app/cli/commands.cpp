@@ -62,6 +62,8 @@ void build(const std::string& program, const fs::path& folder) {
     if (program == "rondo-bench" && !fs::exists(file, failed)) build(program, here.parent_path());
     // Debian 13's LibTorch loads UCX, which would take SIGHUP for its debug mode, even under nohup.
     ::setenv("UCX_DEBUG_SIGNO", "0", 0);
+    // By default, an idle OpenMP thread spins for milliseconds, on a core that another program may need.
+    ::setenv("GOMP_SPINCOUNT", "1000", 0);
     execute(file.string(), platform::commandLine());
     const int error = errno;
     throw std::runtime_error(file.string() + ": " + std::strerror(error) +

@@ -501,7 +501,9 @@ MemberAbilities HostWorkerPool::abilitiesOf(MemberId member) {
     // Older releases do not say whether they have local data.
     return {.undoesSteps = undoes,
             .usesRunData = undoes && !software.has(kLocalDataCapability),
-            .readsSchema = software.has(kImageTransformsCapability)};
+            .readsSchema = software.has(kImageTransformsCapability),
+            .usesThreads = software.has(kThreadsCapability),
+            .cores = static_cast<int>(info->cores) - (software.has(kSpareCoreCapability) ? 1 : 0)};
 }
 
 Nanoseconds HostWorkerPool::now() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
+#include <cstdlib>
 #include <functional>
 #include <thread>
 
@@ -376,6 +377,8 @@ class WorkerSession::Session {
         if (options_.software == Announcement::own())
             ready.software = withCapability(ready.software, kProbeCapability);
         if (options_.tunnelledPort != 0) ready.software = withCapability(ready.software, kTunnelCapability);
+        if (std::getenv("RONDO_LAUNCH"))
+            ready.software = withCapability(ready.software, kSpareCoreCapability);
         member_.send(ready);
     }
 

@@ -127,7 +127,7 @@ end_workers_of_earlier_connections() {
 main() {
     exec 2>&1 3<&0
     unset RONDO_ASKPASS
-    export UCX_DEBUG_SIGNO=0
+    export UCX_DEBUG_SIGNO=0 GOMP_SPINCOUNT=1000
     say hello "${SSH_CONNECTION%% *}"
     read -r system processor version package megabytes launch number || exit
     end_workers_of_earlier_connections

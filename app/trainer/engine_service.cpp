@@ -21,6 +21,7 @@
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/training/coordinator/branch_run.h"
 #include "engine/training/tensors/machine.h"
@@ -232,6 +233,8 @@ void EngineService::begin(const StartRun& start) {
     auto spec = parseRunSpec(start.spec);
     if (spec && start.phones) spec = specForPhones(*spec);
     if (!spec) return refuse(spec.error());
+    if (!start.resumeFile.empty())
+        if (const auto saved = readCheckpointSettings(start.resumeFile)) *spec = withCodecsOf(*saved, *spec);
     if (start.phones && !start.branchFrom.empty()) return refuse("A branch cannot train on phones.");
     std::optional<BranchPlan> branch;
     if (!start.branchFrom.empty()) {

@@ -14,6 +14,7 @@
 #include "engine/quantization/fused_layers.h"
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/stored_codecs.h"
 #include "engine/training/checkpoint/example_versions.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/resume.h"
@@ -47,14 +48,14 @@ std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& settings,
     const auto saved = readCheckpointSettings(checkpoints.resume);
     if (!saved) return {load(settings), {}};
     if (const auto earlier = earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
-        return {earlier->spec, earlier->note};
+        return {withCodecsOf(*saved, earlier->spec), earlier->note};
     // The folder may have had other clients under the earlier reading of its names.
     SettingsOptions asEarlier = settings;
     asEarlier.assignments.emplace_back(kEarlierNames);
     for (const SettingsOptions& options : {settings, asEarlier})
         if (const auto spec = runSpecFrom(loadUnchecked(options));
             spec && resumeProblems({.spec = *saved}, *spec).empty())
-            return {*spec, {}};
+            return {withCodecsOf(*saved, *spec), {}};
     return {load(settings), {}};
 }
 

@@ -17,6 +17,7 @@ Gossip::Gossip(const GossipAlgorithm& spec, const RunSpec& run, const ModelPlan&
       mixing_(metropolisWeights(graph_)),
       sendOrder_(sendOrder(graph_)),
       compression_(run.compression),
+      flopsPerValue_(messageFlops(run, 1)),
       pipeline_(run, model),
       defence_(run.defence),
       suspicion_(run.assumedAttackers),
@@ -31,7 +32,7 @@ void Gossip::train(DataParallelWorker& worker) const {
         choco.emplace(compression_, *compressor,
                       ChocoGossip::Neighbourhood{neighbours, order, mixing.neighbours}, worker.weights(),
                       pipeline_.statistics());
-    const CodecFlops flops = messageFlops(compression_, std::ssize(worker.weights()));
+    const CodecFlops flops = flopsPerValue_.times(std::ssize(worker.weights()));
     while (worker.beginStep()) {
         worker.forward();
         worker.backward();

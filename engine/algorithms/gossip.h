@@ -1,5 +1,6 @@
 #pragma once
 
+#include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/ports/algorithm.h"
 #include "engine/algorithms/updates/update_pipeline.h"
@@ -33,6 +34,7 @@ class Gossip final : public DataParallelAlgorithm {
     std::vector<MixingRow> mixing_;
     std::vector<std::vector<int>> sendOrder_;
     CompressionSpec compression_;
+    CodecFlops flopsPerValue_;
     UpdatePipeline pipeline_;
     DefenceSpec defence_;
     AssumedAttackersSpec suspicion_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/compression/compressor.h"
 #include "engine/algorithms/server_clock.h"
 #include "engine/algorithms/updates/gradient_clipping.h"
@@ -56,7 +55,7 @@ std::optional<Rank> ParameterServer::receivePush(Server& server,
             }
         });
     });
-    if (!leaver) server.decompress(messageFlops(compression_, std::ssize(server.weights())).decode);
+    if (!leaver) server.decompress(flopsPerValue_.times(std::ssize(server.weights())).decode);
     return leaver;
 }
 
@@ -77,7 +76,7 @@ void ParameterServer::apply(Server& server, std::span<float> gradient, std::vect
 void ParameterServer::train(DataParallelWorker& worker) const {
     const int servers = static_cast<int>(spec_.servers);
     const auto rankOf = [&](int server) { return Rank{workers_ + server}; };
-    const double encoding = messageFlops(compression_, std::ssize(worker.weights())).encode;
+    const double encoding = flopsPerValue_.times(std::ssize(worker.weights())).encode;
 
     while (worker.beginStep()) {
         worker.forward();

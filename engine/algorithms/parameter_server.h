@@ -36,7 +36,7 @@ class ParameterServer final : public DataParallelAlgorithm {
   public:
     ParameterServer(const ParameterServerAlgorithm& spec, const RunSpec& run, const ModelPlan& model)
         : spec_(spec),
-          compression_(run.compression),
+          flopsPerValue_(chargedMethodOf(run).flopsPerValue),
           codec_(makeCodec(run.compression)),
           workers_(static_cast<int>(run.workers)),
           clipNorm_(run.clipNorm),
@@ -61,7 +61,7 @@ class ParameterServer final : public DataParallelAlgorithm {
     /// The factor on the learning rate for an asynchronous update with a gradient of this staleness.
     double rateFor(std::int64_t staleness) const;
     ParameterServerAlgorithm spec_;
-    CompressionSpec compression_;
+    CodecFlops flopsPerValue_;
     std::shared_ptr<const GradientCodec> codec_;  ///< of pushes; null: uncompressed
     int workers_;
     std::optional<double> clipNorm_;

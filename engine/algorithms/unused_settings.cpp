@@ -8,6 +8,7 @@
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/model/language_model.h"
+#include "engine/model/worker_threads.h"
 #include "engine/spec/link_sharing.h"
 
 namespace rondo {
@@ -82,6 +83,9 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
     const bool canPace = spec.runOn == RunOn::Processes && !serves(spec);
     unused.addQuietly(!traitsOf(spec).trains || std::holds_alternative<NoCompression>(spec.compression),
                       "cluster.compression_cost", " without compression");
+    unused.addQuietly(!chargesCompression(spec), "cluster.earlier_codecs",
+                      " unless compression takes simulated time");
+    unused.addQuietly(!mayUseThreads(spec), "worker_threads", " unless real workers train at full speed");
     unused.addQuietly(serves(spec) || !stagesOf(spec) || traitsOf(spec).represented,
                       "cluster.pass_overhead_ms", " unless algorithm.kind is pipeline or hybrid");
     unused.add(!hasModelledCompute(spec),

@@ -55,7 +55,7 @@ struct StepCostBuilder {
                                         : messagesOf(collective, n, network.groupSize);
             cost.seconds.push_back(compressed ? compressedSeconds(spec.compression, bucket, network)
                                               : secondsOf(collective, size, network));
-            cost.codecFlops += allReduceFlops(spec.compression, bucket, n).total();
+            cost.codecFlops += allReduceFlops(chargedMethodOf(spec), bucket, n).total();
         }
         if (!compressed || statistics == 0) return cost;
         // Running statistics are never compressed, so they need an all-reduce of their own.
@@ -89,7 +89,7 @@ struct StepCostBuilder {
         const double replied = together * (1.0 / servers) * bytes;
         cost.seconds = {2 * link.latency + (replied + static_cast<double>(pushed)) / link.bytesPerSecond};
         cost.firstStepSeconds = (together - 1) * static_cast<double>(pushes.front()) / link.bytesPerSecond;
-        cost.codecFlops = messageFlops(spec.compression, elements).total();
+        cost.codecFlops = messageFlops(spec, elements).total();
         if (async) cost.replySeconds = replied / link.bytesPerSecond;
         return cost;
     }
@@ -100,7 +100,7 @@ struct StepCostBuilder {
         const std::int64_t message = codec ? codec->bytesFor(elements) + statistics * 4 : elements * 4;
         const int exchanges = codec && statistics > 0 ? 2 : 1;
         const auto size = static_cast<double>(message);
-        const CodecFlops flops = messageFlops(spec.compression, elements);
+        const CodecFlops flops = messageFlops(spec, elements);
         StepCost cost{.seconds = {0.0}, .codecFlops = flops.total() + graph.largestDegree() * flops.decode};
         for (int node = 0; node < n; ++node) {
             cost.bytesSent.push_back(message * graph.degree(node));

@@ -734,6 +734,16 @@ struct ValuesPredicted {
     bool operator==(const ValuesPredicted&) const = default;
 };
 
+/// The threads on which each worker computes from `step` on. Only real runs with `worker_threads` publish it.
+struct ThreadsAssigned {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::vector<std::int32_t> threads;  ///< by rank
+    static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.threads); }
+    bool operator==(const ThreadsAssigned&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -742,7 +752,7 @@ using AnyEvent =
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
                  ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured, WorkersPlaced,
-                 CoreWaited, PredictionsCounted, ValuesPredicted>;
+                 CoreWaited, PredictionsCounted, ValuesPredicted, ThreadsAssigned>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

@@ -32,7 +32,8 @@ class NoticeLog final : public EventSink {
         for (const Event& event : batch) {
             const auto* notice = std::get_if<Notice>(&event);
             if (!notice && !std::holds_alternative<ClientsDescribed>(event) &&
-                !std::holds_alternative<SkewMeasured>(event))
+                !std::holds_alternative<SkewMeasured>(event) &&
+                !std::holds_alternative<ThreadsAssigned>(event))
                 continue;
             if (notice && notice->kind != Notice::Kind::Information) keep(notice->text);
             const std::lock_guard lock(mutex_);

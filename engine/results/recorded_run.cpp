@@ -11,6 +11,7 @@
 #include "engine/events/recording.h"
 #include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/stored_codecs.h"
 
 namespace rondo {
 
@@ -29,7 +30,7 @@ RunSpec recordedSpec(const json::value* settings, std::vector<std::string>& note
     else
         problems.push_back({"", "they are missing"});
     if (!problems.empty()) notes.push_back("some settings could not be read: " + problems.front().text());
-    return spec;
+    return settings ? withStoredCodecs(spec, *settings) : spec;
 }
 
 std::uint64_t checksumOf(const Span& span) {

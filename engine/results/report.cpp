@@ -240,6 +240,7 @@ struct ReportFields {
         io.optional("deadlocked", r.deadlocked);
         io.optional("data_skew", r.signs.skew);
         io.optional("phones", r.signs.phones);
+        io.optional("worker_threads", r.signs.threads);
         if (io.has("machines", !r.measuredClass.machines.empty())) MeasuredClass::fields(io, r.measuredClass);
         derived(io, "predicted", r.predicted);  // kept as JSON
         io("events_dropped", r.eventsDropped);

@@ -202,6 +202,7 @@ RunSpec alignedWith(const RunSpec& spec, RunSpec other) {
     }
     if (placeName(spec) != placeName(other)) {
         other.runOn = spec.runOn;
+        other.workerThreads = spec.workerThreads;
         other.cluster.paced = spec.cluster.paced;
         other.cluster.shaped = spec.cluster.shaped;
     }

@@ -9,6 +9,7 @@ void RunSigns::take(const Event& event) {
         diverged = diverged || notice->kind == Notice::Kind::Divergence;
     if (const auto* measured = std::get_if<SkewMeasured>(&event))
         skew = {measured->labels, measured->labelsIfIid, measured->features};
+    if (const auto* assigned = std::get_if<ThreadsAssigned>(&event)) threads = assigned->threads;
     using Seat = ClientsDescribed::Seat;
     const auto* clients = std::get_if<ClientsDescribed>(&event);
     if (clients) skew = labelSkewOf(clients->samples, clients->classes);

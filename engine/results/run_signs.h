@@ -32,6 +32,7 @@ struct RunSigns {
     bool diverged = false;
     std::optional<PhoneSeats> phones;  ///< of the latest round that had any client
     std::optional<DataSkew> skew;
+    std::vector<std::int32_t> threads = {};  ///< of the latest ThreadsAssigned
 
     void take(const Event& event);
 };

@@ -163,9 +163,12 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
         addCollectiveChanges(spec, compressed ? RemedyPrice::ChangesTraining : RemedyPrice::None, all);
     addShardingChanges(spec, all);
     addPipelineChanges(run, regrouping, all);
+    std::vector<std::string> halving{"compression.kind=fp16"};
+    if (hasModelledCompute(spec) && !spec.cluster.compressionCost)
+        halving.emplace_back("cluster.compression_cost=1");
     if (!compressed && mayCompress)
         all.push_back({"Compress to 16 bits",
-                       {"compression.kind=fp16"},
+                       halving,
                        RemedyPrice::ChangesTraining,
                        {BottleneckKind::Link, BottleneckKind::Server}});
     if (chargesCompression(spec))

@@ -273,7 +273,8 @@ const std::string& Announcement::own() {
         for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
         for (const std::string_view name :
              {kArrivalsCapability, kRunningFiguresCapability, kAddressesCapability, kTransfersCapability,
-              kProgressCapability, kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability})
+              kProgressCapability, kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability,
+              kThreadsCapability})
             names.append(name).append(" ");
         names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
         return std::string(kProduct) + programVersion() + " (" + names + ")";

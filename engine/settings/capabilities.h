@@ -24,6 +24,10 @@ inline constexpr std::string_view kTimeSplitCapability = "time_split";
 inline constexpr std::string_view kResidentMemoryCapability = "resident_memory";
 /// The same for the time that a worker has waited for a core.
 inline constexpr std::string_view kCoreWaitCapability = "core_wait";
+/// The worker knows `worker_threads`. Without it, it computes on one thread.
+inline constexpr std::string_view kThreadsCapability = "worker_threads";
+/// The worker was started over SSH, so `worker_threads: auto` leaves a core for the person at that PC.
+inline constexpr std::string_view kSpareCoreCapability = "spare_core";
 /// Announced by programs that undo an interrupted step (net/PROTOCOL.md, "Interrupted steps").
 inline constexpr std::string_view kStepUndoCapability = "step_undo";
 /// Announced by programs that report and follow the progress of transfers (net/PROTOCOL.md, "Progress").

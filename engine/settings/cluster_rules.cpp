@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/model/worker_threads.h"
 #include "engine/settings/rules.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/link_sharing.h"
@@ -13,6 +14,10 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
     check.require(ranksAreFibers(spec) || spec.workers <= maxWorkers, "workers", spec.workers,
                   ", expected at most ", maxWorkers,
                   traitsOf(spec).hasClients() ? "" : " unless run_on is simulated");
+    const std::int64_t maxThreads = std::max<std::int64_t>(1, 1024 / std::max<std::int64_t>(1, spec.workers));
+    check.require(!mayUseThreads(spec) || spec.runOn == RunOn::Lab || spec.workerThreads <= maxThreads,
+                  "worker_threads", spec.workerThreads.value_or(1), ", expected at most ", maxThreads,
+                  " with this many workers on one computer");
     check.require(!spec.cluster.shaped || spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab,
                   "cluster.shaped", "traffic shaping needs run_on processes or class");
     check.require(!spec.cluster.paced || spec.runOn == RunOn::Processes, "cluster.paced",

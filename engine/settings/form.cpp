@@ -44,6 +44,12 @@ class FormLister final : public JsonValueVisitor {
         FormRow& row = limited(Editor::OptionalInteger, field, limits);
         if (value) row.value = *value;
     }
+    void integerOrAuto(const Field& field, std::optional<std::int64_t>& value,
+                       const IntegerLimits& limits) override {
+        FormRow& row = limited(Editor::Text, field, limits);
+        row.value = value ? std::to_string(*value) : "auto";
+        row.allowed += ", or auto";
+    }
     void optionalReal(const Field& field, std::optional<double>& value, const RealLimits& limits) override {
         if (unwanted(field, value.has_value())) return;
         FormRow& row = limited(Editor::OptionalReal, field, limits);

@@ -105,6 +105,15 @@ class Reader final : public JsonValueVisitor {
         std::int64_t number = 0;
         if (readInteger(pathOf(field), *found, number, limits)) value = number;
     }
+    void integerOrAuto(const Field& field, std::optional<std::int64_t>& value,
+                       const IntegerLimits& limits) override {
+        const json::value* found = find(field);
+        if (!found || found->is_null() || *found == "") return;
+        if (found->is_string() && sameName(found->get_string(), "auto")) return value.reset();
+        const std::size_t before = problems_.size();
+        optionalInteger(field, value, limits);
+        if (problems_.size() > before) problems_.back().what += ", or auto";
+    }
     void optionalReal(const Field& field, std::optional<double>& value, const RealLimits& limits) override {
         const json::value* found = find(field);
         if (!found || found->is_null()) return;

@@ -15,6 +15,7 @@
 #include "engine/settings/described.h"
 #include "engine/settings/large_model_rules.h"
 #include "engine/settings/released_names.h"
+#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/data_paths.h"
 
@@ -152,8 +153,9 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
 
 Result<RunSpec> storedSpecFrom(const json::value& value) {
     auto spec = runSpecFrom(value);
-    if (spec) return spec;
-    if (const auto withoutFiles = resolveWithFacts(value, impliedFacts)) return withoutFiles->spec();
+    if (spec) return withStoredCodecs(*spec, value);
+    if (const auto withoutFiles = resolveWithFacts(value, impliedFacts))
+        return withStoredCodecs(withoutFiles->spec(), value);
     return spec;
 }
 
@@ -307,6 +309,10 @@ class SettingsWriter final : public JsonValueVisitor {
                          const IntegerLimits&) override {
         if (value) put(field, *value);
     }
+    void integerOrAuto(const Field& field, std::optional<std::int64_t>& value,
+                       const IntegerLimits&) override {
+        if (!field.unset) put(field, value ? json::value(*value) : json::value("auto"));
+    }
     void optionalReal(const Field& field, std::optional<double>& value, const RealLimits&) override {
         if (value) put(field, settingNumber(*value));
     }
@@ -421,7 +427,10 @@ json::value toStandardJson(const RunSpec& spec) {
 }
 
 json::value toJson(const RunSpec& spec) {
-    return withReleasedNames(toStandardJson(spec));
+    json::value settings = toStandardJson(spec);
+    if (chargesCompression(spec))
+        settings.at("cluster").as_object()["earlier_codecs"] = spec.cluster.earlierCodecs;
+    return withReleasedNames(std::move(settings));
 }
 
 json::value toJson(const FaultSpec& fault) {

@@ -171,6 +171,13 @@ void ClusterSpec::describe(SpecVisitor& v) {
                     "Factor on the simulated time of encoding and decoding gradients. With 1, it relates to "
                     "the device speed as it does on a CPU core. If empty, compression takes no time"},
                    compressionCost, {.low = 0, .high = 1e6});
+    v.boolean({.key = "earlier_codecs",
+               .label = "Earlier compression costs",
+               .help = "Charge the time of the slower codecs of Rondo 0.6. Recordings and checkpoints of "
+                       "that version turn it on, so that they continue exactly",
+               .newer = true,
+               .unset = !earlierCodecs},
+              earlierCodecs);
     v.optionalReal({"memory_gb", "Device memory",
                     "Memory capacity of each worker's device. If empty, it is unlimited, or that of the GPU "
                     "for a large model",

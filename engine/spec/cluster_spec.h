@@ -143,6 +143,8 @@ struct ClusterSpec {
     std::optional<double> passOverheadMs = {};   ///< added to each pass of a pipeline stage
     std::optional<double> compressionCost = {};  ///< factor on the work of encoding and decoding; empty is 0
     double slowMotion = 1;                       ///< see slowMotionOf()
+    bool earlierCodecs =
+        false;  ///< compression costs as much as in Rondo 0.6, whose stored runs depend on that
     void describe(SpecVisitor&);
     /// Visits only the settings that apply to a script.
     void describeForScript(SpecVisitor&);

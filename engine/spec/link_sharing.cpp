@@ -55,6 +55,7 @@ void resolveSharing(RunSpec& spec) {
 RunSpec settingsForWorkers(RunSpec spec) {
     spec.cluster.link.autoSharing = false;
     spec.cluster.slowMotion = slowMotionOf(spec);
+    spec.cluster.earlierCodecs = spec.cluster.earlierCodecs && chargesCompression(spec);
     return spec;
 }
 

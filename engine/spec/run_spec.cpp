@@ -123,6 +123,14 @@ void RunSpec::describe(SpecVisitor& v) {
             "processes over LibTorch's Gloo backend"},
            runOn);
     v.integer(kWorkersField, workers, {1, RunLimits::workers});
+    v.integerOrAuto(
+        {.key = "worker_threads",
+         .label = "Threads per worker",
+         .help = "Threads on which each real worker computes. auto divides a machine's cores among its "
+                 "workers, and keeps one thread for a small model. Simulated and slowed runs ignore it",
+         .newer = true,
+         .unset = workerThreads == 1},
+        workerThreads, {1, 256});
     v.integer({"batch",
                "Batch size",
                "Samples per step on each worker, or on each replica with model parallelism",

@@ -87,6 +87,7 @@ struct RunSpec {
     std::vector<FaultSpec> faults;
     StopSpec stop;
     std::int64_t evaluateEvery = 0;
+    std::optional<std::int64_t> workerThreads = 1;  ///< empty for auto (model/worker_threads.h)
     void describe(SpecVisitor&);
     bool operator==(const RunSpec&) const = default;
 };

@@ -61,6 +61,11 @@ class SpecVisitor {
         value = index == 0 ? std::nullopt : std::optional(index == 1);
     }
     virtual void optionalInteger(const Field&, std::optional<std::int64_t>&, const IntegerLimits&) = 0;
+    /// A whole number, or empty for "auto". A visitor that does not override it sees an optional integer.
+    virtual void integerOrAuto(const Field& field, std::optional<std::int64_t>& value,
+                               const IntegerLimits& limits) {
+        optionalInteger(field, value, limits);
+    }
     virtual void optionalReal(const Field&, std::optional<double>&, const RealLimits&) = 0;
     virtual void integers(const Field&, std::vector<std::int64_t>&, const IntegerLimits& each,
                           std::size_t most) = 0;

@@ -17,7 +17,10 @@ bool makeReleased(boost::json::value& settings) {
     RunSpec spec;
     Problems problems;
     readInto(spec, settings.get_object(), problems);
-    if (!problems.empty() || (!spec.cluster.link.autoSharing && spec.cluster.slowMotion == 1)) return false;
+    const bool isNewer =
+        spec.cluster.link.autoSharing || spec.cluster.slowMotion != 1 || spec.workerThreads != 1;
+    if (!problems.empty() || !isNewer) return false;
+    spec.workerThreads = 1;
     spec.cluster.link.autoSharing = false;
     spec.cluster.slowMotion = 1;
     settings = toJson(spec);

@@ -213,6 +213,10 @@ class TestBench : public QObject {
             QVERIFY(row["ratio_to_independent"].toDouble() > 0);
             QCOMPARE(row["ratio_to_ddp_gloo"].toDouble() > 0, hasPeer && row["workers"].toInt() > 1);
         }
+        const QJsonArray larger = outcome.json()["course_models"].toArray();
+        QCOMPARE(larger.size(), exhaustive() ? 10 : 2);
+        for (const auto& entry : larger)
+            QCOMPARE(entry.toObject()["ratio_to_pytorch"].toDouble() > 0, hasPeer);
     }
 
     void otherBenches_printTheirResult_data() {

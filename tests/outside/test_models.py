@@ -16,7 +16,7 @@ from torch import nn
 from torch.nn import functional
 
 sys.path[:0] = [str(ROOT / "resources/python"), str(ROOT / "resources/bench")]
-from ddp_gloo import model_of  # noqa: E402
+from ddp_gloo import COURSE_MODELS, model_of  # noqa: E402
 from rondo.models import UnsupportedModelError, convert, load_weights, tensor_file  # noqa: E402
 
 SAMPLES, STEPS, RATE = 24, 5, 0.05
@@ -293,9 +293,11 @@ class Models(CommandLineTest):
             load_weights(other, self.folder / "end.safetensors")
         self.assertTrue(torch.equal(floats(other), before))
 
-    def test_the_benchmark_trains_its_peers_resnet(self):
-        files = convert(model_of("resnet"), torch.rand(1, 1, 28, 28), self.folder), ROOT / "resources/bench/resnet.json"
-        self.assertEqual(*(json.loads(file.read_text())["model"]["layers"] for file in files))
+    def test_the_benchmark_trains_its_peers_models(self):
+        for name in "resnet", *COURSE_MODELS:
+            example = torch.rand(2, 3, 32, 32) if name in COURSE_MODELS else torch.rand(1, 1, 28, 28)
+            files = convert(model_of(name), example, self.folder / name), ROOT / f"resources/bench/{name}.json"
+            self.assertEqual(*(json.loads(file.read_text())["model"]["layers"] for file in files))
 
     @exhaustive_only
     def test_the_manuals_example(self):

@@ -2,8 +2,12 @@
 #include <QTest>
 #include <limits>
 
-#include "engine/training/tensors/fused_sgd.h"
+#include "engine/training/tensors/accumulating_conv.h"
+#include "engine/training/tensors/accumulating_linear.h"
+#include "engine/training/tensors/fused_updates.h"
+#include "engine/training/tensors/optimizer.h"
 #include "engine/training/tensors/replica.h"
+#include "engine/training/tensors/thread_team.h"
 #include "tests/support/runs/small_models.h"
 #include "tests/support/test_main.h"
 
@@ -72,6 +76,64 @@ class TestFastPaths : public QObject {
         const auto gradients = torch::autograd::grad({actual}, {x, p[0], p[1]}, {dy});
         for (std::size_t i = 0; i < gradients.size(); ++i)
             QVERIFY(isClose(gradients[i], expectedGradients[i]));
+    }
+
+    void accumulatingConv_hasTheBitsOfLibTorch() {
+        const ThreadTeam team(3);
+        for (const auto& [batch, side, kernel, stride] :
+             {std::array{1, 1, 3, 1}, {4, 1, 3, 1}, {4, 7, 3, 2}, {17, 4, 2, 1}, {2, 6, 5, 1}}) {
+            const torch::Tensor x =
+                torch::empty({batch, 101, side, side}, torch::kFloat, torch::MemoryFormat::ChannelsLast)
+                    .normal_()
+                    .requires_grad_();
+            const torch::Tensor weight = torch::randn({99, 101, kernel, kernel}).requires_grad_(),
+                                bias = torch::randn({99}).requires_grad_();
+            const torch::Tensor expected = torch::conv2d(x, weight, bias, stride, 1),
+                                dy = torch::randn(expected.sizes());
+            const auto gradients = torch::autograd::grad({expected}, {x, weight, bias}, {dy});
+            weight.mutable_grad() = torch::ones_like(weight);
+            const torch::Tensor actual = accumulatingConv(x, weight, bias, {stride, stride}, {1, 1}, 1);
+            actual.backward(dy);
+            QVERIFY(actual.equal(expected) && x.grad().equal(gradients[0]));
+            QVERIFY(weight.grad().equal(gradients[1] + 1) && bias.grad().equal(gradients[2]));
+        }
+    }
+
+    void linearLayerOfATeam_equalsLibTorch() {
+        const ThreadTeam team(3);
+        for (const auto& [batch, in, out] : {std::array{1, 1, 1}, {31, 701, 257}, {2001, 50, 41}}) {
+            const torch::Tensor x = torch::randn({batch, in}).requires_grad_(),
+                                weight = torch::randn({out, in}).requires_grad_();
+            const torch::Tensor bias = torch::randn({out}), dy = torch::randn({batch, out});
+            weight.mutable_grad() = torch::ones_like(weight);
+            const torch::Tensor y = accumulatingLinear(x, weight, bias);
+            y.backward(dy);
+            QVERIFY(isClose(y, torch::linear(x, weight, bias)));
+            QVERIFY(isClose(x.grad(), dy.mm(weight)) && isClose(weight.grad(), dy.t().mm(x) + 1));
+        }
+    }
+
+    void adam_hasTheBitsOfSeparateOperations_onAnyTeam() {
+        for (const int threads : {1, 3}) {
+            const ThreadTeam team(threads);
+            AdamOptimizer spec;
+            spec.weightDecay = 0.1;
+            const auto adam = makeOptimizer(spec);
+            torch::Tensor weights = torch::randn({200'003});
+            const torch::Tensor expected = weights.clone(), mean = torch::zeros_like(weights),
+                                square = mean.clone();
+            for (int step = 1; step <= 4; ++step) {
+                const torch::Tensor gradients = torch::randn_like(weights).pow(9);
+                adam->update(weights, gradients, 1);
+                expected.mul_(1 - spec.learningRate * spec.weightDecay);
+                mean.mul_(spec.beta1).add_(gradients, 1 - spec.beta1);
+                square.mul_(spec.beta2).addcmul_(gradients, gradients, 1 - spec.beta2);
+                expected.addcdiv_(
+                    mean, square.sqrt().div_(std::sqrt(1 - std::pow(spec.beta2, step))).add_(spec.epsilon),
+                    -spec.learningRate / (1 - std::pow(spec.beta1, step)));
+                QVERIFY(weights.equal(expected));
+            }
+        }
     }
 
     void fusedStep_equalsThreeOperations() {

@@ -198,6 +198,7 @@ std::optional<RunSpec> plainEquivalent(const RunSpec& spec) {
 
 /// In other runs, the manual allows the time to differ by a fraction of a step.
 bool timesResumeExactly(const RunSpec& spec) {
+    if (const StagesSpec* stages = stagesOf(spec); stages && stages->freezeLayers > 0) return false;
     const ClusterSpec& cluster = spec.cluster;
     return cluster.link.jitterUs == 0 && cluster.link.sharing == LinkSharing::Fifo &&
            cluster.overrides.empty() && cluster.groups.size == 0 &&
@@ -247,8 +248,16 @@ class TestRandomSettings final : public QObject {
         return true;
     }
     void checkThreads(const Report& simulated) {
-        const auto spec = onThreads(simulated.spec);
+        auto spec = onThreads(simulated.spec);
         if (!spec || !validate(*spec).empty()) return;
+        // Several threads round differently, so they only have to repeat their own bits.
+        if (spec->workerThreads != 1) {
+            const Report several = train(*spec).report;
+            if (checkReport(several))
+                requireEqual("with several threads", toJson(several), toJson(train(*spec).report),
+                             {"/weights_sha256"});
+            spec->workerThreads = 1;
+        }
         const Report threads = train(*spec).report;
         if (!checkReport(threads)) return;
         // A split by time follows the cluster, which threads do not have, and the rounding follows the split.

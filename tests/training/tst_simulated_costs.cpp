@@ -125,7 +125,7 @@ class TestSimulatedCosts final : public QObject {
         RunSpec spec = compressedRun("gathered");
         spec.cluster.overrides = {{.worker = 1, .speed = 0.5}};
         const TracedRun run(spec);
-        const CodecFlops message = messageFlops(spec.compression, run.report.parameters);
+        const CodecFlops message = messageFlops(spec, run.report.parameters);
         compareClosely(compressingSeconds(run, 0), 3 * (message.encode + 4 * message.decode) / 1e9, 1e-4,
                        "rank 0");
         compareClosely(compressingSeconds(run, 1), 2 * compressingSeconds(run, 0), 1e-4, "rank 1");

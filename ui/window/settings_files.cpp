@@ -218,7 +218,7 @@ void SettingsFiles::showAside() {
 bool SettingsFiles::openSettings(const QString& file) {
     const auto forData = settingsForData(file.toStdString());
     if (forData) {
-        const auto spec = runSpecFrom(*forData);
+        const auto spec = runSpecFrom(*withValue(*forData, "worker_threads", "auto"));
         if (!spec) {
             messages_.show(Severity::Error, QString::fromStdString(spec.error()));
             return false;

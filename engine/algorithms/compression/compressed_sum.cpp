@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/compression/codec_loops.h"
 #include "engine/comm/ring_shortcut.h"
 
 namespace rondo {
@@ -93,7 +94,7 @@ void sumByChunks(Communicator& comm, const GradientCodec& codec, EncodeValues en
     std::vector<float> sum(own.floats().size());
     for (int from = 0; from < n && !own.onlyCounted(); ++from) {
         if (from == r)
-            for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += own.floats()[i];
+            addValues(own.floats(), sum);
         else
             codec.add(parts[static_cast<std::size_t>(from)], sum);
     }

@@ -102,16 +102,13 @@ double compressedSeconds(const CompressionSpec& spec, const BucketRange& bucket,
     return 0;
 }
 
-CodecFlops messageFlops(const CompressionSpec& spec, std::int64_t elements) {
-    const CodecFlops perValue = methodOf(spec).flopsPerValue;
-    const auto values = static_cast<double>(elements);
-    return {perValue.encode * values, perValue.decode * values};
+CodecFlops messageFlops(const RunSpec& spec, std::int64_t elements) {
+    return chargedMethodOf(spec).flopsPerValue.times(elements);
 }
 
-CodecFlops allReduceFlops(const CompressionSpec& spec, const BucketRange& bucket, int ranks) {
-    const CompressionMethod method = methodOf(spec);
+CodecFlops allReduceFlops(const CompressionMethod& method, const BucketRange& bucket, int ranks) {
     if (method.flopsOf) return method.flopsOf(bucket);
-    const CodecFlops message = messageFlops(spec, bucket.elements());
+    const CodecFlops message = method.flopsPerValue.times(bucket.elements());
     // By chunks, a rank decodes the others' parts of its own chunk, and then the sums of all chunks.
     const double decoded = method.route == CompressedRoute::Chunks ? 2 - 1.0 / ranks : ranks;
     return {message.encode, message.decode * decoded};

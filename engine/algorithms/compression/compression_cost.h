@@ -28,9 +28,9 @@ std::int64_t compressedMessages(const CompressionSpec& spec, int ranks);
 /// Seconds on an idle network.
 double compressedSeconds(const CompressionSpec& spec, const BucketRange& bucket, const NetworkTerms& network);
 /// The work of encoding a message of `elements` values, and of decoding one. Zero for `none`.
-CodecFlops messageFlops(const CompressionSpec& spec, std::int64_t elements);
+CodecFlops messageFlops(const RunSpec& spec, std::int64_t elements);
 /// A rank's work before and after the transfers. Zero for `none`.
-CodecFlops allReduceFlops(const CompressionSpec& spec, const BucketRange& bucket, int ranks);
+CodecFlops allReduceFlops(const CompressionMethod& method, const BucketRange& bucket, int ranks);
 /// The seconds as a formula, where c is the compressed size: "(N−1)(α + c/β)".
 std::string compressedFormula(const CompressionSpec& spec);
 

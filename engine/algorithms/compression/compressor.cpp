@@ -50,7 +50,7 @@ class CodecCompressor final : public Compressor {
                     const std::vector<BucketRange>& buckets);
     void allReduce(Communicator& comm, Values gradient, Bucket bucket, CollectiveTraits traits) override;
     CodecFlops flopsOf(Bucket bucket, int ranks) const override {
-        return allReduceFlops(spec_, buckets_[bucket.index()], ranks);
+        return allReduceFlops(charged_, buckets_[bucket.index()], ranks);
     }
     Parcel encode(Values gradient, int part, Tag tag) override;
     void save(RankState& into) const override;
@@ -61,7 +61,7 @@ class CodecCompressor final : public Compressor {
     /// Encodes a part and counts its bytes; the residual keeps what is left out.
     void take(Values gradient, int part, std::vector<std::byte>& out);
 
-    const CompressionSpec spec_;
+    const CompressionMethod charged_;
     const std::vector<BucketRange>& buckets_;
     const CompressedRoute route_;
     const bool gossips_;
@@ -75,7 +75,7 @@ class CodecCompressor final : public Compressor {
 
 CodecCompressor::CodecCompressor(CompressionMethod method, const RunSpec& spec, Rank rank,
                                  const std::vector<BucketRange>& buckets)
-    : spec_(spec.compression),
+    : charged_(chargedMethodOf(spec)),
       buckets_(buckets),
       route_(method.route),
       gossips_(traitsOf(spec).layout == RankLayout::Neighbours),

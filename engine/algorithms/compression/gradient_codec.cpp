@@ -1,6 +1,20 @@
 #include "engine/algorithms/compression/gradient_codec.h"
 
+#include <algorithm>
+
+#include "engine/algorithms/compression/codec_loops.h"
+
 namespace rondo {
+
+SquaredLengths GradientCodec::encodeAndSubtract(std::span<float> values, Random& random,
+                                                std::vector<std::byte>& out) const {
+    encode(values, random, out);
+    std::vector<float> decoded(values.size());
+    add(out, decoded);
+    return subtractDecoded(values, [&](std::size_t first, std::span<float> sent) {
+        std::copy_n(decoded.data() + first, sent.size(), sent.data());
+    });
+}
 
 CompressionMethod methodOf(const CompressionSpec& spec) {
     return std::visit(
@@ -11,6 +25,12 @@ CompressionMethod methodOf(const CompressionSpec& spec) {
             return compressionMethod(settings);
         },
         spec);
+}
+
+CompressionMethod chargedMethodOf(const RunSpec& spec) {
+    CompressionMethod method = methodOf(spec.compression);
+    if (spec.cluster.earlierCodecs) method.flopsPerValue = method.earlierFlopsPerValue;
+    return method;
 }
 
 std::unique_ptr<GradientCodec> makeCodec(const CompressionSpec& spec) {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/algorithms/compression/tally.h"
 #include "engine/base/random.h"
 #include "engine/model/bucket_plan.h"
 #include "engine/spec/run_spec.h"
@@ -26,6 +27,9 @@ class GradientCodec {
     virtual std::int64_t bytesFor(std::int64_t elements) const = 0;
     /// Replaces `out` by the encoded values. Random rounding and random choices draw from `random`.
     virtual void encode(std::span<const float> values, Random& random, std::vector<std::byte>& out) const = 0;
+    /// Encodes like encode(), and replaces `values` by the part that the receivers do not get.
+    virtual SquaredLengths encodeAndSubtract(std::span<float> values, Random& random,
+                                             std::vector<std::byte>& out) const;
     /// Adds the decoded values to `into`. The bytes come from a peer and are checked: those that can't be an
     /// encoding of so many values throw CommError, WrongSize, and leave `into` undefined.
     virtual void add(std::span<const std::byte> bytes, std::span<float> into) const = 0;
@@ -49,6 +53,9 @@ enum class CompressedRoute {
 struct CodecFlops {
     double encode = 0, decode = 0;
     double total() const { return encode + decode; }
+    CodecFlops times(std::int64_t values) const {
+        return {encode * static_cast<double>(values), decode * static_cast<double>(values)};
+    }
 };
 
 /// A kind of compression with its settings: everything the program needs to know about it. Each is described
@@ -65,6 +72,8 @@ struct CompressionMethod {
     double consensusStepSize = 1;
     /// For each value of a gradient: to encode it with any error feedback, and to add one decoded message.
     CodecFlops flopsPerValue = {};
+    /// The same with `cluster.earlier_codecs`. Stored runs depend on these numbers, so they never change.
+    CodecFlops earlierFlopsPerValue = flopsPerValue;
 
     /// For Reduce: the elements of the two sums that stand for a bucket.
     std::function<std::pair<std::int64_t, std::int64_t>(const BucketRange&)> sumsOf = {};
@@ -78,6 +87,8 @@ struct CompressionMethod {
 };
 
 CompressionMethod methodOf(const CompressionSpec& spec);
+/// The run's method, whose `flopsPerValue` are those that the run is charged.
+CompressionMethod chargedMethodOf(const RunSpec& spec);
 
 /// The method's codec: null for `none` and power_sgd, which send floats.
 std::unique_ptr<GradientCodec> makeCodec(const CompressionSpec& spec);

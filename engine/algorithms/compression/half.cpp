@@ -1,26 +1,89 @@
 #include "engine/algorithms/compression/half.h"
 
 #include "engine/algorithms/compression/codec_bytes.h"
+#include "engine/algorithms/compression/codec_loops.h"
 #include "engine/base/half_float.h"
+#include "engine/base/vectorised.h"
+
+#ifdef __x86_64__
+#include <immintrin.h>
+#endif
 
 namespace rondo {
 
+namespace {
+
+#ifdef __x86_64__
+// Both convert eight values at a time, and return how many they have converted.
+
+[[gnu::target("avx2,f16c")]] std::size_t encodeWithF16c(std::span<const float> values,
+                                                        std::span<std::byte> bytes) {
+    const __m256 payload = _mm256_castsi256_ps(_mm256_set1_epi32(0x3fffff));
+    const __m256 quiet = _mm256_castsi256_ps(_mm256_set1_epi32(0x400000));
+    std::size_t i = 0;
+    for (; i + 8 <= values.size(); i += 8) {
+        __m256 eight = _mm256_loadu_ps(&values[i]);
+        // The instruction would keep the payload of a NaN, which halfOf() drops.
+        const __m256 isNan = _mm256_cmp_ps(eight, eight, _CMP_UNORD_Q);
+        eight =
+            _mm256_or_ps(_mm256_andnot_ps(_mm256_and_ps(isNan, payload), eight), _mm256_and_ps(isNan, quiet));
+        const __m128i halves = _mm256_cvtps_ph(eight, _MM_FROUND_TO_NEAREST_INT);
+        std::memcpy(&bytes[2 * i], &halves, sizeof halves);
+    }
+    return i;
+}
+
+[[gnu::target("avx2,f16c")]] std::size_t addWithF16c(std::span<const std::byte> bytes,
+                                                     std::span<float> into) {
+    std::size_t i = 0;
+    for (; i + 8 <= into.size(); i += 8) {
+        __m128i halves;
+        std::memcpy(&halves, &bytes[2 * i], sizeof halves);
+        _mm256_storeu_ps(&into[i], _mm256_loadu_ps(&into[i]) + _mm256_cvtph_ps(halves));
+    }
+    return i;
+}
+#endif
+
+void encodeHalves(std::span<const float> values, std::span<std::byte> bytes) {
+    std::size_t i = 0;
+#ifdef __x86_64__
+    if (usesAvx2()) i = encodeWithF16c(values, bytes);
+#endif
+    for (; i < values.size(); ++i) store(bytes, 2 * i, halfOf(values[i]));
+}
+
+}  // namespace
+
 void HalfCodec::encode(std::span<const float> values, Random&, std::vector<std::byte>& out) const {
     out.resize(values.size() * 2);
-    const std::span bytes(out);
-    for (std::size_t i = 0; i < values.size(); ++i) store(bytes, 2 * i, halfOf(values[i]));
+    encodeHalves(values, out);
+}
+
+SquaredLengths HalfCodec::encodeAndSubtract(std::span<float> values, Random&,
+                                            std::vector<std::byte>& out) const {
+    out.resize(values.size() * 2);
+    return subtractDecoded(values, [&](std::size_t first, std::span<float> sent) {
+        const auto bytes = std::span(out).subspan(2 * first, 2 * sent.size());
+        encodeHalves(values.subspan(first, sent.size()), bytes);
+        add(bytes, sent);
+    });
 }
 
 void HalfCodec::add(std::span<const std::byte> bytes, std::span<float> into) const {
     requireBytes(bytes, into.size() * 2);
-    for (std::size_t i = 0; i < into.size(); ++i)
-        into[i] += floatOfHalf(valueAt<std::uint16_t>(bytes, 2 * i));
+    std::size_t i = 0;
+#ifdef __x86_64__
+    if (usesAvx2()) i = addWithF16c(bytes, into);
+#endif
+    for (; i < into.size(); ++i) into[i] += floatOfHalf(valueAt<std::uint16_t>(bytes, 2 * i));
 }
 
 CompressionMethod compressionMethod(const Fp16Compression&) {
     return {.route = CompressedRoute::Chunks,
             .codec = std::make_unique<HalfCodec>(),
-            .flopsPerValue = {.encode = 240, .decode = 45}};
+            .flopsPerValue = {.encode = 25, .decode = 5},
+            .earlierFlopsPerValue = {.encode = 240, .decode = 45}};
 }
 
 }  // namespace rondo

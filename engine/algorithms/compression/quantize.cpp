@@ -1,12 +1,15 @@
 #include "engine/algorithms/compression/quantize.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <limits>
 
 #include "engine/algorithms/compression/codec_bytes.h"
+#include "engine/algorithms/compression/codec_loops.h"
 #include "engine/algorithms/compression/tally.h"
+#include "engine/base/vectorised.h"
 
 namespace rondo {
 
@@ -60,6 +63,69 @@ float scaleOf(std::span<const float> group) {
     return std::isfinite(scale) ? scale : std::numeric_limits<float>::quiet_NaN();
 }
 
+/// The levels of a group's values, counted from the most negative one.
+using GroupCodes = std::array<std::int32_t, QuantizeCodec::kGroup>;
+
+void packCodes(std::span<const std::int32_t> codes, int bits, std::span<std::byte> bytes) {
+    if (bits == 8) {
+        for (std::size_t i = 0; i < codes.size(); ++i) bytes[i] = static_cast<std::byte>(codes[i]);
+        return;
+    }
+    BitWriter writer(bytes);
+    for (const std::int32_t code : codes) writer.put(static_cast<std::uint32_t>(code), bits);
+    writer.finish();
+}
+
+void unpackCodes(std::span<const std::byte> bytes, int bits, std::span<std::int32_t> codes) {
+    if (bits == 8) {
+        for (std::size_t i = 0; i < codes.size(); ++i) codes[i] = std::to_integer<std::int32_t>(bytes[i]);
+        return;
+    }
+    BitReader reader(bytes);
+    for (std::int32_t& code : codes) code = static_cast<std::int32_t>(reader.take(bits));
+}
+
+/// Not inlined into vectorised code, because AVX2 multiplies 64-bit integers more slowly than scalar code.
+[[gnu::noinline]] void drawUniform(Random& random, std::span<double> into) {
+    for (double& number : into) number = random.uniform();
+}
+
+void encodeGroup(std::span<const float> group, std::int32_t levels, int bits, Random& random,
+                 std::span<std::byte> bytes) {
+    vectorised([=, &random] {
+        const float scale = scaleOf(group);
+        store(bytes, 0, scale);
+        GroupCodes codes;
+        if (scale > 0) {
+            // Adding a random number from [0, 1) before rounding down makes the result right on average.
+            std::array<double, QuantizeCodec::kGroup> noise;
+            drawUniform(random, std::span(noise).first(group.size()));
+            const double zero = levels, factor = zero / scale;
+            for (std::size_t i = 0; i < group.size(); ++i)
+                codes[i] =
+                    std::min(static_cast<std::int32_t>(group[i] * factor + zero + noise[i]), 2 * levels);
+        } else {
+            codes.fill(levels);
+        }
+        packCodes(std::span(codes).first(group.size()), bits, bytes.subspan(sizeof scale));
+    });
+}
+
+/// Returns the highest code.
+std::int32_t addGroup(std::span<const std::byte> packed, std::int32_t levels, int bits, double step,
+                      std::span<float> group) {
+    return vectorised([=] {
+        GroupCodes codes;
+        unpackCodes(packed, bits, std::span(codes).first(group.size()));
+        std::int32_t highest = 0;
+        for (std::size_t i = 0; i < group.size(); ++i) {
+            highest = std::max(highest, codes[i]);
+            group[i] += static_cast<float>(step * (codes[i] - levels));
+        }
+        return highest;
+    });
+}
+
 }  // namespace
 
 QuantizeCodec::QuantizeCodec(const QuantizeCompression& spec)
@@ -78,23 +144,25 @@ std::int64_t QuantizeCodec::bytesFor(std::int64_t elements) const {
 void QuantizeCodec::encode(std::span<const float> values, Random& random, std::vector<std::byte>& out) const {
     out.resize(static_cast<std::size_t>(bytesFor(static_cast<std::int64_t>(values.size()))));
     std::span<std::byte> room = out;
-    const auto zero = static_cast<double>(levels_);
-    const auto highest = static_cast<std::uint32_t>(2 * levels_);
     for (std::size_t first = 0; first < values.size(); first += kGroup) {
         const auto group = values.subspan(first, std::min(kGroup, values.size() - first));
-        const float scale = scaleOf(group);
-        store(room, 0, scale);
-        BitWriter writer(room.subspan(sizeof scale));
-        const double factor = zero / scale;
-        for (const float value : group) {
-            // Adding a random number from [0, 1) before rounding down makes the result right on average.
-            const auto code = scale > 0 ? static_cast<std::uint32_t>(value * factor + zero + random.uniform())
-                                        : highest / 2;
-            writer.put(std::min(code, highest), bits_);
-        }
-        writer.finish();
-        room = room.subspan(sizeof scale + packedBytes(group.size(), bits_));
+        encodeGroup(group, static_cast<std::int32_t>(levels_), bits_, random, room);
+        room = room.subspan(sizeof(float) + packedBytes(group.size(), bits_));
     }
+}
+
+SquaredLengths QuantizeCodec::encodeAndSubtract(std::span<float> values, Random& random,
+                                                std::vector<std::byte>& out) const {
+    static_assert(kGroup == kCodecBlock);
+    out.resize(static_cast<std::size_t>(bytesFor(std::ssize(values))));
+    std::span<std::byte> room = out;
+    return subtractDecoded(values, [&](std::size_t first, std::span<float> sent) {
+        const auto bytes = room.first(sizeof(float) + packedBytes(sent.size(), bits_));
+        encodeGroup(values.subspan(first, sent.size()), static_cast<std::int32_t>(levels_), bits_, random,
+                    bytes);
+        add(bytes, sent);
+        room = room.subspan(bytes.size());
+    });
 }
 
 void QuantizeCodec::add(std::span<const std::byte> bytes, std::span<float> into) const {
@@ -107,13 +175,7 @@ void QuantizeCodec::add(std::span<const std::byte> bytes, std::span<float> into)
         // Computed in double, so that the highest level equals the scale however small or large it is.
         const double step = static_cast<double>(scale) / static_cast<double>(levels_);
         const std::size_t packed = packedBytes(group.size(), bits_);
-        BitReader reader(bytes.subspan(sizeof scale, packed));
-        std::int32_t highest = 0;
-        for (float& value : group) {
-            const auto code = static_cast<std::int32_t>(reader.take(bits_));
-            highest = std::max(highest, code);
-            value += static_cast<float>(step * (code - zero));
-        }
+        const std::int32_t highest = addGroup(bytes.subspan(sizeof scale, packed), zero, bits_, step, group);
         if (highest > 2 * zero)
             wrongEncoding("level " + std::to_string(highest - zero) + " exceeds " + std::to_string(zero));
         bytes = bytes.subspan(sizeof scale + packed);
@@ -138,11 +200,14 @@ double QuantizeCodec::relativeVariance(std::span<const float> values) const {
 
 CompressionMethod compressionMethod(const QuantizeCompression& settings) {
     auto codec = std::make_unique<QuantizeCodec>(settings);
+    const bool isBytewise =
+        codec->levels() >= 64 && codec->levels() < 128;  // other widths are packed bit by bit
     const auto squaredLevels = static_cast<double>(codec->levels() * codec->levels());
     return {.route = CompressedRoute::Chunks,
             .codec = std::move(codec),
             .consensusStepSize = squaredLevels / (squaredLevels + 9),
-            .flopsPerValue = {.encode = 670, .decode = 200}};
+            .flopsPerValue = isBytewise ? CodecFlops{185, 22} : CodecFlops{380, 110},
+            .earlierFlopsPerValue = {.encode = 670, .decode = 200}};
 }
 
 }  // namespace rondo

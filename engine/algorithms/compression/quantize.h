@@ -15,6 +15,8 @@ class QuantizeCodec final : public GradientCodec {
     explicit QuantizeCodec(const QuantizeCompression& spec);
     std::int64_t bytesFor(std::int64_t elements) const override;
     void encode(std::span<const float> values, Random& random, std::vector<std::byte>& out) const override;
+    SquaredLengths encodeAndSubtract(std::span<float> values, Random& random,
+                                     std::vector<std::byte>& out) const override;
     void add(std::span<const std::byte> bytes, std::span<float> into) const override;
     double relativeVariance(std::span<const float> values) const override;
     std::int64_t levels() const { return levels_; }

@@ -3,50 +3,31 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/algorithms/compression/codec_loops.h"
+
 namespace rondo {
 
 namespace {
 
-/// Encodes gradients and finds out what the receivers will decode.
-class Encoder {
+class NoErrorFeedback final : public Residual {
   public:
-    Encoder(const GradientCodec& codec, Random& random) : codec_(codec), random_(random) {}
-    /// Replaces `gradient` by the part that the receivers don't get.
-    SquaredLengths encode(std::span<float> gradient, std::vector<std::byte>& out) {
-        codec_.encode(gradient, random_, out);
-        sent_.assign(gradient.size(), 0.0f);
-        codec_.add(out, sent_);
-        const double wanted = squaredLength(gradient);
-        for (std::size_t i = 0; i < gradient.size(); ++i) gradient[i] -= sent_[i];
-        return {wanted, squaredLength(gradient)};
+    NoErrorFeedback(const GradientCodec& codec, Random& random) : codec_(codec), random_(random) {}
+    SquaredLengths encode(int, std::span<float> gradient, std::vector<std::byte>& out) override {
+        return codec_.encodeAndSubtract(gradient, random_, out);
     }
 
   private:
     const GradientCodec& codec_;
     Random& random_;
-    std::vector<float> sent_;
-};
-
-class NoErrorFeedback final : public Residual {
-  public:
-    explicit NoErrorFeedback(Encoder encoder) : encoder_(std::move(encoder)) {}
-    SquaredLengths encode(int, std::span<float> gradient, std::vector<std::byte>& out) override {
-        return encoder_.encode(gradient, out);
-    }
-
-  private:
-    Encoder encoder_;
 };
 
 class ErrorFeedback final : public Residual {
   public:
-    explicit ErrorFeedback(Encoder encoder) : encoder_(std::move(encoder)) {}
+    ErrorFeedback(const GradientCodec& codec, Random& random) : codec_(codec), random_(random) {}
     SquaredLengths encode(int part, std::span<float> gradient, std::vector<std::byte>& out) override {
         std::vector<float>& error = errors_.of(part, gradient.size());
-        for (std::size_t i = 0; i < gradient.size(); ++i) gradient[i] += error[i];
-        const SquaredLengths lengths = encoder_.encode(gradient, out);
-        std::copy(gradient.begin(), gradient.end(), error.begin());
-        return lengths;
+        addValues(gradient, error);
+        return codec_.encodeAndSubtract(error, random_, out);
     }
     void save(RankState& into, const std::string& prefix) const override {
         errors_.save(into, prefix + "error.");
@@ -58,7 +39,8 @@ class ErrorFeedback final : public Residual {
     }
 
   private:
-    Encoder encoder_;
+    const GradientCodec& codec_;
+    Random& random_;
     KeptParts errors_;
 };
 
@@ -87,10 +69,10 @@ std::unique_ptr<Residual> contractive(const GradientCodec& codec, Random& random
     return std::make_unique<Contractive>(codec, random);
 }
 std::unique_ptr<Residual> noErrorFeedback(const GradientCodec& codec, Random& random) {
-    return std::make_unique<NoErrorFeedback>(Encoder(codec, random));
+    return std::make_unique<NoErrorFeedback>(codec, random);
 }
 std::unique_ptr<Residual> errorFeedback(const GradientCodec& codec, Random& random) {
-    return std::make_unique<ErrorFeedback>(Encoder(codec, random));
+    return std::make_unique<ErrorFeedback>(codec, random);
 }
 
 std::vector<float>& KeptParts::of(int part, std::size_t size) {

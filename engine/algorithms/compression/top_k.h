@@ -19,6 +19,8 @@ class TopKCodec final : public GradientCodec {
         return elements == 0 ? 0 : keptOf(elements, density_) * 8;
     }
     void encode(std::span<const float> values, Random& random, std::vector<std::byte>& out) const override;
+    SquaredLengths encodeAndSubtract(std::span<float> values, Random& random,
+                                     std::vector<std::byte>& out) const override;
     void add(std::span<const std::byte> bytes, std::span<float> into) const override;
 
   private:

@@ -62,7 +62,8 @@ std::vector<AccountingRule> accountingRules() {
     using Use = const PrivateSetting&;
     return {
         // These apply within one client, or to the noisy sum, or change only the time that a round takes.
-        {"", "name origin task seed run_on workers batch batch_split accumulation evaluate_every"},
+        {"",
+         "name origin task seed run_on workers worker_threads batch batch_split accumulation evaluate_every"},
         {"data.kind=", "digits spirals moons idx sequences csv images npy cifar linear"},
         {"data.",
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "
@@ -90,7 +91,7 @@ std::vector<AccountingRule> accountingRules() {
         {"privacy.",
          "kind=dp added_by clipping_norm noise_multiplier delta max_epsilon secure_aggregation secure_mode"},
         {"cluster.", "device_gflops memory_gb shaped paced medium_gbit_per_s clients_on_workers"},
-        {"cluster.", "pass_overhead_ms compression_cost slow_motion"},
+        {"cluster.", "pass_overhead_ms compression_cost earlier_codecs slow_motion"},
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
         {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
         {"cluster.groups.", "size latency_us gbit_per_s"},

@@ -26,20 +26,34 @@ int coresOfAffinity() {
     return static_cast<int>(std::thread::hardware_concurrency());
 }
 
+std::string firstLineOfCgroupFile(const std::string& path) {
+    std::ifstream file("/sys/fs/cgroup" + path);
+    std::string line;
+    std::getline(file, line);
+    return line;
+}
+
+/// Version 1 of cgroups has the two numbers of `cpu.max` in two files.
+std::string cpuMaxOf(const std::string& group, bool isVersion1) {
+    if (!isVersion1) return firstLineOfCgroupFile(group + "/cpu.max");
+    return firstLineOfCgroupFile("/cpu" + group + "/cpu.cfs_quota_us") + ' ' +
+           firstLineOfCgroupFile("/cpu" + group + "/cpu.cfs_period_us");
+}
+
 /// The quotas of a cgroup and of all its ancestors apply.
 int withinQuotas(int cores) {
     std::ifstream groups("/proc/self/cgroup");
-    std::string line;
-    while (std::getline(groups, line) && !line.starts_with("0::/")) {
+    for (std::string line; std::getline(groups, line);) {
+        const bool isVersion1 =
+            line.find(":cpu:/") != std::string::npos || line.find(":cpu,cpuacct:/") != std::string::npos;
+        if (!isVersion1 && !line.starts_with("0::/")) continue;
+        for (std::filesystem::path group = line.substr(line.find('/'));; group = group.parent_path()) {
+            if (const int quota = coresOfQuota(cpuMaxOf(group, isVersion1)); quota > 0)
+                cores = std::min(cores, quota);
+            if (!group.has_relative_path()) break;
+        }
     }
-    if (!line.starts_with("0::/")) return cores;
-    for (std::filesystem::path group = line.substr(3);; group = group.parent_path()) {
-        std::ifstream file("/sys/fs/cgroup" + (group / "cpu.max").string());
-        std::string cpuMax;
-        std::getline(file, cpuMax);
-        if (const int quota = coresOfQuota(cpuMax); quota > 0) cores = std::min(cores, quota);
-        if (!group.has_relative_path()) return cores;
-    }
+    return cores;
 }
 
 /// The scheduler's counters of the thread that creates it. The file stays open, because each step reads it.

@@ -93,6 +93,9 @@ void keepFreedMemory() {
     ::mallopt(M_TRIM_THRESHOLD, 256 << 20);
     // This is the largest value that glibc accepts; larger blocks are always mapped separately.
     ::mallopt(M_MMAP_THRESHOLD, 32 << 20);
+    // A thread's arena consists of heaps of 64 MB. With less padding, glibc unmaps each as soon as it is
+    // empty.
+    ::mallopt(M_TOP_PAD, 64 << 20);
 }
 
 }  // namespace rondo::platform

@@ -12,6 +12,7 @@
 #include "engine/comm/control/world_settings.h"
 #include "engine/data/client_split.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/training/checkpoint/resume.h"
 
@@ -33,6 +34,7 @@ std::optional<Fork> readFork(const RunBranched& event) {
     Fork fork{event.step, secondsOf(event.stamp.at), {}};
     Problems problems;
     readInto(fork.parent, settings->get_object(), problems);
+    fork.parent = withStoredCodecs(std::move(fork.parent), *settings);
     JsonFieldReader reader(*object, "branch", problems);
     reader.optional("begun", fork.parentBegun);
     reader.optional("killed", fork.killed);

@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "engine/base/functions.h"
+#include "engine/base/json/read_json.h"
 #include "engine/base/text.h"
 #include "engine/events/recording.h"
 #include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/replay_point.h"
@@ -109,6 +111,7 @@ bool isOfPast(const Event& event, std::int64_t step) {
     return std::visit(
         Overloaded{
             [step](const StepCompleted& e) { return e.step < step; },
+            [step](const ThreadsAssigned& e) { return e.step < step; },
             [step](const Notice& e) { return e.kind == Notice::Kind::Divergence && e.step < step; },
             [step](const Evaluated& e) { return e.step <= step; },
             [step](const ConsensusMeasured& e) { return e.step <= step; },
@@ -131,7 +134,9 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     const auto spec = parseRunSpec(reader.started->spec);
     if (!spec) return Problem{file, "the recorded settings cannot run here: " + spec.error()};
 
-    const Lineage whole{forksOf(reader.branches), *spec, reader.started->unixMilliseconds};
+    const Lineage whole{forksOf(reader.branches),
+                        withStoredCodecs(*spec, readJson(reader.started->spec).value),
+                        reader.started->unixMilliseconds};
     RunPast past{whole.upTo(step),  {},           std::move(reader.events), reader.firstStepBegan,
                  reader.pooledRows, reader.target};
     for (const std::string& why : {whyNoBranch(past.lineage.spec), reader.whyStepIsUnusable()})

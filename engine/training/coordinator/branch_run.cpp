@@ -12,6 +12,7 @@
 #include "engine/base/text.h"
 #include "engine/data/client_split.h"
 #include "engine/data/released_guesses.h"
+#include "engine/model/worker_threads.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/recorded_run.h"
 #include "engine/training/branch/branch_state.h"
@@ -53,12 +54,25 @@ RunSpec settingsToRepeat(const Fork& fork) {
         return !clientsOf(spec) && (killsLater || (!simulated && fault.peer));
     });
     if (simulated) return spec;
+    if (!mayUseThreads(spec)) spec.workerThreads = 1;
     spec.runOn = RunOn::Threads;
     spec.cluster.shaped = spec.cluster.paced = false;
     spec.cluster.times = {};
     spec.cluster.link.setSharing(LinkSharing::Fifo);
     spec.stop.seconds.reset();
     return spec;
+}
+
+/// The threads with which the workers computed the step before the fork; empty if none were recorded.
+std::vector<std::int32_t> threadsBefore(const Fork& fork, const std::vector<Event>& past) {
+    constexpr std::int32_t kMaxThreads = 256;
+    std::vector<std::int32_t> threads;
+    for (const Event& event : past)
+        if (const auto* assigned = std::get_if<ThreadsAssigned>(&event);
+            assigned && assigned->step < fork.step)
+            threads = assigned->threads;
+    for (std::int32_t& count : threads) count = std::clamp(count, 1, kMaxThreads);
+    return threads;
 }
 
 /// Runs the parent and its ancestors up to their forks, and is the sink of their events.
@@ -95,7 +109,8 @@ class PastRun final : public EventSink {
             runTraining(spec, control, *this,
                         {.source = options_.source,
                          .checkpoints = {.file = "branch", .every = fork.step, .take = take},
-                         .resume = std::move(start)})
+                         .resume = std::move(start),
+                         .threads = threadsBefore(fork, plan_.past.events)})
                 .report;
         if (stop.stop_requested()) return {};
         if (!mismatch_.empty()) throw BadInput(Problem{{}, mismatch_});

@@ -11,6 +11,7 @@
 #include "engine/comm/control/fault_plan.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/model/worker_threads.h"
 #include "engine/training/checkpoint/rank_states.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/server_restart.h"
@@ -23,6 +24,7 @@
 #include "engine/training/ranks/local_ranks.h"
 #include "engine/training/ranks/shared_run.h"
 #include "engine/training/tensors/machine.h"
+#include "engine/training/tensors/thread_team.h"
 
 namespace rondo {
 
@@ -66,6 +68,7 @@ class LocalRun final : public TrainingFrame {
     void watchTiming(bool replays, StepReporter& reporter);
     /// Tells users if gradients can't be sent during the backward pass.
     void noticeMissingCores();
+    void chooseThreads();
     /// Null, or what ended the ranks early.
     std::exception_ptr runRanks(SharedRun& shared);
     /// Run time at which the rank starts; 0 in a new run.
@@ -97,6 +100,7 @@ class LocalRun final : public TrainingFrame {
     VirtualRuntime* virtualTime_ = nullptr;  ///< runtime_, if it has virtual time
     std::unique_ptr<StepTotals> totals_;
     LocalRanks localRanks_;
+    std::vector<std::int32_t> threads_;   ///< by worker
     std::optional<TimingReplay> timing_;  ///< if the run is simulated and needsTimingReplay()
     std::unique_ptr<LocalCheckpoints> checkpoints_;
 };
@@ -168,6 +172,7 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
     makeRuntime(replays);
     beginTraining(*runtime_);
     noticeMissingCores();
+    chooseThreads();
     totals_ = makeTotals(spec_, origin_ ? totalsBefore(*origin_) : StepTotals::Before{});
     monitor_->beginWorld(ranks_, *totals_, plannedSteps);
     LocalStepReporter reporter(*totals_, *monitor_);
@@ -253,6 +258,14 @@ void LocalRun::noticeMissingCores() {
                    ", so gradients are sent after the backward pass.");
 }
 
+void LocalRun::chooseThreads() {
+    const std::vector<WorkerCores> cores(static_cast<std::size_t>(ranks_), {platform::usableCores(), ranks_});
+    threads_ = assignThreads(spec_, result_.model, cores);
+    if (!assignsThreads(spec_)) return;
+    if (options_.threads.size() == threads_.size()) threads_ = options_.threads;
+    sink_.publish(ThreadsAssigned{stamp(), first_.value, threads_});
+}
+
 std::exception_ptr LocalRun::runRanks(SharedRun& shared) {
     try {
         makeServers(shared);
@@ -325,6 +338,7 @@ void LocalRun::serve(Rank rank) {
 }
 
 void LocalRun::work(SharedRun& shared, Rank rank) {
+    const ThreadTeam team(threads_[rank.index()]);
     const auto& worker = localRanks_.workers[rank.index()];
     if (!worker) prepareWorker(shared, rank);
     countPreparation(worker->computeLane());

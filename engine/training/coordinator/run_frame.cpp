@@ -27,6 +27,7 @@
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
+#include "engine/model/worker_threads.h"
 #include "engine/quantization/float_model.h"
 #include "engine/results/diagnosis.h"
 #include "engine/results/measured.h"
@@ -527,6 +528,7 @@ TrainingResult RunFrame::end() {
     std::ranges::copy(sink_.sentences(),
                       std::inserter(result_.report.notices, result_.report.notices.begin()));
     result_.report.signs = sink_.signs();
+    if (!assignsThreads(spec_)) result_.report.signs.threads.clear();  // a branch has its parent's events
     if (!reportsSkew(spec_)) result_.report.signs.skew.reset();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.

@@ -41,8 +41,9 @@ struct TrainingOptions {
     std::shared_ptr<const Checkpoint> resume = nullptr;  ///< to continue from; null: from the beginning
     LiveModel* live = nullptr;  ///< receives weight snapshots for live inference; may be null
     std::shared_ptr<const BranchStart> branch = nullptr;  ///< needs `resume`
-    RemoteClients* phones = nullptr;  ///< needs the settings of withPhones() (federated/phone_run.h)
-    std::string resumeNote = {};      ///< a notice about the settings that `resume` continues with
+    RemoteClients* phones = nullptr;         ///< needs the settings of withPhones() (federated/phone_run.h)
+    std::string resumeNote = {};             ///< a notice about the settings that `resume` continues with
+    std::vector<std::int32_t> threads = {};  ///< by worker, to repeat a recorded run in this process
 };
 
 /// Throws BadInput if a run with these settings can't make the wanted checkpoints, can't continue from the

@@ -100,6 +100,8 @@ struct MemberAbilities {
     bool undoesSteps = true;  ///< its state keeps no trace of an interrupted step that is repeated
     bool usesRunData = true;  ///< its federated clients are known not to train on the machine's own data
     bool readsSchema = true;  ///< it knows BeginWorld's normalisation and schema
+    bool usesThreads = true;  ///< it knows `worker_threads`
+    int cores = 1;            ///< that the workers on its machine may use together
 };
 
 /// How long a worker has computed in the present world, and for how much work.

@@ -8,6 +8,7 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
 #include "engine/data/private_data.h"
+#include "engine/model/worker_threads.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/link_sharing.h"
@@ -32,6 +33,24 @@ RunSpec withoutKills(RunSpec spec) {
     if (!clientsOf(spec))
         std::erase_if(spec.faults, [](const FaultSpec& fault) { return fault.kind == FaultKind::Kill; });
     return spec;
+}
+
+/// Gives each rank its settings, with its own number of threads. Returns those of the workers.
+std::vector<std::int32_t> addSettings(RunContext& run, const WorldStart& start,
+                                      std::span<BeginWorld> orders) {
+    std::vector<WorkerCores> cores(start.workers.size());
+    for (std::size_t i = 0; i < cores.size() && assignsThreads(start.spec); ++i) {
+        const MemberAbilities abilities = run.pool.abilitiesOf(start.workers[i]);
+        cores[i] = {abilities.cores, std::min(orders[i].ranksHere, static_cast<int>(cores.size())),
+                    abilities.usesThreads};
+    }
+    std::vector<std::int32_t> threads = assignThreads(start.spec, run.model, cores);
+    RunSpec spec = settingsForWorkers(withoutKills(start.spec));
+    for (std::size_t i = 0; i < orders.size(); ++i) {
+        spec.workerThreads = i < threads.size() ? threads[i] : 1;
+        orders[i].spec = boost::json::serialize(toJson(spec));
+    }
+    return threads;
 }
 
 }  // namespace
@@ -94,7 +113,7 @@ void World::beginRanks(const WorldStart& start) {
     std::vector<MemberId> all = start.workers;
     all.insert(all.end(), start.servers.begin(), start.servers.end());
     std::vector<BeginWorld> orders;
-    const std::string spec = boost::json::serialize(toJson(settingsForWorkers(withoutKills(spec_))));
+
     for (std::size_t i = 0; i < all.size(); ++i) {
         Member member;
         member.id = all[i];
@@ -103,7 +122,6 @@ void World::beginRanks(const WorldStart& start) {
         order.run = run_.run;
         order.generation = generation_;
         order.rank = Rank{static_cast<std::int32_t>(i)};
-        order.spec = spec;
         order.runBegan = run_.clock.began();
         order.stoodStill = run_.clock.stoodStill();
         const BatchPlan::Start own = i < ownStarts_.size() ? ownStarts_[i] : BatchPlan::Start{first_, place_};
@@ -135,6 +153,7 @@ void World::beginRanks(const WorldStart& start) {
         members_.push_back(std::move(member));
     }
     run_.pool.arrange(all, orders);
+    const std::vector<std::int32_t> threads = addSettings(run_, start, orders);
 
     WorkersPlaced placed{run_.sequence.stamp(nanosecondsOf(run_.clock.now())), numbers_, start.workers, {}};
     for (const MemberId worker : start.workers) placed.processes.push_back(run_.pool.processOf(worker));
@@ -146,6 +165,8 @@ void World::beginRanks(const WorldStart& start) {
     changed.why = start.why;
     // In one batch, so that a reader can tell whether a warning already announces the change.
     std::vector<Event> news{placed, changed};
+    if (assignsThreads(spec_))
+        news.emplace_back(ThreadsAssigned{run_.sequence.stampAfterLast(), first_.value, threads});
     for (const std::string& warning : start.warnings)
         news.emplace_back(
             Notice{.stamp = run_.sequence.stampAfterLast(), .kind = Notice::Kind::Warning, .text = warning});

@@ -27,6 +27,7 @@
 #include "engine/training/serving_ranks/serving_rank.h"
 #include "engine/training/tensors/evaluator.h"
 #include "engine/training/tensors/machine.h"
+#include "engine/training/tensors/thread_team.h"
 
 namespace rondo {
 
@@ -246,6 +247,7 @@ void RemoteRank::World::train() {
                                .clients = clients_ ? &*clients_ : nullptr});
     runtime_->run([&](Rank rank) {
         if (rank.value >= spec_.workers) return serve(rank);
+        const ThreadTeam team(static_cast<int>(spec_.workerThreads.value_or(1)));
         std::optional<RankState> state = std::exchange(start_, std::nullopt);
         worker_ = makeWorker(*shared_, rank);
         if (state && initialWeightsIn(state).empty()) worker_->restore(*state);

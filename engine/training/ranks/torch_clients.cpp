@@ -15,6 +15,7 @@
 #include "engine/model/accumulation.h"
 #include "engine/training/ranks/tensor_floats.h"
 #include "engine/training/tensors/batch.h"
+#include "engine/training/tensors/thread_team.h"
 
 namespace rondo {
 
@@ -133,6 +134,7 @@ std::vector<std::int64_t> TorchClients::samplesToTrain(bool lies) {
 }
 
 void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& work) {
+    const ParallelPass parallel;
     const Accumulation split(std::ssize(samples),
                              std::clamp<std::int64_t>(std::ssize(samples), 1, spec_.accumulation));
     const std::uint64_t step = taskSeed(static_cast<std::uint64_t>(spec_.seed), client_, taskRound_) +

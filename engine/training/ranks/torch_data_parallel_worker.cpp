@@ -13,6 +13,7 @@
 #include "engine/training/ranks/tensor_floats.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/batch.h"
+#include "engine/training/tensors/thread_team.h"
 
 namespace rondo {
 
@@ -247,6 +248,7 @@ class TorchDataParallelWorker final : public TorchWorker,
         double lossSum = computes() ? 0 : std::numeric_limits<double>::quiet_NaN();
         const auto work = [&] {
             if (!computes() || slice_.samples.empty()) return;
+            const ParallelPass parallel;
             const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
             const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss, outputs(part),
                                                       part.targets, part.answers);
@@ -290,6 +292,7 @@ class TorchDataParallelWorker final : public TorchWorker,
         }
         const NoSwitchSection section;
         if (ready) watch_.begin(*ready);
+        const ParallelPass parallel;
         loss_.backward();
         watch_.ready = nullptr;
     }

@@ -9,6 +9,7 @@
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/model_shard.h"
+#include "engine/training/tensors/thread_team.h"
 
 namespace rondo {
 
@@ -154,6 +155,7 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
         compute_.at(step_.value, ShardLabel{ShardWork::Compute, layer}.bucket().value);
         if (split_.count() > 1) compute_.onMicroBatch(microBatch, kNone);
         const Picoseconds begin = shared_.runtime.now();
+        const ParallelPass parallel;
         computeTensors(shared_.runtime, flopsOf(phase, layer, microBatch), work,
                        [&] { charge(begin, modelled); });
         compute_.record(phase, begin, shared_.runtime.now(),

@@ -9,6 +9,7 @@
 #include "engine/comm/collectives/collectives.h"
 #include "engine/training/ranks/tensor_floats.h"
 #include "engine/training/ranks/torch_worker.h"
+#include "engine/training/tensors/thread_team.h"
 
 namespace rondo {
 
@@ -35,6 +36,7 @@ class TorchStage::Pieces {
     /// Computes a pass of about `flops` operations. Each call of `advance` computes one piece, and returns
     /// the tensor to be summed after it, or null after the last one.
     void compute(double flops, FunctionRef<torch::Tensor*()> advance, FunctionRef<void(Values)> sumOver) {
+        const ParallelPass parallel;
         for (torch::Tensor* partial = nullptr;;) {
             computeTensors(
                 stage_.runtime_, flops / pieces_, [&] { partial = advance(); }, [&] { endPiece(); });

@@ -13,6 +13,7 @@
 #include "engine/base/functions.h"
 #include "engine/base/random.h"
 #include "engine/model/running_statistics.h"
+#include "engine/training/tensors/accumulating_conv.h"
 #include "engine/training/tensors/accumulating_linear.h"
 
 namespace rondo {
@@ -160,6 +161,9 @@ torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const to
                         x.slice(2, 0, x.size(2), stride[0]).slice(3, 0, x.size(3), stride[1]);
                     return torch::conv2d(channelsLast(thinned), p[0], bias(plan.bias));
                 }
+                if (differentiation == Differentiation::BackwardOnly && p[0].requires_grad())
+                    return accumulatingConv(channelsLast(x), p[0], bias(plan.bias), plan.stride.list(),
+                                            plan.padding.list(), plan.groups);
                 return torch::conv2d(channelsLast(x), p[0], bias(plan.bias), plan.stride.list(),
                                      plan.padding.list(), 1, plan.groups);
             },

@@ -1,10 +1,12 @@
 #include "engine/training/tensors/optimizer.h"
 
+#include <array>
 #include <cmath>
 
 #include "engine/base/functions.h"
+#include "engine/base/random.h"
 #include "engine/base/result.h"
-#include "engine/training/tensors/fused_sgd.h"
+#include "engine/training/tensors/fused_updates.h"
 
 namespace rondo {
 
@@ -60,6 +62,44 @@ class Sgd final : public Optimizer {
     torch::Tensor velocity_;
 };
 
+using AdamTensors = std::array<torch::Tensor, 4>;  ///< weights, mean, square and gradients
+
+void fusedAdamStep(const AdamTensors& all, const AdamFactors& factors) {
+    adamStep(flatValues(all[0]), flatValues(all[1]), flatValues(all[2]), flatValues(all[3]), factors);
+}
+
+/// LibTorch's own operations, on blocks that fit the cache.
+void blockwiseAdamStep(const AdamTensors& all, const AdamFactors& f) {
+    constexpr std::int64_t kBlock = 32'768;
+    for (std::int64_t at = 0; at < all[0].numel(); at += kBlock) {
+        const auto block = [&](std::size_t i) { return all[i].slice(0, at, at + kBlock); };
+        const torch::Tensor weights = block(0), mean = block(1), square = block(2), gradients = block(3);
+        if (f.decay != 1) weights.mul_(f.decay);
+        mean.mul_(f.beta1).add_(gradients, f.gain1);
+        square.mul_(f.beta2).addcmul_(gradients, gradients, f.gain2);
+        weights.addcdiv_(mean, square.sqrt().div_(f.correction).add_(f.epsilon), -f.stepSize);
+    }
+}
+
+/// Which products LibTorch fuses with a sum depends on its compiler. Short tensors test its scalar loops.
+bool fusedAdamHasSameBits() {
+    constexpr AdamFactors kFactors{0.99F, 0.6F, 0.4F, 0.7F, 0.3F, 0.9F, 1e-3F, 0.8F};
+    Random random(1);
+    for (const std::int64_t count : {1, 2, 3, 3, 3, 5, 7, 7, 15, 15, 31, 63, 2047}) {
+        AdamTensors fused, separate;
+        for (std::size_t i = 0; i < fused.size(); ++i) {
+            fused[i] = torch::empty({count});
+            for (float& value : flatValues(fused[i])) value = static_cast<float>(random.uniform());
+            separate[i] = fused[i].clone();
+        }
+        fusedAdamStep(fused, kFactors);
+        blockwiseAdamStep(separate, kFactors);
+        for (std::size_t i = 0; i < fused.size(); ++i)
+            if (!fused[i].equal(separate[i])) return false;
+    }
+    return true;
+}
+
 /// Kingma, Ba 2015, with bias correction. Weight decay is decoupled, as in AdamW (Loshchilov, Hutter 2019).
 class Adam final : public Optimizer {
   public:
@@ -71,15 +111,18 @@ class Adam final : public Optimizer {
             square_ = torch::zeros_like(weights);
         }
         ++updates_;
-        if (spec_.weightDecay > 0) weights.mul_(1 - rate * spec_.learningRate * spec_.weightDecay);
-        mean_.mul_(spec_.beta1).add_(gradients, 1 - spec_.beta1);
-        square_.mul_(spec_.beta2).addcmul_(gradients, gradients, 1 - spec_.beta2);
-        const double n = static_cast<double>(updates_);
-        const double meanCorrection = 1 - std::pow(spec_.beta1, n),
-                     squareCorrection = 1 - std::pow(spec_.beta2, n);
-        const torch::Tensor denominator =
-            square_.sqrt().div_(std::sqrt(squareCorrection)).add_(spec_.epsilon);
-        weights.addcdiv_(mean_, denominator, -rate * spec_.learningRate / meanCorrection);
+        const auto n = static_cast<double>(updates_);
+        const AdamFactors factors{
+            .decay = static_cast<float>(1 - rate * spec_.learningRate * spec_.weightDecay),
+            .beta1 = static_cast<float>(spec_.beta1),
+            .gain1 = static_cast<float>(1 - spec_.beta1),
+            .beta2 = static_cast<float>(spec_.beta2),
+            .gain2 = static_cast<float>(1 - spec_.beta2),
+            .correction = static_cast<float>(std::sqrt(1 - std::pow(spec_.beta2, n))),
+            .epsilon = static_cast<float>(spec_.epsilon),
+            .stepSize = static_cast<float>(rate * spec_.learningRate / (1 - std::pow(spec_.beta1, n)))};
+        static const auto step = fusedAdamHasSameBits() ? fusedAdamStep : blockwiseAdamStep;
+        step({weights, mean_, square_, gradients}, factors);
     }
     void save(RankState& into, const std::string& name) const override {
         if (updates_ == 0) return;

@@ -1,14 +1,17 @@
 // Gradient codecs: decoded values, encoded sizes, and the refusal of invalid bytes.
 #include <QTest>
+#include <algorithm>
 #include <bit>
 #include <cmath>
 #include <limits>
+#include <numeric>
 
 #include "engine/algorithms/compression/dgc.h"
 #include "engine/algorithms/compression/half.h"
 #include "engine/algorithms/compression/quantize.h"
 #include "engine/algorithms/compression/top_k.h"
 #include "engine/base/half_float.h"
+#include "engine/base/vectorised.h"
 #include "engine/comm/communicator.h"
 #include "tests/support/samples/made_gradients.h"
 #include "tests/support/test_main.h"
@@ -107,6 +110,51 @@ std::vector<std::uint32_t> sortedOut(std::span<const float> values, std::size_t 
 class TestGradientCodec : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void vectorisedPass_equalsPortableSteps_data() { addCodecs(); }
+    void vectorisedPass_equalsPortableSteps() {
+        QFETCH(int, which);
+        const auto codec = makeCodec(specOf(which));
+        const auto same = [](double a, double b) {
+            return std::isnan(a) ? std::isnan(b) : a == b && std::signbit(a) == std::signbit(b);
+        };
+        for (const std::size_t count : {0, 1, 7, 33, 2048, 2049, 20'003})
+            for (const float odd :
+                 {-0.0F, 1e-41F, 6e-8F, 65520.0F, -kInfinity, std::bit_cast<float>(0xffd12345U)}) {
+                std::vector<float> values = gaussian(count, count);
+                for (std::size_t i = 3; i < count; i += 5000) values[i] = odd;
+                std::vector<std::byte> expected, bytes;
+                Random first(7), second(7);
+                usePortableLoops = true;
+                codec->encode(values, first, expected);
+                std::vector<float> rest = decoded(*codec, expected, count);
+                usePortableLoops = false;
+                QVERIFY(std::ranges::equal(decoded(*codec, expected, count), rest, same));
+                for (std::size_t i = 0; i < count; ++i) rest[i] = values[i] - rest[i];
+                const double wanted = squaredLength(values);
+                const SquaredLengths lengths = codec->encodeAndSubtract(values, second, bytes);
+                QVERIFY(bytes == expected && first.state() == second.state());
+                QVERIFY(std::ranges::equal(values, rest, same));
+                QVERIFY(same(lengths.wanted, wanted) && same(lengths.missed, squaredLength(rest)));
+            }
+    }
+
+    // A period can mislead a sample of the values, and rounding makes ties.
+    void largest_ofPeriodicValues_equalsSorting() {
+        for (std::size_t period = 1; period <= 128; ++period) {
+            std::vector<float> values = gaussian(9001, period);
+            for (std::size_t i = 0; i < values.size(); ++i)
+                values[i] = std::round(values[i] * (i % period == 0 ? 900.0F : 3.0F));
+            std::vector<std::uint32_t> order(values.size());
+            std::iota(order.begin(), order.end(), 0);
+            std::ranges::stable_sort(order, {}, [&](std::uint32_t i) { return -std::abs(values[i]); });
+            for (const int count : {1, 90, 3000}) {
+                std::vector expected(order.begin(), order.begin() + count);
+                std::ranges::sort(expected);
+                QVERIFY(largest(values, count) == expected);
+            }
+        }
+    }
+
     void everyHalf_equalsTheStandard() {
         for (int bits = 0; bits < 65536; ++bits) {
             const auto half = static_cast<std::uint16_t>(bits);

@@ -22,6 +22,7 @@
 #include "ui/run/settings/model_fitting.h"
 #include "ui/run/settings/remedies.h"
 #include "ui/run/settings/strategies.h"
+#include "ui/run/settings/this_pc.h"
 
 namespace rondo::ui {
 
@@ -222,6 +223,12 @@ void keepSimulatedCostsFromClass(const RunSpec& before, RunSpec& next) {
         next.cluster.compressionCost = 1;
 }
 
+/// Without a cost, compression would look better in an example than in a new experiment.
+void chargeNewCompression(const RunSpec& before, RunSpec& next) {
+    const bool isNew = before.compression == CompressionSpec{} && next.compression != CompressionSpec{};
+    if (isNew && hasModelledCompute(next) && !next.cluster.compressionCost) next.cluster.compressionCost = 1;
+}
+
 /// The first time that a user types is that of the present batch or micro-batch.
 void tieTimesToSamples(const RunSpec& before, RunSpec& next, const std::string& path) {
     TimesSpec& times = next.cluster.times;
@@ -242,6 +249,8 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     continuePipeline(old, next);
     if (path == "model.kind") switchModelSize(before, next);
     keepSimulatedCostsFromClass(before, next);
+    chargeNewCompression(before, next);
+    if (path == "run_on") followPlaceWithThreads(before, next);
     tieTimesToSamples(before, next, path);
     giveClientsTheirProcesses(next, path);
     const auto follows = [&](const RunSpec& spec, const RunSpec& changed) {

@@ -25,6 +25,7 @@ constexpr std::pair<std::string_view, Section> kFormGroups[]{{"name", Section::A
                                                              {"serving", Section::Strategy},
                                                              {"requests", Section::Strategy},
                                                              {"run_on", Section::Cluster},
+                                                             {"worker_threads", Section::Cluster},
                                                              {"batch_split", Section::Cluster},
                                                              {"cluster", Section::Cluster},
                                                              {"data", Section::Data},

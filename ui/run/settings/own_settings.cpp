@@ -12,6 +12,7 @@
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/load_settings.h"
+#include "ui/run/settings/this_pc.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -197,6 +198,7 @@ RunSpec OwnSettings::derive(const ResolvedRun& now, Strategy strategy,
     next = withOptionsFitted(next);
     next.runOn = now.spec().runOn;
     derivePlace(next);
+    followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;
 }
@@ -223,6 +225,7 @@ RunSpec OwnSettings::withPlace(const ResolvedRun& now, RunOn place, bool slowed)
     RunSpec next = now.spec();
     next.runOn = place;
     derivePlace(next);
+    followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;
 }

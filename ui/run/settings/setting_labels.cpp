@@ -205,7 +205,7 @@ QString clausesOfChange(const RunSpec& requested, const RunSpec& adjusted, bool 
     for (const FormRow& row : allFormRows(adjusted)) {
         const auto old = before.find(row.path);
         if (old == before.end() || old->second.value == row.value || row.path == "name" ||
-            row.path == "cluster.slow_motion")
+            row.path == "cluster.slow_motion" || row.path == "worker_threads")
             continue;
         if (!covered.empty() && isWithin(row.path, covered)) continue;
         if (!serves(adjusted) && (isWithin(row.path, "requests") || isWithin(row.path, "serving"))) continue;

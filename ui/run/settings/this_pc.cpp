@@ -72,6 +72,13 @@ void runAtFullSpeed(RunSpec& spec) {
     spec.cluster.slowMotion = 1;
 }
 
+void followPlaceWithThreads(const RunSpec& before, RunSpec& next) {
+    if (before.runOn == next.runOn && isSlowed(before) == isSlowed(next)) return;
+    const bool isFullSpeed = next.runOn != RunOn::Virtual && !isSlowed(next);
+    if (next.workerThreads.value_or(1) == 1)
+        next.workerThreads = isFullSpeed ? std::nullopt : std::optional<std::int64_t>(1);
+}
+
 double slowMotionFor(const ResolvedRun& run) {
     constexpr double kMinWatchedSeconds = 12, kMinWatchedStep = 0.15, kSlowWatchedStep = 1.2;
     const std::optional<PlannedTimes> planned = plannedTimesOf(run);

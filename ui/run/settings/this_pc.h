@@ -14,6 +14,8 @@ inline constexpr std::string_view kThisPc = "this_pc";
 
 /// Turns pacing, traffic shaping and slow motion off.
 void runAtFullSpeed(RunSpec& spec);
+/// Turns the default `worker_threads` into auto when a run moves to real workers at full speed, and back.
+void followPlaceWithThreads(const RunSpec& before, RunSpec& next);
 
 /// A round slow-motion factor at which a step can be followed and this PC keeps up. It is 1 for settings that
 /// are not paced and shaped, have problems, or whose times cannot be predicted.

@@ -146,6 +146,7 @@ LabOffer labOfferOf(const RunSpec& spec, int ready) {
     RunSpec there = spec;
     there.runOn = RunOn::Lab;
     if (spec.cluster.paced) runAtFullSpeed(there);
+    followPlaceWithThreads(spec, there);
     if (!there.cluster.shaped) dropSharedNetwork(there.cluster);
     // A machine beyond the clients would have none to train.
     const ClientsSpec* clients = clientsOf(spec);

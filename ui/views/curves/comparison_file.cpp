@@ -16,6 +16,7 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/base/text_file.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/stored_codecs.h"
 
 namespace rondo::ui {
 
@@ -241,6 +242,7 @@ Result<KeptRuns::Entry> runFrom(std::span<const std::byte> bytes) {
     Problems problems;
     readInto(run->spec, json.value.as_object(), problems);
     if (!problems.empty()) return problems;
+    run->spec = withStoredCodecs(std::move(run->spec), json.value);
     entry.run = std::move(run);
     return entry;
 }

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/model/worker_threads.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
@@ -19,6 +20,19 @@
 namespace rondo::ui {
 
 namespace {
+
+/// The diagram's titles, after those that add the number of threads if a worker has several.
+QStringList titleWordings(const DiagramScene& scene, const Diagram& diagram) {
+    const auto& assigned = scene.run().all<ThreadsAssigned>();
+    const auto isSeveral = [](std::int32_t threads) { return threads > 1; };
+    QStringList wordings;
+    if (assignsThreads(scene.spec()) && !assigned.empty() &&
+        std::ranges::any_of(assigned.back().threads, isSeveral))
+        for (const QString& title : diagram.title())
+            wordings << tr("%1 · %2").arg(title,
+                                          QString::fromStdString(threadsText(assigned.back().threads)));
+    return wordings + diagram.title();
+}
 
 /// The latest fault in effect, and what follows from it.
 QStringList faultNoteWordings(const DiagramScene& scene) {
@@ -113,8 +127,9 @@ void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, co
     const QRectF row = heading.adjusted(theme.space(1), 0, -theme.space(1), 0);
     painter.setFont(titleFont(theme));
     painter.setPen(theme.text);
-    const double used =
-        withTitle ? paintFittingText(painter, row, diagram.title(), Qt::AlignLeft | Qt::AlignVCenter) : 0;
+    const double used = withTitle ? paintFittingText(painter, row, titleWordings(scene, diagram),
+                                                     Qt::AlignLeft | Qt::AlignVCenter)
+                                  : 0;
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
     paintFittingText(painter, row.adjusted(used + theme.space(4), 0, 0, 0), statusWordings(scene, diagram),
@@ -122,7 +137,8 @@ void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, co
 }
 
 QStringList DiagramFrame::captions(const DiagramScene& scene, const Diagram& diagram) {
-    return diagram.title() + statusWordings(scene, diagram) + faultNoteWordings(scene) + diagram.legend();
+    return titleWordings(scene, diagram) + statusWordings(scene, diagram) + faultNoteWordings(scene) +
+           diagram.legend();
 }
 
 void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const {

@@ -1,0 +1,62 @@
+#include "engine/training/tensors/accumulating_conv.h"
+
+#include <torch/csrc/autograd/custom_function.h>
+
+#include "engine/training/tensors/filter_layout.h"
+
+namespace rondo {
+
+namespace {
+
+constexpr auto kChannelsLast = torch::MemoryFormat::ChannelsLast;
+
+FilterShape filterShapeOf(const torch::Tensor& weight) {
+    return {weight.size(0), weight.size(1), weight.size(2) * weight.size(3)};
+}
+
+torch::Tensor channelsLastFilters(const torch::Tensor& weight) {
+    torch::Tensor copy = torch::empty(weight.sizes(), weight.options(), kChannelsLast);
+    copyToChannelsLast(weight.data_ptr<float>(), copy.data_ptr<float>(), filterShapeOf(weight));
+    return copy;
+}
+
+struct AccumulatingConv : torch::autograd::Function<AccumulatingConv> {
+    static torch::Tensor forward(torch::autograd::AutogradContext* context, const torch::Tensor& x,
+                                 const torch::Tensor& weight, const c10::optional<torch::Tensor>& bias,
+                                 at::IntArrayRef stride, at::IntArrayRef padding) {
+        // The transposed filters are not kept, because ZeRO-3 frees a layer's weights between its passes.
+        context->save_for_backward({x, weight});
+        context->saved_data["stride"] = stride;
+        context->saved_data["padding"] = padding;
+        context->saved_data["bias"] = bias && bias->requires_grad();
+        return torch::conv2d(x, channelsLastFilters(weight), bias, stride, padding);
+    }
+
+    static torch::autograd::variable_list backward(torch::autograd::AutogradContext* context,
+                                                   torch::autograd::variable_list outputGradients) {
+        const auto saved = context->get_saved_variables();
+        const torch::Tensor &x = saved[0], &weight = saved[1];
+        const bool learnsBias = context->saved_data["bias"].toBool();
+        const auto [dx, dw, db] = at::convolution_backward(
+            outputGradients[0], x, channelsLastFilters(weight), weight.sizes().slice(0, 1),
+            context->saved_data["stride"].toIntVector(), context->saved_data["padding"].toIntVector(), {1, 1},
+            false, {0, 0}, 1, {x.requires_grad(), true, learnsBias});
+        addFromChannelsLast(dw.contiguous(kChannelsLast).data_ptr<float>(), weight.grad().data_ptr<float>(),
+                            filterShapeOf(weight));
+        return {dx, {}, learnsBias ? db : torch::Tensor(), {}, {}};
+    }
+};
+
+}  // namespace
+
+torch::Tensor accumulatingConv(const torch::Tensor& x, const torch::Tensor& weight, const torch::Tensor& bias,
+                               at::IntArrayRef stride, at::IntArrayRef padding, std::int64_t groups) {
+    constexpr std::int64_t kMinWeights = 30'000;
+    const bool gains = groups == 1 && weight.numel() >= kMinWeights && filterShapeOf(weight).taps > 1;
+    if (!gains || x.suggest_memory_format() != kChannelsLast || !weight.is_contiguous())
+        return torch::conv2d(x, weight, bias, stride, padding, 1, groups);
+    return AccumulatingConv::apply(
+        x, weight, bias.defined() ? c10::optional<torch::Tensor>(bias) : c10::nullopt, stride, padding);
+}
+
+}  // namespace rondo
