@@ -1,5 +1,7 @@
-"""Started by rondo-cli as: rondo_launch.py (MEMORY_BYTES | --real FOLDER WORLD_SIZE) SCRIPT [ARGUMENTS]
-and by the window as: rondo_launch.py --convert FILE EXPRESSION FOLDER SIZES
+"""Started by rondo-cli as:
+    rondo_launch.py (MEMORY_BYTES | --real FOLDER WORLD_SIZE | --gloo FOLDER WORLD_SIZE MEMORY_BYTES) SCRIPT [ARGUMENTS]
+and by the window as:
+    rondo_launch.py --convert FILE EXPRESSION FOLDER SIZES
 
 README.md has the protocol.
 """
@@ -34,6 +36,9 @@ def main() -> None:
     if not reason and sys.argv[1] == "--real":
         from rondo import real_launch
         real_launch.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), sys.argv[4:])
+    elif not reason and sys.argv[1] == "--gloo":
+        from rondo import gloo_check
+        gloo_check.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5:])
     elif not reason and sys.argv[1] == "--convert":
         from rondo.models.from_file import convert_file
         answer(convert_file(sys.argv[2], sys.argv[3], sys.argv[4], list(map(int, sys.argv[5:]))))

@@ -6,6 +6,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
+#include "engine/outside/exercise/gloo_check.h"
 
 namespace rondo {
 
@@ -162,6 +163,22 @@ std::string noticesText(const std::vector<std::string>& notices) {
     return text;
 }
 
+/// Lets real Gloo overrule the simulation, which knows only some of its rules.
+void confirmOnGloo(const Exercise& exercise, const ScriptLaunch& launch, ExerciseCheck& check) {
+    const std::int64_t ranks =
+        (exercise.unevenRuns.empty() ? exercise.runs : exercise.unevenRuns).front().workers;
+    const GlooVerdict verdict = checkOnGloo(launch, ranks);
+    if (verdict.failed || launch.stop.stop_requested()) {
+        check.correct = check.passed = false;
+        check.feedback = verdict.failed ? "It works in simulation, but fails on real Gloo with " +
+                                              counted(ranks, "rank") + ": " + verdict.reason + '.'
+                                        : "The check was stopped.";
+    } else if (!verdict.reason.empty()) {
+        check.feedback += " Note: Real Gloo could not confirm this result (" + verdict.reason +
+                          "). That does not affect the grade.";
+    }
+}
+
 }  // namespace
 
 CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
@@ -198,6 +215,7 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
         return check.correct;
     });
     if (check.correct) check.feedback += noticesText(notices);
+    if (check.correct && isBuiltIn(exercise)) confirmOnGloo(exercise, launch, check);
     OutsideReport details = *shown.value().report.outside;
     details.check = check;
     shown->report.outside = std::make_shared<const OutsideReport>(std::move(details));

@@ -6,7 +6,7 @@ from rondo.exercise import Check
 check = Check(strict=True)
 n = check.world_size
 count = 2**18 // n
-for shape in check.cases("tensors of shape {}", [count], [1], [check.random.randint(2, 99)], [3, check.random.randint(2, 9)]):
+for shape in check.cases("tensors of shape {}", [count], [1], [check.random.randint(2, 99)], [3, check.random.randint(2, 9)], repeat=True):
     def block(sender: int, receiver: int, shape: list[int] = shape) -> torch.Tensor:
         return check.floats(sender * n + receiver, math.prod(shape)).view(shape)
 

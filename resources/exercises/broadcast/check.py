@@ -5,7 +5,7 @@ from rondo.exercise import Check
 check = Check(strict=True)
 n, size = check.world_size, 1024
 others = [([check.random.randint(1, 999)], source) for source in range(n)]
-for shape, source in check.cases("x of shape {}, src = {}", ([size // 4], n // 2), ([3, 5], n - 1), *others):
+for shape, source in check.cases("x of shape {}, src = {}", ([size // 4], n // 2), ([3, 5], n - 1), *others, repeat=True):
     x = check.floats(check.rank, math.prod(shape)).view(shape)
     check.function("broadcast")(x, source)
     check.expect("x", x, check.floats(source, math.prod(shape)).view(shape))

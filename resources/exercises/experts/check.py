@@ -29,7 +29,7 @@ def apply_expert(index: int, rows: torch.Tensor) -> torch.Tensor:
 
 necessary = 0
 others = [(count, check.random.randint(3, 40), offset) for count, offset in ((check.random.randint(5, 50), -200), (1, 0), (n, 200))]
-for tokens, width, offset in check.cases("x of shape [{}, {}], logits around {}", (TOKENS, WIDTH, 0), *others):
+for tokens, width, offset in check.cases("x of shape [{}, {}], logits around {}", (TOKENS, WIDTH, 0), *others, repeat=True):
     x = tokens_of(check.rank)
     y = check.function("moe")(x, logits_of(check.rank), lambda rows: apply_expert(check.rank, rows))
     with check.uncharged():

@@ -16,7 +16,7 @@ def drawn_samples() -> dict[int, int]:
 
 
 others = [(check.random.randint(10, 999), drawn_samples()) for _ in range(3)]
-for count, samples in check.cases("{} weights, samples = {}", (size // 4, {rank: 10 * rank**2 for rank in clients}), *others):
+for count, samples in check.cases("{} weights, samples = {}", (size // 4, {rank: 10 * rank**2 for rank in clients}), *others, repeat=True):
     start = check.floats(0, count)
     if check.rank > 0:
         check.peers = [0]

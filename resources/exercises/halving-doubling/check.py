@@ -3,7 +3,7 @@ from rondo.exercise import Check
 check = Check(strict=True)
 n, size = check.world_size, 2**20
 levels = n.bit_length() - 1
-for count in check.cases("x has {} values", size // 4, 2**levels * check.random.randrange(3, 99, 2), 2**levels, 2**levels * 6):
+for count in check.cases("x has {} values", size // 4, 2**levels * check.random.randrange(3, 99, 2), 2**levels, 2**levels * 6, repeat=True):
     x = check.floats(check.rank, count)
     check.function("all_reduce")(x)
     check.expect("x", x, sum(check.floats(rank, count) for rank in range(n)))

@@ -50,7 +50,7 @@ class Stage:
 
 peaks = []
 others = [(count, (check.random.randint(1, 9), check.random.randint(2, 9))) for count in (13, *range(stages + 1, 0, -1))]
-for micro_batches, shape in check.cases("micro_batches = {}, stage.shape = {}", (MICRO_BATCHES, (BYTES // 4,)), *others):
+for micro_batches, shape in check.cases("micro_batches = {}, stage.shape = {}", (MICRO_BATCHES, (BYTES // 4,)), *others, repeat=True):
     stage = Stage(shape, micro_batches)
     check.function("run_stage")(stage, micro_batches)
     if missing := set(range(micro_batches)) - stage.finished:

@@ -5,7 +5,7 @@ n, size = check.world_size, 2**20
 check.peers = {(check.rank - 1) % n, (check.rank + 1) % n}
 # The remainders make chunks of every pattern of lengths.
 others = [n * check.random.randint(2, 99) + remainder for remainder in range(n)]
-for count in check.cases("x has {} values", size // 4, *others, n + 1):
+for count in check.cases("x has {} values", size // 4, *others, n + 1, repeat=True):
     x = check.floats(check.rank, count)
     check.function("all_reduce")(x)
     check.expect("x", x, sum(check.floats(rank, count) for rank in range(n)))

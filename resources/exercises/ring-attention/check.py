@@ -8,7 +8,8 @@ check.peers = [(check.rank + 1) % n]
 peaks = []
 others = [(check.random.randint(1, 3), tokens, check.random.randint(3, 20), kind)
           for tokens, kind in ((6, "very negative"), (2, "ordinary"), (2 * check.random.randint(2, 9), "large"))]
-for heads, tokens, size, kind in check.cases("q of shape [{}, {}, {}], {} scores", (HEADS, TOKENS, HEAD_SIZE, "large"), *others):
+for heads, tokens, size, kind in check.cases("q of shape [{}, {}, {}], {} scores", (HEADS, TOKENS, HEAD_SIZE, "large"), *others,
+                                             repeat=True):
     q, k, v = (check.floats(seed, heads * n * tokens * size).view(heads, n * tokens, size) for seed in range(3))
     if kind == "large":
         q[0] *= 40  # Without a shift, exp() overflows in this head.

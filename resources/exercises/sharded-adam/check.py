@@ -21,7 +21,7 @@ def adam(weights: torch.Tensor, gradient: torch.Tensor) -> None:
 
 
 held = 0
-for length in check.cases("{} weights", count, *(n * check.random.randrange(301, 999, 2) for _ in range(2))):
+for length in check.cases("{} weights", count, *(n * check.random.randrange(301, 999, 2) for _ in range(2)), repeat=True):
     weights = check.floats(n, length)
     check.function("step")(weights, check.floats(check.rank, length), adam)
     expected = check.floats(n, length) - adam_update(sum(check.floats(rank, length) for rank in range(n)) / n)

@@ -16,7 +16,8 @@ def leaf(values: torch.Tensor) -> torch.Tensor:
 
 
 others = [(n * rows_per_rank, *check.random.sample(range(2, 30), 2)) for rows_per_rank in (1, 5)]
-for tokens, width, hidden in check.cases("x of shape [{0}, {1}], up of shape [{1}, {2}]", (TOKENS, WIDTH, HIDDEN_PER_RANK), *others):
+for tokens, width, hidden in check.cases("x of shape [{0}, {1}], up of shape [{1}, {2}]", (TOKENS, WIDTH, HIDDEN_PER_RANK), *others,
+                                         repeat=True):
     own = slice(check.rank * hidden, (check.rank + 1) * hidden)
     whole_x, a, b = leaf(matrix(0, tokens, width)), leaf(matrix(1, width, n * hidden)), leaf(matrix(2, n * hidden, width))
     with check.uncharged():

@@ -59,9 +59,7 @@ class Check:
         self._check_file, self._site = sys.argv[0], sources.Site(sys.argv[1])
         self.latency, self.bytes_per_second, self.flops_per_second = map(float, sys.argv[2:5])
         sources.hide(self._check_file)
-        dist.init_process_group("gloo")
-        if sys.argv[5:] and timing.earlier_runs >= int(sys.argv[5]):
-            timing.begin()
+        self._tries_all_cases = self._join_group()
         self.rank: int = dist.get_rank()
         self.world_size: int = dist.get_world_size()
         self.peers: Collection[int] = range(self.world_size)  # the ranks to which this one may send
@@ -76,6 +74,13 @@ class Check:
         solution.__file__ = self._site.file
         self._solution = vars(solution)
         self._run_solution(lambda: exec(compile(sources.read(self._site.file), self._site.file, "exec", dont_inherit=True), self._solution))
+
+    def _join_group(self) -> bool:
+        """Returns True if this run checks only values."""
+        dist.init_process_group("gloo")
+        if sys.argv[5:] and timing.earlier_runs >= int(sys.argv[5]):
+            timing.begin()
+        return timing.is_on
 
     def _allow(self, names: Collection[str], line: int) -> None:
         self._allowed_names = [str(name).rpartition(".")[2].removesuffix("()") for name in names]
@@ -132,17 +137,22 @@ class Check:
         self._inputs.update(map(wrong_values.checksum, tensors_in((*args, *kwargs.values()))))
         return self._run_solution(lambda: function(*args, **kwargs), has_starter_signature)
 
-    def cases(self, words: str, timed: Case, *others: Case) -> Iterator[Case]:
+    def cases(self, words: str, timed: Case, *others: Case, repeat: bool = False) -> Iterator[Case]:
         """Yields the case whose costs count, and then the others if this run checks only values. In each, floats() and values() give
-        other numbers. The feedback names a case by `words`, formatted with the case or its items."""
-        for self._case, case in enumerate((timed, *others) if timing.is_on else (timed,)):
+        other numbers. The feedback names a case by `words`, formatted with the case or its items.
+        With `repeat`, two cases come again, which finds values that a solution keeps from an earlier call of the same size."""
+        again = ((timed, *others)[-1], *others[:1]) if repeat else ()
+        for self._case, case in enumerate((timed, *others, *again) if self._tries_all_cases else (timed,)):
             if self._case:
                 text = words.format(*case) if isinstance(case, tuple) else words.format(case)
-                # All ranks begin a case together, so that a receive from any rank cannot take a message of the next case.
-                now = rank.current().ask("clock") / 1e9
-                rank.current().request("sleep", amount=max(0.0, self._case * _SECONDS_PER_CASE - now), name="next case")
-                rank.current().request("case", amount=self._case + 1, text=text)
+                self._begin_case(text + (", as in an earlier call" if self._case > len(others) else ""))
             yield case
+
+    def _begin_case(self, text: str) -> None:
+        """All ranks begin a case together, so that a receive from any rank cannot take a message of the next case."""
+        now = rank.current().ask("clock") / 1e9
+        rank.current().request("sleep", amount=max(0.0, self._case * _SECONDS_PER_CASE - now), name="next case")
+        rank.current().request("case", amount=self._case + 1, text=text)
 
     def _generator(self, seed: int) -> torch.Generator:
         return torch.Generator().manual_seed(seed + 1_000_003 * self._case)
@@ -175,7 +185,7 @@ class Check:
     @property
     def pending_calls(self) -> int:
         """The calls that this rank has started, and not yet waited for."""
-        return len(rank.current().open_calls)
+        return len(calls.open_calls)
 
     def compute(self, seconds: float, phase: str = "other") -> None:
         """Lets the rank compute for some simulated time. The other phases are forward, backward_input and update."""

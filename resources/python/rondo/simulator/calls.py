@@ -38,7 +38,7 @@ class Call:
         self.done = False
         self._sent: tuple[torch.Tensor, payloads.Part] | None = None
         owner.call_count += 1
-        owner.open_calls[self.id] = self
+        open_calls[self.id] = self
         if self.by_user and outputs and function != "recv":  # recv() waits at once
             unfilled[self] = [_memory_of(tensor) for tensor in outputs]
 
@@ -51,7 +51,7 @@ class Call:
         if self.id in owner.completed:
             self.sender, own_round, parts = owner.completed.pop(self.id)
             owner.round = max(owner.round, own_round)
-            del owner.open_calls[self.id]
+            del open_calls[self.id]
             unfilled.pop(self, None)
             self._deliver(parts)
             self.done, self.outputs, self._sent = True, [], None
@@ -106,6 +106,7 @@ class Call:
             payloads.write(tensor, part)
 
 
+open_calls: dict[int, Call] = {}  # those of this process's rank, by id
 unfilled: dict[Call, list[range]] = {}  # the memory that the user's open calls will write to
 
 
@@ -148,7 +149,7 @@ def check_ready(values: Iterable[Any], stream: str = "", reader: str = "") -> No
 
 def synchronize() -> None:
     """torch.cuda.synchronize() does not block for Gloo's calls."""
-    for call in list(rank.current().open_calls.values()):
+    for call in list(open_calls.values()):
         if call.on_gpu or not call.by_user:
             call.complete()
         else:
@@ -157,7 +158,6 @@ def synchronize() -> None:
 
 def check_all_waited() -> None:
     """Call it when the script ends. Libraries may leave calls open, which are completed here."""
-    open_calls = rank.current().open_calls
     while open_calls:
         min(open_calls.values(), key=lambda call: not call.by_user or call.completes_on_use).abandon()
 

@@ -3,14 +3,27 @@ from __future__ import annotations
 
 import contextlib
 import enum
-from typing import TYPE_CHECKING, Any, Iterator, Sequence
+from typing import Any, Iterator, Protocol, Sequence
 
 import torch
 
 from .patching import Function, wrap
 
-if TYPE_CHECKING:
-    from .calls import Work
+
+class Work(Protocol):
+    """What a future needs of its calls."""
+
+    def wait(self) -> bool:
+        """Blocks until they have completed."""
+
+    def is_completed(self) -> bool:
+        """Asks the engine."""
+
+    def has_ended(self) -> bool:
+        """Does not ask the engine."""
+
+    def result(self) -> list[torch.Tensor]:
+        """Their output tensors."""
 
 
 class Completion(enum.Enum):

@@ -35,7 +35,7 @@ def _preload(source: str) -> None:
             importlib.import_module(module)
 
 
-def _limit_memory(extra_bytes: int) -> None:
+def limit_memory(extra_bytes: int) -> None:
     """Limits what each process may allocate beyond PyTorch itself."""
     with open("/proc/self/statm") as pages:
         limit = int(pages.read().split()[0]) * resource.getpagesize() + extra_bytes
@@ -77,7 +77,7 @@ def launch(descriptor: int, memory_bytes: int, arguments: list[str]) -> None:
         spawner.install()
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         if memory_bytes:
-            _limit_memory(memory_bytes)
+            limit_memory(memory_bytes)
         while True:
             placement.gpu_count = engine.peek()["world_size"]
             World(engine, placement.gpu_count, _script_body(arguments, source, spawner)).run()

@@ -149,7 +149,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
 
     def barrier(self, opts: Any = None, **fields: Any) -> Work:
         """In Gloo and NCCL, it also waits for the group's earlier collectives."""
-        earlier = [call for call in rank.current().open_calls.values() if call.by_user and call.collective_in == self._membership.key]
+        earlier = [call for call in calls.open_calls.values() if call.by_user and call.collective_in == self._membership.key]
         return self._work([], self._post("barrier", [], [], **fields), *earlier)
 
     def broadcast(self, tensors: Tensors, opts: Any) -> Work:

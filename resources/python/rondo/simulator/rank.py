@@ -6,7 +6,7 @@ import json
 import math
 import os
 import threading
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn
 
 import rondo
 
@@ -14,9 +14,6 @@ from .channel import Channel
 from .patching import NotSimulated
 from .payloads import Part, Payload
 from .sources import Site, called_function, current_site
-
-if TYPE_CHECKING:
-    from .calls import Call
 
 _MAX_BATCH = 2000
 _MAX_TEXT = 4000
@@ -30,7 +27,6 @@ class Rank:
         self.index = index
         self.is_spawned = is_spawned
         self.world_size = world_size
-        self.open_calls: dict[int, Call] = {}
         self.completed: dict[int, tuple[int, int, list[Part]]] = {}  # the sender, round and result of open calls that have completed
         self.round = 0  # the latest round of the calls that it has waited for
         self.call_count = 0

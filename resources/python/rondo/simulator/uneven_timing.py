@@ -2,15 +2,22 @@
 from __future__ import annotations
 
 import random
-from typing import TYPE_CHECKING, Sequence
+from typing import Protocol, Sequence
 
 import torch
 
 from . import payloads, rank
 from .devices import plain_tensors
+from .sources import Site
 
-if TYPE_CHECKING:
-    from .calls import Call
+
+class Call(Protocol):
+    """What the timing needs to know of a call."""
+    id: int
+    name: str
+    site: Site
+    by_user: bool
+    done: bool
 
 
 class UnevenTiming:

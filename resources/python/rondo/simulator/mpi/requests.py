@@ -4,7 +4,7 @@ from __future__ import annotations
 from typing import Any, Callable, Sequence
 
 from .. import rank
-from ..calls import Call
+from ..calls import Call, open_calls
 from ..payloads import Part
 from . import Partial
 from .buffers import DATATYPES, Datatype
@@ -68,7 +68,7 @@ class MpiCall(Call):
 
 class ProbeCall(MpiCall):
     def abandon(self) -> None:
-        rank.current().open_calls.pop(self.id, None)
+        open_calls.pop(self.id, None)
 
 
 class Request(Partial):
