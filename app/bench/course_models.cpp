@@ -39,16 +39,19 @@ boost::json::object measureCourseModel(const char* name, int workers,
                                        const std::shared_ptr<const Dataset>& data, DdpPeer& peer) {
     RunSpec spec = courseRun(name, workers);
     const auto throughput = [&](std::int64_t steps) {
-        spec.stop.steps = steps;
+        // The steps up to the first evaluation are a warm-up, which the peer has too.
+        spec.evaluateEvery = std::max<std::int64_t>(2, steps / 4);
+        spec.stop.steps = spec.evaluateEvery + steps;
         NullSink sink;
         RunControl control(workers, false);
         const auto source = [&](const RunSpec&, const std::stop_token&) { return data; };
         const Report report = runTraining(spec, control, sink, {.source = source}).report;
         if (report.status != RunState::Finished) throw std::runtime_error(report.error);
-        return report.samplesPerSecond;
+        return static_cast<double>(steps * workers * kBenchBatch) /
+               (report.seconds - report.history.at(0).seconds);
     };
-    constexpr double kSeconds = 1.5;
-    constexpr std::int64_t kMinSteps = 12;
+    constexpr double kSeconds = 1;
+    constexpr std::int64_t kMinSteps = 6;
     const auto batch = static_cast<double>(workers * kBenchBatch);
     const std::int64_t steps =
         isBrief() ? 1 : std::max<std::int64_t>(kMinSteps, std::llround(kSeconds * throughput(3) / batch));

@@ -99,6 +99,31 @@ class TestFastPaths : public QObject {
         }
     }
 
+    void convolutionOfTinyImages_equalsLibTorch() {
+        for (const int threads : {1, 3})
+            for (const auto& [batch, height, width, stride, padding] : {std::array{1, 1, 1, 1, 1},
+                                                                        {5, 1, 1, 1, 1},
+                                                                        {32, 2, 2, 1, 1},
+                                                                        {7, 4, 3, 2, 1},
+                                                                        {3, 1, 4, 1, 1},
+                                                                        {4, 3, 4, 1, 0}}) {
+                const ThreadTeam team(threads);
+                const torch::Tensor x =
+                    torch::empty({batch, 64, height, width}, torch::kFloat, torch::MemoryFormat::ChannelsLast)
+                        .normal_();
+                const torch::Tensor weight = torch::randn({99, 64, 3, 3}).requires_grad_(),
+                                    bias = torch::randn({99}).requires_grad_();
+                const torch::Tensor y = torch::conv2d(x, weight, bias, stride, padding),
+                                    dy = torch::randn(y.sizes());
+                const auto expected = torch::autograd::grad({y}, {weight, bias}, {dy});
+                weight.mutable_grad() = torch::ones_like(weight);
+                accumulatingConv(x, weight, bias, {stride, stride}, {padding, padding}, 1).backward(dy);
+                QVERIFY(isClose(weight.grad(), expected[0] + 1) && isClose(bias.grad(), expected[1]));
+                QVERIFY(threads > 1 ||
+                        (weight.grad().equal(expected[0] + 1) && bias.grad().equal(expected[1])));
+            }
+    }
+
     void linearLayerOfATeam_equalsLibTorch() {
         const ThreadTeam team(3);
         for (const auto& [batch, in, out] : {std::array{1, 1, 1}, {31, 701, 257}, {2001, 50, 41}}) {

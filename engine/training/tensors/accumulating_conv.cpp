@@ -3,6 +3,7 @@
 #include <torch/csrc/autograd/custom_function.h>
 
 #include "engine/training/tensors/filter_layout.h"
+#include "engine/training/tensors/tiny_conv.h"
 
 namespace rondo {
 
@@ -37,12 +38,17 @@ struct AccumulatingConv : torch::autograd::Function<AccumulatingConv> {
         const auto saved = context->get_saved_variables();
         const torch::Tensor &x = saved[0], &weight = saved[1];
         const bool learnsBias = context->saved_data["bias"].toBool();
-        const auto [dx, dw, db] = at::convolution_backward(
-            outputGradients[0], x, channelsLastFilters(weight), weight.sizes().slice(0, 1),
-            context->saved_data["stride"].toIntVector(), context->saved_data["padding"].toIntVector(), {1, 1},
-            false, {0, 0}, 1, {x.requires_grad(), true, learnsBias});
-        addFromChannelsLast(dw.contiguous(kChannelsLast).data_ptr<float>(), weight.grad().data_ptr<float>(),
-                            filterShapeOf(weight));
+        const ConvBackward pass{outputGradients[0], x, context->saved_data["stride"].toIntVector(),
+                                context->saved_data["padding"].toIntVector()};
+        const torch::Tensor tinyBias = addTinyConvGradient(pass, weight.grad(), learnsBias);
+        const bool isTiny = tinyBias.defined();
+        auto [dx, dw, db] =
+            pass.byLibTorch(channelsLastFilters(weight), {x.requires_grad(), !isTiny, learnsBias && !isTiny});
+        if (isTiny)
+            db = tinyBias;
+        else
+            addFromChannelsLast(dw.contiguous(kChannelsLast).data_ptr<float>(),
+                                weight.grad().data_ptr<float>(), filterShapeOf(weight));
         return {dx, {}, learnsBias ? db : torch::Tensor(), {}, {}};
     }
 };
