@@ -66,7 +66,7 @@ ChartGraphs::ChartGraphs(QCustomPlot& plot, const CurveChart& chart, Along along
     y.grid()->setVisible(true);
     y.setScaleType(frame.yIsPower ? QCPAxis::stLogarithmic : QCPAxis::stLinear);
     y.setRange(frame.yIsPower ? QCPRange(std::pow(10, frame.yLow), std::pow(10, frame.yHigh))
-                              : QCPRange(0, frame.yHigh));
+                              : QCPRange(frame.yLow, frame.yHigh));
     const int down = std::clamp(static_cast<int>(frame.area.height() / theme.space(6)), 1, 6);
     y.setTicker(QSharedPointer<ChartTicker>::create(
         down, frame.yIsPower, [chart](double value, double step) { return chart.yTickText(value, step); }));
