@@ -10,14 +10,9 @@
 
 namespace rondo {
 
-std::string describePlan(const ParallelPlan& plan) {
-    std::string text = "t = " + std::to_string(plan.tensor);
-    if (plan.context > 1) text += ", c = " + std::to_string(plan.context);
-    text += ", p = " + std::to_string(plan.pipeline) + ", d = " + std::to_string(plan.data);
-    if (plan.expert > 1) text += ", e = " + std::to_string(plan.expert);
-    text += ", b = " + std::to_string(plan.microBatch);
-    if (plan.chunks > 1) text += ", v = " + std::to_string(plan.chunks);
-    if (plan.gpus() == 1) text = "b = " + std::to_string(plan.microBatch);
+namespace {
+
+std::string withMemorySavings(std::string text, const ParallelPlan& plan) {
     if (plan.zero > 0) text += ", ZeRO-" + std::to_string(plan.zero);
     if (plan.isHybrid()) text += " in groups of " + std::to_string(plan.shards());
     if (plan.usesLora())
@@ -30,6 +25,31 @@ std::string describePlan(const ParallelPlan& plan) {
         text += ", sequence parallelism";
     return text + ", " + std::string(recompute == Recomputation::None ? "no" : nameOf(recompute)) +
            " recomputation";
+}
+
+}  // namespace
+
+std::string describePlan(const ParallelPlan& plan) {
+    std::string text = "t = " + std::to_string(plan.tensor);
+    if (plan.context > 1) text += ", c = " + std::to_string(plan.context);
+    text += ", p = " + std::to_string(plan.pipeline) + ", d = " + std::to_string(plan.data);
+    if (plan.expert > 1) text += ", e = " + std::to_string(plan.expert);
+    text += ", b = " + std::to_string(plan.microBatch);
+    if (plan.chunks > 1) text += ", v = " + std::to_string(plan.chunks);
+    if (plan.gpus() == 1) text = "b = " + std::to_string(plan.microBatch);
+    return withMemorySavings(std::move(text), plan);
+}
+
+std::string planInWords(const ParallelPlan& plan) {
+    std::string text;
+    for (const auto& [ways, kind] : {std::pair{plan.tensor, "tensor"},
+                                     {plan.context, "context"},
+                                     {plan.pipeline, "pipeline"},
+                                     {plan.data, "data"}})
+        if (ways > 1) text += (text.empty() ? "" : " × ") + std::to_string(ways) + "-way " + kind;
+    text += text.empty() ? "1 GPU" : " parallelism";
+    if (plan.expert > 1) text += ", " + std::to_string(plan.expert) + "-way expert parallelism";
+    return withMemorySavings(std::move(text), plan);
 }
 
 std::string whyItDoesNotFit(const RankedPlan& plan) {

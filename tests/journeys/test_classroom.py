@@ -63,12 +63,10 @@ class Classroom(ClassJourney):
         self.assertEqual([cell["text"] for cell in self.widgets(r"\d+", "Cell")][::2], ["0", "1", "2", "3"])  # ranks and cores
         self.assertEqual(self.widgets("relayed.*"), [])
         self.find("at least .*bit/s")
-        self.screenshot("room-training")
         self.click("Lab", "TopBar")
         self.find(r".*step [1-9]\d.*", "TopBar")
         self.click("Stop", "TopBar")
         self.find("Stopped.*", "TopBar")
-        self.screenshot("room-verdict")
         self.click("Simulate this class.*")
         self.find("The settings now simulate this class.* may be faster.*")
         self.assertTrue(self.find("Simulated")["checked"])

@@ -82,6 +82,27 @@ class Pipelines(Walkthrough):
         self.find(path="/CurveCanvas")
 
 
+class Convergence(Walkthrough):
+    """walkthrough-convergence.md"""
+
+    def test_non_iid_data_is_found_as_the_cause(self):
+        self.start()
+        self.click("New experiment.*")
+        self.click("Federated", "StrategyTiles")
+        self.click("Run", "TopBar")
+        even = self.await_run(1)
+        self.click("Non-IID", "FrontPage")
+        self.click("Run", "TopBar")
+        self.assertLess(self.await_run(2)["test_accuracy"], even["test_accuracy"] - 0.1)
+        self.click("Clients", "LowerTabs.*TabBar")
+        self.screenshot("convergence-clients")
+        self.xdotool("key", "alt+r")
+        self.click("Explain the accuracy.*", "QAction")
+        self.find(".*[Nn]on-IID data costs.*")
+        self.until(lambda: not self.widgets(".*[Pp]rovisional.*"), "all seeds")
+        self.screenshot("convergence-answer")
+
+
 class PhoneRehearsal(Walkthrough):
     """training-on-phones.md"""
 

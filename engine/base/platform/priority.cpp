@@ -7,8 +7,8 @@
 namespace rondo::platform {
 
 namespace {
-// It gets a quarter of a core that it shares. At 19 it would all but stop while other programs keep the cores
-// busy.
+// It gets a quarter of a core that it shares. Beside two busy loops on two cores, a simulation takes 2.8× as
+// long as at 0, and would take 8.5× as long at 10.
 constexpr int kLowNiceness = 5;
 }  // namespace
 

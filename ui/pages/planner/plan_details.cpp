@@ -42,10 +42,12 @@ void PlanDetails::themeChanged() {
 
 void PlanDetails::present(const PlanRequest& request, const RankedPlan& plan) {
     QStringList parts{
-        QString::fromStdString(describePlan(plan.plan)),
+        QString::fromStdString(planInWords(plan.plan)),
         plan.plan.fusesKernels() ? tr("Megatron-LM") : tr("PyTorch"),
         countedText(plan.plan.microBatches, tr("1 micro-batch per step"), tr("%1 micro-batches per step")),
         tr("%1 tokens per second").arg(largeCountText(std::llround(plan.estimate.tokensPerSecond)))};
+    if (plan.plan.chunks > 1) parts.insert(2, tr("%1 chunks per stage").arg(plan.plan.chunks));
+    parts.insert(2, tr("micro-batch size %1").arg(plan.plan.microBatch));
     if (const auto budget = budgetOf(request, plan.estimate))
         parts.insert(2, QString::fromStdString(budgetText(*budget)));
     title_->setWordings(leadingParts(tr("Estimates for %1").arg(parts.join(QStringLiteral(" · "))))

@@ -37,7 +37,7 @@ class RecommendedPlans::Row final : public Themed<QAbstractButton> {
         const QString method = QString::fromStdString(recommended.method),
                       reason = QString::fromStdString(recommended.reason),
                       speed = QString::fromStdString(speedText(estimate)),
-                      brief = QString::fromStdString(describePlan(plan));
+                      brief = QString::fromStdString(planInWords(plan));
         QStringList figures = leadingParts(speed);
         if (budget) {
             const QString total = QString::fromStdString(budgetText(*budget));
