@@ -430,7 +430,7 @@ json::value toJson(const RunSpec& spec) {
     json::value settings = toStandardJson(spec);
     if (chargesCompression(spec))
         settings.at("cluster").as_object()["earlier_codecs"] = spec.cluster.earlierCodecs;
-    return withReleasedNames(std::move(settings));
+    return withReleasedNames(settings);
 }
 
 json::value toJson(const FaultSpec& fault) {
