@@ -66,7 +66,8 @@ class Regression(CommandLineTest):
         self.train(algorithm={"kind": "single"}, workers=1, batch=ROWS, **common)
         alone = self.weights()
         for algorithm, batch in sample([({"kind": "pipeline", "micro_batches": 4}, ROWS), ({"kind": "zero", "stage": 3}, ROWS // 2),
-                                        ({"kind": "tensor"}, ROWS), (FEDERATED, ROWS), ({"kind": "gossip", "graph": "full"}, ROWS // 2)], 3):
+                                        ({"kind": "tensor"}, ROWS), (FEDERATED, ROWS),
+                                        ({"kind": "gossip", "graph": "full"}, ROWS // 2)], 3):
             with self.subTest(algorithm):
                 self.train(algorithm=algorithm, batch=batch, **common)
                 torch.testing.assert_close(self.weights(), alone)
@@ -98,14 +99,16 @@ class Regression(CommandLineTest):
     def onnx_outputs(self, inputs):
         """In another process, because this one has stand-ins for OpenCV's libraries."""
         numpy.save(self.folder / "inputs.npy", inputs)
-        code = "import cv2, numpy; net = cv2.dnn.readNet('model.onnx'); net.setInput(numpy.load('inputs.npy')); print(net.forward().ravel().tolist())"
+        code = ("import cv2, numpy; net = cv2.dnn.readNet('model.onnx'); net.setInput(numpy.load('inputs.npy')); "
+                "print(net.forward().ravel().tolist())")
         return json.loads(subprocess.check_output([sys.executable, "-c", code], cwd=self.folder, env={}))
 
     def test_the_guess_and_what_overrides_it(self):
         few, some = numpy.arange(ROWS) % 8 / 2, numpy.arange(ROWS) % 40 / 4
         flipping = {"algorithm": FEDERATED, "attack": {"kind": "label_flip"}}
         for labels, data, others, classes in [
-                (some, {}, {}, 0), (self.y.round(), {}, {}, 0), (few, {}, {}, 8), (4 * some, {}, {}, 40), (few, {"target": "number"}, {}, 0),
+                (some, {}, {}, 0), (self.y.round(), {}, {}, 0), (few, {}, {}, 8), (4 * some, {}, {}, 40),
+                (few, {"target": "number"}, {}, 0),
                 (some, {"target": "class"}, {}, 40), (some, {"label": "price in 4 ranges"}, {}, 4), (some, {}, flipping, 40)]:
             with self.subTest(data=data, others=others, classes=classes):
                 self.table("train.csv", self.x, labels)
