@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <limits>
 
 namespace rondo {
@@ -55,6 +56,23 @@ std::vector<double> highestLoads(std::size_t machines, std::span<const ProbeRoun
     return highest;
 }
 
+/// Counts the flows of the ring whose machines are clearly faster than both the flow and its share of the
+/// uplink. Delayed acknowledgements can halve every second flow on equal links too, but other rounds then
+/// carry more across.
+std::ptrdiff_t flowsLimitedByUplink(const SecondSwitch& division, const ProbeRound& ring,
+                                    const std::vector<double>& carried) {
+    constexpr double kGapToShare = 1.6;  // a machine that sends to three others sends two thirds across
+    const auto crossing =
+        std::ranges::count_if(ring.flows, [&](const ProbeFlow& flow) { return division.isCrossedBy(flow); });
+    const double share = division.bytesPerSecond / std::ceil(static_cast<double>(crossing) / 2);
+    return std::ranges::count_if(ring.flows, [&](const ProbeFlow& flow) {
+        const double ends = std::min(carried[static_cast<std::size_t>(flow.from)],
+                                     carried[static_cast<std::size_t>(flow.to)]);
+        return flow.saturated && division.isCrossedBy(flow) &&
+               ends >= std::max(kClearGap * flow.bytesPerSecond, kGapToShare * share);
+    });
+}
+
 bool isConfirmed(const SecondSwitch& division, std::span<const ProbeRound> rounds) {
     const std::vector<double> carried = highestLoads(division.behind.size(), rounds);
     std::array<double, 2> ofSides{};
@@ -65,15 +83,10 @@ bool isConfirmed(const SecondSwitch& division, std::span<const ProbeRound> round
     const auto waitsAcross = [&](const ProbeFlow& flow) {
         return flow.saturated && division.isCrossedBy(flow);
     };
-    const auto hasFasterEnds = [&](const ProbeFlow& flow) {
-        const double ends = std::min(carried[static_cast<std::size_t>(flow.from)],
-                                     carried[static_cast<std::size_t>(flow.to)]);
-        return waitsAcross(flow) && ends >= kClearGap * flow.bytesPerSecond;
-    };
     int usingRounds = 0, fullRounds = 0;
     for (const ProbeRound& round : rounds) {
         const auto waiting = std::ranges::count_if(round.flows, waitsAcross);
-        if (round.disjoint && 2 * std::ranges::count_if(round.flows, hasFasterEnds) < waiting) return false;
+        if (round.disjoint && 2 * flowsLimitedByUplink(division, round, carried) < waiting) return false;
         usingRounds += waiting > 0 ? 1 : 0;
         fullRounds +=
             waiting > 0 && kClearGap * rateAcross(division, round) >= division.bytesPerSecond ? 1 : 0;

@@ -203,6 +203,23 @@ class TestLinkProbe : public QObject {
         }
     }
 
+    void ringThatAcknowledgementsSlowDown_isNoUplink() {
+        constexpr double kLink = 19e6 / 8;
+        std::vector<ProbeRound> rounds(9);
+        rounds.back().disjoint = true;
+        for (int hub = 0; hub < 4; ++hub) {
+            rounds.back().flows.push_back({hub, (hub + 1) % 4, (hub % 2 == 0 ? 0.95 : 0.5) * kLink, true});
+            for (int other = 0; other < 4; ++other) {
+                if (other == hub) continue;
+                rounds[static_cast<std::size_t>(hub)].flows.push_back({hub, other, kLink / 3, true});
+                rounds[static_cast<std::size_t>(hub) + 4].flows.push_back({other, hub, kLink / 3, true});
+            }
+        }
+        const NetworkEstimate network = estimateLinks(4, rounds);
+        QVERIFY(!network.uplink && !network.medium);
+        for (const LinkEstimate& link : network.machines) QVERIFY(isNear(link.up, 19));
+    }
+
     void roundTripOfAWorker_isThatToMostOfItsPeers() {
         ProbeRound round;
         for (int from = 0; from < 4; ++from)
