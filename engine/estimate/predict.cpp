@@ -274,8 +274,9 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     if (workersOwnSamples(spec) && amounts.empty()) return p;
     const std::vector<StepKind> kinds = stepKinds(spec, trainSamples, p.steps.value_or(0));
     if (!traits.shardsModel()) {
-        p.computeSeconds = step.compute(globalBatch(spec));
-        p.stepSeconds = step.step(globalBatch(spec));
+        const std::int64_t samples = std::min(globalBatch(spec), trainSamples.value_or(globalBatch(spec)));
+        p.computeSeconds = step.compute(samples);
+        p.stepSeconds = step.step(samples);
         // Steps after the last synchronisation send nothing.
         if (p.steps)
             p.seconds = step.start() - static_cast<double>(*p.steps % traits.stepsPerRound) * step.exchange();

@@ -194,7 +194,10 @@ void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model,
     const TimesSpec& times = spec.cluster.times;
     const bool independentOfSize = (times.ofStages() || !times.layers.empty()) && times.messageMs &&
                                    !times.samples && spec.batchSplit == BatchSplit::Equal;
-    if (!independentOfSize) p.parts->bubbleFraction.reset();
+    if (independentOfSize) return;
+    p.parts->bubbleFraction.reset();
+    const bool hasNoFullBatch = trainSamples && *trainSamples < spec.batch * plan.mesh.data;
+    if (hasNoFullBatch) p.computeSeconds.reset();
 }
 
 }  // namespace rondo

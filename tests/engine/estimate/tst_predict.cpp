@@ -81,6 +81,15 @@ class TestPredict : public QObject {
         QVERIFY(!predict(spec).seconds);
     }
 
+    void batchLargerThanTheData_takesAsLongAsAllSamples() {
+        RunSpec spec = virtualSpec(4);
+        spec.batch = 8000 / 4;
+        const Prediction whole = predict(spec);
+        spec.batch = 8000;
+        QCOMPARE(predict(spec).computeSeconds, whole.computeSeconds);
+        QCOMPARE(predict(spec).stepSeconds, whole.stepSeconds);
+    }
+
     void unequalWorkers_takeAsLongAsTheOneWithMostSamples() {
         RunSpec spec = virtualSpec(4);
         spec.stop = {.epochs = 2};
