@@ -246,9 +246,17 @@ std::vector<SettingDifference> differencesInEffect(const RunSpec& spec, const Ru
     return all;
 }
 
+/// Real machines have no settings for their speeds and links, from which those of a simulation could differ.
+RunSpec withClusterOfSimulation(RunSpec real, const RunSpec& spec) {
+    if (real.runOn != RunOn::Lab || hasModelledLinks(real) || spec.runOn != RunOn::Virtual) return real;
+    real.cluster = spec.cluster;
+    return real;
+}
+
 /// The strategy comes first, then the place, then unequal workers and faults, and then the other settings.
-std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& other,
+std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& compared,
                                           const ExampleQuestion& question = {}) {
+    const RunSpec other = withClusterOfSimulation(compared, spec);
     std::vector<RunDifference> all;
     const auto add = [&](std::string path, std::string phrase, bool isAbsence = false) {
         const auto control = std::ranges::find(question.controls, path, &ExampleControl::path);

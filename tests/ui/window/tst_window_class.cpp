@@ -131,6 +131,17 @@ class tst_window_class final : public QObject {
         QCOMPARE(window_->place(), Place::Lab);
     }
 
+    void simulationAfterARunOnTheClass_doesNotAsk() {
+        window_->document().load(labSpec(1));
+        receive({madeRoom(), madeMember(1, "a")});
+        window_->startRun();
+        QTRY_VERIFY(!window_->controller().busy());
+        receive({madeRoom(), madeMember(1, "a")});
+        window_->document().change("run_on", "simulated", false);
+        window_->startRun();
+        QVERIFY(!question() && window_->controller().busy());
+    }
+
     void simulatedRun_asksToo() {
         RunSpec spec = labSpec(2);
         spec.runOn = RunOn::Virtual;

@@ -65,8 +65,8 @@ bool TrainingPlace::ready() {
 void TrainingPlace::choose(const std::function<void()>& begin) {
     const RunSpec& spec = document_.validSpec();
     const QString code = QString::fromStdString(room_.place().code);
-    const bool settled = applied_ && answeredFor_ == code;
-    if (settled || spec.runOn == RunOn::Lab || !room_.open() || room_.ready() == 0) return begin();
+    if (spec.runOn == RunOn::Lab) settledFor_ = code;
+    if (settledFor_ == code || !room_.open() || room_.ready() == 0) return begin();
     const LabOffer offer = labOfferOf(spec, room_.ready());
     if (!offer.settings) return begin();  // these settings can't train on the class
     // An example may be about its simulated cluster, so it never moves to the class unasked.
@@ -96,7 +96,7 @@ void TrainingPlace::ask(const QString& question, const QString& code, const std:
 }
 
 void TrainingPlace::apply(const std::function<void()>& begin) {
-    applied_ = true;
+    settledFor_ = answeredFor_;
     const RunSpec& spec = document_.validSpec();
     // Machines may have come or gone while the question was open. Where none is left, `begin` says so.
     const int ready = room_.ready() > 0 ? room_.ready() : static_cast<int>(spec.workers);

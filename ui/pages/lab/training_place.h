@@ -26,7 +26,7 @@ class TrainingPlace final : public QObject {
     /// cancel. The answer changes the settings.
     void choose(const std::function<void()>& begin);
     /// Other settings were loaded: the answer for the class has yet to be applied to them.
-    void forgetSettings() { applied_ = false; }
+    void forgetSettings() { settledFor_.clear(); }
 
   Q_SIGNALS:
     /// Machines are missing; the Class panel shows how they join.
@@ -46,7 +46,8 @@ class TrainingPlace final : public QObject {
     QString missing_;       ///< the message that says what is missing, while it is shown
     QString answeredFor_;   ///< code of the class for which the user has answered
     bool onClass_ = false;  ///< the answer
-    bool applied_ = false;  ///< to the present settings, which may since have been changed on purpose
+    /// The code of the class for which these settings have been given a place. A later change is deliberate.
+    QString settledFor_;
 };
 
 }  // namespace rondo::ui

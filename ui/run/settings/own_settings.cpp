@@ -9,6 +9,7 @@
 #include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/model/language_model.h"
+#include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/load_settings.h"
@@ -174,6 +175,22 @@ void OwnSettings::derivePlace(RunSpec& next) const {
                                   : clientHosts_.value_or(workers_);
 }
 
+void OwnSettings::deriveNetwork(const RunSpec& now, RunSpec& next) {
+    if (hasModelledLinks(now)) simulatedClass_.reset();
+    if (!hasModelledLinks(next) && simulatesClass(now)) {
+        simulatedClass_ = now.cluster;
+        dropSharedNetwork(next.cluster);
+    } else if (hasModelledLinks(next) && simulatedClass_ && now.cluster.overrides.empty()) {
+        next.cluster = *simulatedClass_;
+        next.cluster.memoryGb = now.cluster.memoryGb;
+        next.cluster.groups.size = now.cluster.groups.size;
+        next.cluster.clientsOnWorkers = clientsOf(next) && next.runOn == RunOn::Virtual;
+        derivePlace(next);
+        std::erase_if(next.cluster.overrides,
+                      [&](const WorkerOverride& own) { return own.worker >= next.workers; });
+    }
+}
+
 RunSpec OwnSettings::derive(const ResolvedRun& now, Strategy strategy,
                             const std::optional<AlgorithmSpec>& algorithm) {
     constexpr std::int64_t kMaxBatch = 1'000'000;
@@ -225,6 +242,7 @@ RunSpec OwnSettings::withPlace(const ResolvedRun& now, RunOn place, bool slowed)
     RunSpec next = now.spec();
     next.runOn = place;
     derivePlace(next);
+    deriveNetwork(now.spec(), next);
     followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;

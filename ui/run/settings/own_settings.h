@@ -44,6 +44,8 @@ class OwnSettings {
     void deriveOptions(RunSpec& next, Strategy strategy, const DataFacts& data) const;
     void deriveLength(const DataFacts& data, RunSpec& next) const;
     void derivePlace(RunSpec& next) const;
+    /// Real links replace those of a simulated class, which return when the links are simulated again.
+    void deriveNetwork(const RunSpec& now, RunSpec& next);
 
     std::int64_t workers_ = 0, globalBatch_ = 0;
     Sized length_;  ///< the settings in which the user last set the length
@@ -55,6 +57,7 @@ class OwnSettings {
     std::optional<SplitSpec> splitOfClients_;  ///< if the user chose it for data that names its clients
     std::optional<std::int64_t> clientHosts_;  ///< the workers of a federated run that was loaded
     std::optional<RunSpec> trained_;
+    std::optional<ClusterSpec> simulatedClass_;  ///< while the run uses real links
     std::optional<Sized> derived_;  ///< the result of the last click; whatever differs from it is an edit
 };
 

@@ -66,6 +66,15 @@ class TestRunNames final : public QObject {
         QCOMPARE(after(ring), "Ring, worker 1 killed | Ring, no faults");  // never the name of another run
     }
 
+    void aSimulatedClass_isNotNamedByItsMeasurements() {
+        const RunSpec real = change("run_on", "class");
+        change("run_on", "simulated");
+        change("cluster.device_gflops", 19.5);
+        const QStringList names =
+            listOf(namesOfRuns(std::vector{real, change("cluster.link.gbit_per_s", 0.0185)}));
+        QVERIFY2(names[0] != names[1] && !names[1].contains("/s"), qPrintable(names.join('|')));
+    }
+
     void fourStrategies_areCalledByTheirNames() {
         const std::vector runs{choose(Strategy::ParameterServer), choose(Strategy::AllReduce),
                                choose(Strategy::Federated), choose(Strategy::Pipeline)};

@@ -66,6 +66,26 @@ class TestThisPc : public QObject {
         QVERIFY(document.validSpec() == before);
     }
 
+    void aSimulatedClass_movesToRealLinks_andBack() {
+        for (const Strategy strategy : {Strategy::ParameterServer, Strategy::Federated})
+            for (const char* place : {"class", "processes"}) {
+                SettingsDocument document;
+                document.startNew();
+                document.modify("cluster", [](RunSpec& spec) {
+                    spec.cluster.link = {.gbitPerS = 0.0185, .sharing = LinkSharing::Fair};
+                    spec.cluster.serverLink = {0, 0.019};
+                    spec.cluster.overrides = {{.worker = 1, .gbitPerS = 0.005}};
+                });
+                document.chooseStrategy(strategy);
+                const RunSpec simulated = document.validSpec();
+                document.change("run_on", place, false);
+                QVERIFY2(document.problems().empty(), qPrintable(document.problemText()));
+                QVERIFY(!hasModelledLinks(document.validSpec()));
+                document.change("run_on", "simulated", false);
+                QCOMPARE(toText(document.validSpec()), toText(simulated));
+            }
+    }
+
     void aSlowCluster_isSpedUp() {
         SettingsDocument document;
         document.startNew();
