@@ -271,6 +271,28 @@ class TestOwnDemo final : public QObject {
         QCOMPARE(window_->panels().featured().place, PanelPlace::Answer);
     }
 
+    void alternativesWithTheSamePhases_stillShowThemOnce() {
+        window_->openFile(
+            folder_->write("servers.json", R"({"run_on": "simulated", "workers": 6, "stop": {"steps": 3},
+            "data": {"kind": "digits", "train": 600, "test": 20}, "cluster": {"link": {"gbit_per_s": 0.01}},
+            "algorithm": {"kind": "parameter_server", "servers": 3},
+            "demo": {"question": "How many?", "measure": ["step_seconds"],
+                     "controls": [{"path": "algorithm.servers", "values": [3, 6]}]}})"));
+        QVERIFY(settles());
+        LabPage& lab = *window_->findChild<LabPage*>();
+        lab.setPresenting(true);
+        QVERIFY(settles());
+        QTRY_VERIFY(!lab.contrast().isLoading());
+        QStringList phases;
+        for (int press = 0; press < 5; ++press) {
+            window_->findChild<NarrationBar*>()->step(true);
+            phases << window_->findChild<QLabel*>("narration")->text().section(':', 0, 0);
+        }
+        QCOMPARE(phases,
+                 QStringList({"Backward pass", "Push", "Update", "Pull",
+                              "Every worker has the new parameters, and the next push has already begun"}));
+    }
+
     void aQuestionAboutLearning_isAnsweredWithCurves() {
         window_->openFile(folder_->write(
             "rates.json", R"({"run_on": "simulated", "workers": 2, "batch": 8, "data": {"kind": "moons"},

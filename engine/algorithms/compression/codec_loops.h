@@ -8,7 +8,7 @@
 
 namespace rondo {
 
-/// Codecs work on blocks of so many values, which stay in the first-level cache.
+/// The number of values that a codec processes at a time. Such a block fits in the L1 cache.
 inline constexpr std::size_t kCodecBlock = 2048;
 
 /// Adds `values` to `into`, which has the same length.

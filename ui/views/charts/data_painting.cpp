@@ -148,7 +148,7 @@ void paintClassBalance(QPainter& painter, const QRectF& area, const DataSample& 
     painter.setFont(captionFont(theme));
     const auto fit = static_cast<std::size_t>(std::max(1.0, area.height() / row.height() - 1));
     const std::size_t shown = counts.size() <= fit ? counts.size() : fit - 1;
-    const auto largest = static_cast<double>(std::max<qint64>(1, counts[order.front()]));
+    const auto largest = static_cast<double>(std::max<qint64>(1, std::ranges::max(counts)));
     const double name = area.width() * (sample.isRegression ? 0.6 : 0.38),
                  number = metrics.horizontalAdvance(wholeText(largest)) + theme.space(3);
     for (const std::size_t label : std::span(order).first(shown)) {

@@ -17,21 +17,32 @@ namespace rondo::ui {
 
 namespace {
 
+constexpr std::size_t kMaxStopsOfRun = 4;
+
 /// The last stop, and a few evenly spaced ones that the other run does not have.
 std::vector<NarratedStop> fewStopsOf(std::vector<NarratedStop> stops,
                                      const std::vector<NarratedStop>& other) {
-    constexpr std::size_t kMaxStops = 4;
     const auto isShared = [&](const NarratedStop& stop) {
         return std::ranges::count(other, stop.text, &NarratedStop::text) > 0;
     };
     if (!stops.empty())
         stops.erase(std::remove_if(stops.begin(), stops.end() - 1, isShared), stops.end() - 1);
-    if (stops.size() <= kMaxStops) return stops;
+    if (stops.size() <= kMaxStopsOfRun) return stops;
     std::vector<NarratedStop> few;
-    few.reserve(kMaxStops);
-    for (std::size_t i = 0; i < kMaxStops; ++i)
-        few.push_back(stops[i * (stops.size() - 1) / (kMaxStops - 1)]);
+    few.reserve(kMaxStopsOfRun);
+    for (std::size_t i = 0; i < kMaxStopsOfRun; ++i)
+        few.push_back(stops[i * (stops.size() - 1) / (kMaxStopsOfRun - 1)]);
     return few;
+}
+
+/// Fills `few` up with evenly spaced stops of `all`. Otherwise neither run would show a phase that both have.
+void addSharedStops(std::vector<NarratedStop>& few, std::vector<NarratedStop> all) {
+    std::erase_if(all, [&](const NarratedStop& stop) {
+        return std::ranges::count(few, stop.seconds, &NarratedStop::seconds) > 0;
+    });
+    const std::size_t count = std::min(all.size(), kMaxStopsOfRun - few.size());
+    for (std::size_t i = 1; i <= count; ++i) few.push_back(all[i * all.size() / (count + 1)]);
+    std::ranges::sort(few, {}, &NarratedStop::seconds);
 }
 
 /// The step whose time the run's metrics describe, where steps are alike.
@@ -151,6 +162,7 @@ std::vector<NarratedStop> ContrastSlides::story(std::vector<NarratedStop> first,
     const bool isSameStory = common == std::ssize(secondStops_);
     std::vector<NarratedStop> stops =
         fewStopsOf(first, isSameStory ? std::vector<NarratedStop>() : secondStops_);
+    addSharedStops(stops, {first.begin() + common, first.end()});
     // What both steps begin with is told once, by its last stop.
     if (!isSameStory && common > 0 && common < std::ssize(first))
         stops.insert(stops.begin(), first[static_cast<std::size_t>(common - 1)]);

@@ -84,11 +84,16 @@ bool narrateSynchronousServer(StepStory& story) {
         isSharded
             ? tr("Pull: the shard of server 0 has reached %1 of %2 workers")
             : tr("Pull: the new parameters have reached %1 of %2 workers, which go on to the next step"));
-    story.conclude(finished,
-                   story.traits.skipsSteps()
-                       ? tr("The step is complete, without the gradients that came too late")
-                       : tr("Every worker has the new parameters"),
-                   true);
+    const auto isNextPush = [&](const Message& message) {
+        return message.to.value >= server && message.begin > pulls.front().stamp.at &&
+               message.begin.count() < finished;
+    };
+    QString result = tr("Every worker has the new parameters");
+    if (std::ranges::any_of(story.store.messages(), isNextPush))
+        result = tr("Every worker has the new parameters, and the next push has already begun");
+    if (story.traits.skipsSteps())
+        result = tr("The step is complete, without the gradients that came too late");
+    story.conclude(finished, result, true);
     return true;
 }
 

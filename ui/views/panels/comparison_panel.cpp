@@ -259,9 +259,11 @@ void ComparisonPanel::chooseColumns() {
              columnFor(Metric::BackdoorAccuracy), columnFor(Metric::Epsilon), columnFor(Metric::LatencyP95),
              columnFor(Metric::PeakMemory), columnFor(Metric::Bubble), SecondsToTarget, StepsToTarget,
              columnFor(Metric::MacroF1), columnFor(Metric::TrainLoss), columnFor(Metric::Steps), Workers})
-        if (model_->applies(column) && model_->isSameInAll(column))
-            same << model_->titleOf(column).toLower() + u' ' +
+        if (model_->applies(column) && model_->isSameInAll(column)) {
+            const QString title = model_->titleOf(column);
+            same << title.left(1).toLower() + title.mid(1) + u' ' +
                         model_->textOf(*kept_.entries().front().run, column);
+        }
     QStringList parts;
     if (model_->target() && model_->applies(columnFor(model_->mainScore())) &&
         !model_->applies(StepsToTarget))

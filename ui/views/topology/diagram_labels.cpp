@@ -111,8 +111,11 @@ double busiestNicUtilisation(const DiagramScene& scene, const DiagramLayout& lay
     double busiest = 0;
     for (const DiagramNode& node : layout.nodes) {
         const bool isHub = node.rank >= scene.workers() || (node.rank == 0 && traitsOf(scene.spec()).star);
-        if (!isHub && !scene.hasSlowNic(node.rank))
-            busiest = std::max(busiest, scene.load.sharedUtilisation(node.rank).value_or(0));
+        if (isHub || scene.hasSlowNic(node.rank)) continue;
+        // The push and the pull both count, as on the link to a single server.
+        const auto busy = serversOf(scene.spec()) > 1 ? scene.load.nicUtilisation(node.rank)
+                                                      : scene.load.sharedUtilisation(node.rank);
+        busiest = std::max(busiest, busy.value_or(0));
     }
     return busiest;
 }

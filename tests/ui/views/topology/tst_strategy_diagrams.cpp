@@ -298,6 +298,17 @@ class TestStrategyDiagrams final : public QObject {
                  qPrintable(text()));
     }
 
+    void severalServers_countAWorkersPushAndPull() {
+        RunSpec spec = specOf(ParameterServerAlgorithm{.servers = 2}, 6);
+        spec.cluster.link.gbitPerS = 0.0001;
+        preview(spec);
+        QTRY_VERIFY(view_->utilisation({0, 6}));
+        // A step takes (N/K + 1) S/β, of which a worker transfers for 2 S/β.
+        QVERIFY2(text().contains(QRegularExpression("per worker.*(49|50)% ",
+                                                    QRegularExpression::DotMatchesEverythingOption)),
+                 qPrintable(text()));
+    }
+
     void gossip_coloursConverge() {
         store_->apply(std::vector<Event>{startOf(specOf(GossipAlgorithm{}, 4)),
                                          WeightsProjected{{.at = at(1)}, 1, {-2, 2, 0, 0}},
