@@ -58,16 +58,20 @@ std::string PixelLevels::note() const {
            " are rescaled to 256 levels from black to white. Set data.keep_values to true to keep them";
 }
 
-PixelLevels guessLevels(std::span<const NpyArray> arrays, std::optional<double> white,
-                        std::optional<bool> keep) {
+PixelLevels guessLevels(std::span<const NpyArray> arrays, std::span<const NpyArray> heldOut,
+                        std::optional<double> white, std::optional<bool> keep) {
     constexpr double kLargest = 1e30, kMaxSmallValue = 32;
     PixelLevels levels;
-    ValueBounds all;
-    for (const NpyArray& array : arrays)
-        forEachValue(array, [&](double value) {
-            if (!(std::abs(value) <= kLargest)) levels.broken = levels.broken.value_or(value);
-            all.add(value);
-        });
+    const auto boundsOf = [&](std::span<const NpyArray> some) {
+        ValueBounds bounds;
+        for (const NpyArray& array : some)
+            forEachValue(array, [&](double value) {
+                if (!(std::abs(value) <= kLargest)) levels.broken = levels.broken.value_or(value);
+                bounds.add(value);
+            });
+        return bounds;
+    };
+    const ValueBounds all = boundsOf(arrays), others = boundsOf(heldOut);
     ImageSchema& image = levels.schema;
     image.white = white.value_or(all.max <= 1 ? 1 : 255);
     image.keepsValues = keep.value_or(false);
@@ -85,6 +89,9 @@ PixelLevels guessLevels(std::span<const NpyArray> arrays, std::optional<double> 
         image.white = all.max;
         levels.dim = !image.keepsValues;
     }
+    const double range = image.white - image.black;
+    if (others.min < image.black - range) levels.outlier = others.min;
+    if (others.max > image.white + range) levels.outlier = others.max;
     return levels;
 }
 

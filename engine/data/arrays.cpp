@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 #include <span>
 #include <string_view>
 #include <type_traits>
@@ -143,6 +144,18 @@ struct ArraySet : ArrayFiles {
         return owners;
     }
     bool hasTest() const { return pairs.back().isTest; }
+    /// The number of training pairs, or of all pairs if the test arrays share their files with training
+    /// arrays.
+    std::size_t pairsBeforeHeldOutFiles() const {
+        const auto tests = std::ranges::find_if(pairs, &ArrayPair::isTest);
+        std::set<std::string_view> trainingFiles;
+        for (const ArrayPair& pair : std::span(pairs.begin(), tests)) trainingFiles.insert(pair.samples.file);
+        const auto sharesFile = [&](const ArrayPair& pair) {
+            return trainingFiles.contains(pair.samples.file);
+        };
+        return std::all_of(tests, pairs.end(), sharesFile) ? pairs.size()
+                                                           : static_cast<std::size_t>(tests - pairs.begin());
+    }
     SampleShape shape() const { return {layout.dims, targets.empty() ? std::ssize(classes) : 1}; }
     std::vector<double> targetsOf(std::span<const ArrayRow> chosen) const {
         std::vector<double> values;
@@ -292,7 +305,9 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
                 watch.part(static_cast<double>(i) / parts, static_cast<double>(i + 1) / parts), most);
     if (likeMnist && bytes) set.layout = {{1, kSide, kSide}};
     if (set.samples[0].bytes.empty() || (set.layout.flat && !likeMnist)) return set;
-    set.levels = guessLevels(set.samples, white, data.keepValues);
+    const std::span<const NpyArray> arrays = set.samples;
+    const std::size_t visible = data.earlierNames ? arrays.size() : set.pairsBeforeHeldOutFiles();
+    set.levels = guessLevels(arrays.first(visible), arrays.subspan(visible), white, data.keepValues);
     if (likeMnist && set.levels->exact) set.layout = {{1, kSide, kSide}};
     if (!set.layout.flat && set.levels->broken)
         refuseFile(set.pairs[0].samples.text(), "contains " + std::to_string(*set.levels->broken) +
@@ -455,6 +470,10 @@ Dataset NpyData::load(const LoadOptions& options) const {
             data.schema.warnings.push_back(
                 "The largest pixel value is " + plainNumber(set.levels->schema.white) +
                 ", so that value is read as white. Set data.pixel_max to choose another white level");
+        if (!set.layout.flat && set.levels->outlier)
+            data.schema.warnings.push_back(
+                "The test images have pixel values such as " + roundedNumber(*set.levels->outlier) +
+                ", far outside the range of the training images. Scale both in the same way");
         if (readAs == ReadAs::Auto && !use.privateRows && looksLikeTimeSeries(set.samples.front()))
             data.schema.warnings.emplace_back(
                 "The samples are read as images, but look like time series, whose sensors each need their "

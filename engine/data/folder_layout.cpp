@@ -72,8 +72,7 @@ struct NamedFile {
     }
 };
 
-NamedFile namedFile(DataFile file, const LayoutRules& rules) {
-    const fs::path relative(file.name);
+NamedFile namedFile(DataFile file, const fs::path& relative, const LayoutRules& rules) {
     NamedFile named{std::move(file), (rules.areFolders ? relative.filename() : relative.stem()).string()};
     const auto add = [&](const std::string& name, bool isFolder) {
         named.names.push_back(rules.earlierNames ? earlierMeaningOfName(name)
@@ -273,7 +272,10 @@ DataFolder layoutByRules(const std::vector<DataFile>& given, const LayoutRules& 
     DataFolder folder;
     std::vector<NamedFile> files;
     files.reserve(given.size());
-    for (const DataFile& file : given) files.push_back(namedFile(file, rules));
+    std::vector<std::string> names(given.size());
+    std::ranges::transform(given, names.begin(), &DataFile::name);
+    if (!rules.earlierNames) names = withGluedPartsSeparated(std::move(names));
+    for (std::size_t i = 0; i < given.size(); ++i) files.push_back(namedFile(given[i], names[i], rules));
     if (rules.earlierNames) {
         nameClientsAsEarlier(files);
     } else {

@@ -103,7 +103,9 @@ class LabelSearch {
         for (const std::size_t i : kept_) {
             const ColumnValues values(cells_[i]);
             const bool plausible = values.fitLabel() && (values.isText || values.different <= kFewClasses);
-            if (i != label_ && (plausible || i == passedOver_ || isLikelyQuantity(i)))
+            const bool isLastQuantity = i == kept_.back() && !columns_[i].name.empty() && !isNamed(label_) &&
+                                        columns_[i].type == ColumnType::Number && values.areQuantity();
+            if (i != label_ && (plausible || i == passedOver_ || isLikelyQuantity(i) || isLastQuantity))
                 names.push_back(columns_[i].title());
         }
         return names;

@@ -1,6 +1,8 @@
 #include "engine/data/path_words.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -10,7 +12,7 @@ namespace rondo {
 
 namespace {
 
-constexpr std::string_view kNameSeparators = "._- ,()[]/";
+constexpr std::string_view kNameSeparators = "._- ,;:()[]{}/+=#@~&|";
 
 struct NameWord {
     std::size_t begin = 0;
@@ -20,8 +22,9 @@ struct NameWord {
 
 std::optional<DataPart> partOfWord(std::string word) {
     std::erase(word, '.');  // sameName() skips the other separators
-    if (hasNameAmong(word, {"train", "training", "trainval"})) return DataPart::Train;
-    if (hasNameAmong(word, {"test", "tests", "testing", "holdout", "heldout"})) return DataPart::Test;
+    if (hasNameAmong(word, {"train", "training", "trainval", "trn"})) return DataPart::Train;
+    if (hasNameAmong(word, {"test", "tests", "testing", "tst", "holdout", "heldout", "unseen"}))
+        return DataPart::Test;
     if (hasNameAmong(word, {"val", "valid", "validate", "validation", "dev", "eval", "evaluation"}))
         return DataPart::Validation;
     return std::nullopt;
@@ -73,7 +76,43 @@ std::size_t jointOfCompound(const std::string& word) {
     return 0;
 }
 
-std::vector<NameWord> wordsInPathName(const std::string& name) {
+/// Replaces each byte of a non-breaking space or a dash by a space.
+std::string withPlainSeparators(std::string name) {
+    for (const std::string_view separator : {"\u00a0", "\u2013", "\u2014"})
+        for (auto at = name.find(separator); at != std::string::npos; at = name.find(separator, at))
+            name.replace(at, separator.size(), separator.size(), ' ');
+    return name;
+}
+
+std::string inSmallLetters(std::string word) {
+    for (char& c : word) c = isCapital(c) ? static_cast<char>(c - 'A' + 'a') : c;
+    return word;
+}
+
+/// A word such as "easttest", read as a name with a part at one of its ends.
+struct GluedWord {
+    std::size_t joint = 0;
+    std::string name;
+    DataPart part = DataPart::Train;
+};
+
+std::vector<GluedWord> gluedReadingsOf(const std::string& word) {
+    constexpr std::size_t kMinName = 3, kMaxPart = 10;
+    std::vector<GluedWord> readings;
+    if (partOfWord(word)) return readings;
+    for (std::size_t length = kMaxPart; length > 0; --length) {
+        if (length + kMinName > word.size()) continue;
+        const std::size_t rest = word.size() - length;
+        if (const auto part = partOfWord(word.substr(rest)))
+            readings.push_back({rest, inSmallLetters(word.substr(0, rest)), *part});
+        if (const auto part = partOfWord(word.substr(0, length)))
+            readings.push_back({length, inSmallLetters(word.substr(length)), *part});
+    }
+    return readings;
+}
+
+std::vector<NameWord> wordsInPathName(const std::string& written) {
+    const std::string name = withPlainSeparators(written);
     std::vector<NameWord> plain, words;
     for (std::size_t i = 0; i < name.size(); ++i) {
         if (isNameSeparator(name[i])) continue;
@@ -105,12 +144,36 @@ std::string withoutWord(std::string name, const NameWord& word) {
 
 }  // namespace
 
+std::vector<std::string> withGluedPartsSeparated(std::vector<std::string> paths) {
+    std::map<std::string, std::set<std::optional<DataPart>>> partsOfName;
+    for (const std::string& path : paths)
+        for (const NameWord& word : wordsInPathName(path)) {
+            partsOfName[inSmallLetters(word.text)].insert(std::nullopt);
+            for (const GluedWord& glued : gluedReadingsOf(word.text))
+                partsOfName[glued.name].insert(glued.part);
+        }
+    const auto isConfirmed = [&](const GluedWord& glued) { return partsOfName.at(glued.name).size() > 1; };
+    for (std::string& path : paths) {
+        std::size_t inserted = 0;
+        for (const NameWord& word : wordsInPathName(path)) {
+            const std::vector<GluedWord> readings = gluedReadingsOf(word.text);
+            if (const auto glued = std::ranges::find_if(readings, isConfirmed); glued != readings.end())
+                path.insert(word.begin + glued->joint + inserted++, 1, '_');
+        }
+    }
+    return paths;
+}
+
 NameMeaning meaningOfName(const std::string& name, bool isFolder) {
     NameMeaning meaning{.withoutPart = name};
     bool namesTraining = false;
-    for (const NameWord& word : wordsInPathName(name)) {
+    const std::vector<NameWord> words = wordsInPathName(name);
+    for (std::size_t i = 0; i < words.size(); ++i) {
+        NameWord word = words[i];
         const auto part = partOfWord(word.text);
         if (!part) continue;
+        if (i + 1 < words.size() && words[i + 1].begin == word.end() && isFillerWord(words[i + 1].text))
+            word.text += words[i + 1].text;                                   // such as TrainSet
         if (isFolder && namesTraining && part != DataPart::Train) return {};  // such as train_test_split
         namesTraining |= part == DataPart::Train;
         meaning = {.part = part, .beginsWithPart = word.begin == 0, .withoutPart = withoutWord(name, word)};
@@ -141,7 +204,7 @@ std::string keyOfName(const std::string& name) {
     std::string key;
     for (NameWord word : wordsInPathName(name)) {
         if (isFillerWord(word.text)) continue;
-        for (char& c : word.text) c = isCapital(c) ? static_cast<char>(c - 'A' + 'a') : c;
+        word.text = inSmallLetters(word.text);
         word.text.erase(0, std::min(word.text.find_first_not_of('0'), word.text.size() - 1));
         key += (key.empty() ? "" : " ") + word.text;
     }

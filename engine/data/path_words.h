@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace rondo {
 
@@ -20,8 +21,12 @@ struct NameMeaning {
 };
 NameMeaning meaningOfName(const std::string& name, bool isFolder);
 
-/// The same as Rondo 0.6 read it: only "train", "training", "test", "testing" and "validation" count, and
-/// only between separators.
+/// Turns `easttest.csv` into `east_test.csv` if another path has the word `east` or, say, `easttrain`.
+/// Without that evidence, a name such as `contest.csv` stays as it is.
+std::vector<std::string> withGluedPartsSeparated(std::vector<std::string> paths);
+
+/// meaningOfName() as Rondo 0.6 read it: only "train", "training", "test", "testing" and "validation" count,
+/// and only between separators.
 NameMeaning earlierMeaningOfName(const std::string& name);
 
 /// Equal for names that differ only in case, separators, leading zeros and fillers such as "data" or "set".

@@ -386,8 +386,10 @@ void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice&
                                                              : "")});
     };
     if (!numeric && choices.ranges > 0) refuse(" contains text, but only numbers can be binned into ranges");
+    const bool binsTrainingRows = choices.ranges > 0 && sealsTest();
     if (numeric)
-        schema_.classes = numericClasses(labelValues(kept), choices.ranges, column.type == ColumnType::Date);
+        schema_.classes = numericClasses(labelValues(binsTrainingRows ? SampleChoice{kept.train, {}} : kept),
+                                         choices.ranges, column.type == ColumnType::Date);
     const std::size_t classes = schema_.classes.size(), rows = kept.train.size();
     const bool tooMany = classes > kMaxClasses || reference().cells()[label_].words.size() > kMaxCategories;
     if (tooMany || (rows >= kFewRows && 2 * classes > rows))

@@ -10,12 +10,21 @@
 #include "engine/data/array_files.h"
 #include "engine/data/client_tables.h"
 #include "engine/data/data_files.h"
+#include "engine/data/file_tree.h"
 #include "engine/data/image_folder.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
 
 namespace {
+
+/// A single table in a fuller folder may only describe the images around it.
+bool hasOnlyFewFiles(const std::string& folder) {
+    constexpr std::size_t kMaxFiles = 5;
+    const auto entries = filesOnDisk()->list(folder);
+    return entries && entries->size() <= kMaxFiles &&
+           std::ranges::none_of(*entries, &FileTree::Entry::isFolder);
+}
 
 std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
     const CsvData table{.path = path, .missing = MissingCells::Fill, .earlierNames = earlierNames};
@@ -27,8 +36,10 @@ std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
         const std::optional<FileFacts> inArrays = factsOfFiles(arrays);
         if (inArrays && inArrays->clients == 0) return arrays;
         if (factsOfFiles(images) || looksLikeClientFolders(path)) return images;
-        if (clientTablesIn(path).size() >= 2) return table;
-        return hasArrayFiles(path) ? DataSpec(arrays) : images;
+        const std::size_t tables = clientTablesIn(path).size();
+        if (tables >= 2) return table;
+        if (hasArrayFiles(path)) return arrays;
+        return tables == 1 && hasOnlyFewFiles(path) ? DataSpec(table) : images;
     }
     const std::string ending = std::filesystem::path(path).extension().string();
     const auto endsWith = [&](std::initializer_list<const char*> endings) {

@@ -151,6 +151,15 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
     return runSpecFrom(*value);
 }
 
+Result<RunSpec> runSpecWithEarlierClients(const json::value& value) {
+    auto spec = runSpecFrom(value);
+    if (spec) return spec;
+    for (const char* const reading : {"data.keep_totals", "data.earlier_names"})
+        if (const auto changed = withValue(value, reading, true))
+            if (auto earlier = runSpecFrom(*changed)) return earlier;
+    return spec;
+}
+
 Result<RunSpec> storedSpecFrom(const json::value& value) {
     auto spec = runSpecFrom(value);
     if (spec) return withStoredCodecs(*spec, value);

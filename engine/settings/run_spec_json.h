@@ -19,6 +19,9 @@ namespace rondo {
 /// (base/json/read_json.h) is refused.
 Result<RunSpec> parseRunSpec(std::string_view text);
 Result<RunSpec> runSpecFrom(const boost::json::value& json);
+/// Like runSpecFrom(), but also accepts the settings of an earlier release that counted a table's row of
+/// totals, or a held-out file, as a client.
+Result<RunSpec> runSpecWithEarlierClients(const boost::json::value& json);
 Result<ResolvedRun> resolvedRunFrom(const boost::json::value& json);
 /// Reads the settings in a recording or a checkpoint. Their data files may have been edited since, so files
 /// that no longer fit the settings are treated as missing.

@@ -113,6 +113,10 @@ class FolderLayouts(CommandLineTest):
                 (["client1", "client2", "test1", "test2"], "client1 client2", 40), (["east", "west", "val"], "east west", 40),
                 (["dev1", "dev2", "dev3"], "dev1 dev2 dev3", 48), (["x", "y", "z"], "x y z", 48),
                 (["lyon", "paris", "val_thorens"], "lyon paris val_thorens", 48),
+                (["east", "west", "easttest", "westval"], "east west", 40), (["iristrain", "iristest"], "", 20),
+                (["contest", "protest", "interval"], "contest interval protest", 48), (["heart"], "", 16), (["train"], "", 16),
+                (["a+trn", "b+trn", "a+tst"], "a b", 40), (["split=train/rows", "split=unseen/rows"], "", 20),
+                (["EastTrainSet", "WestTrainSet", "East\u00a0val"], "East West", 40),
                 (["heart", "heart_train", "heart_test", "sample_submission"], "", 20),
                 (["east/train", "east/backup/old", "west/train", "server/test"], "east west", 40)):
             with self.subTest(names):
@@ -129,6 +133,29 @@ class FolderLayouts(CommandLineTest):
             self.write("set/test.csv", table(x[:, 1], trees * 10, y, header="a,tree,label"))
             hashes.add(self.json("run", "set", *SHORT)["weights_sha256"])
         self.assertEqual(len(hashes), 1)
+
+    def test_the_test_file_does_not_move_the_ranges_of_a_label(self):
+        x, _ = points(60, 1)
+        self.write("set/train.csv", table(*x.T, header="a,b,price"))
+        results = set()
+        for shift in 0, 5:
+            self.write("set/test.csv", table(*(points(40, 2)[0] + shift).T, header="a,b,price"))
+            report = self.json("run", "set", "--set=data.label=price in 3 ranges", *SHORT)
+            results.add((report["weights_sha256"], *report["data"]["classes"]))
+        self.assertEqual(len(results), 1)
+
+    def test_the_test_images_do_not_change_the_white_level(self):
+        draw, labels = numpy.random.default_rng(1), numpy.arange(20) % 2
+        (self.folder / "set").mkdir()
+        for pixels in draw.normal(size=(20, 6, 6)), draw.integers(3000, size=(20, 6, 6)), draw.integers(17, size=(20, 6, 6)):
+            numpy.savez(self.folder / "set/train.npz", x=pixels, y=labels)
+            hashes = set()
+            for factor in 1, 5:
+                numpy.savez(self.folder / "set/val.npz", x=pixels[::-1] * factor, y=labels)
+                report = self.json("run", "set", *SHORT)
+                hashes.add(report["weights_sha256"])
+                self.assertEqual("far outside the range" in " ".join(report["data"]["warnings"]), factor > 1)
+            self.assertEqual(len(hashes), 1)
 
     def test_labels_must_match_their_features(self):
         x, y = points(30, 1)
@@ -180,13 +207,14 @@ class FolderLayouts(CommandLineTest):
         self.write("one.csv", table(x[:, 0], ["red oak", "red\u00a0oak", "elm", "elm\u00a0"] * 10, y, header="a,tree,label"))
         self.assertEqual(len(self.json("run", "one.csv", *SHORT)["data"]["columns"][1]["categories"]), 2)
 
-    def test_checkpoints_of_misread_folders_resume_and_say_so(self):
+    def test_runs_on_misread_folders_resume_and_branch_and_say_so(self):
         for name, held_out in ("more_clients", "east_val.csv"), ("same_clients", "east/val.csv"):
             folder = ROOT / "tests/outside/released/readings" / name
             report = self.json("run", folder, '--set=model={"kind":"logistic"}', "--set=stop.rounds=2",
-                               "--resume", folder.with_suffix(".ckpt"))
+                               "--resume", folder.with_suffix(".ckpt"), "--record", f"{name}.rondo")
             self.assertEqual(report["steps"], 2)
-            self.assertIn(f"read as in Rondo 0.6, so {held_out} is training data", " ".join(report["data"]["warnings"]))
+            for one in report, self.json("branch", f"{name}.rondo", "--at", 2, "--set=stop.rounds=3"):
+                self.assertIn(f"read as in Rondo 0.6, so {held_out} is training data", " ".join(one["data"]["warnings"]))
 
 
 class Copies(CommandLineTest):

@@ -117,6 +117,11 @@ class Regression(CommandLineTest):
                 self.assertEqual((len(schema["classes"]), "target" in schema), (classes, classes == 0))
                 self.assertEqual("chose regression" in " ".join(schema["notes"]), classes == 0 and not data)
 
+    def test_a_last_column_of_decimals_is_offered_as_the_label(self):
+        self.table("patients.csv", numpy.arange(ROWS) % 2, self.x[:, 1:], self.y, header="smoker,floor,born,pressure")
+        warnings = self.json("predict", "patients.csv")["data"]["warnings"]
+        self.assertRegex(" ".join(warnings), "assumed to be smoker.* such as pressure")
+
     def test_what_needs_classes_is_refused(self):
         self.train()
         self.assertIn("regression", self.cli("quantize", "model.safetensors", code=2).stderr)

@@ -29,7 +29,7 @@ struct PastReader {
     std::optional<Nanoseconds> firstStepBegan = {};
     std::optional<std::int64_t> firstStep = {}, workersChangedAt = {};
     std::int64_t steps = 0;
-    bool pooledRows = false;
+    std::optional<DataSchema> schema = {};
     TargetKind target = TargetKind::Auto;
     bool hasClients = false, renumbered = false;
 
@@ -38,7 +38,7 @@ struct PastReader {
                        [this](const RunStarted& e) {
                            *this = {step, e};
                        },
-                       [this](const RunEnded& e) { pooledRows = recordedSchema(e).poolsPrivateRows(); },
+                       [this](const RunEnded& e) { schema = recordedSchema(e); },
                        [this](const Evaluated& e) {
                            target = e.regression ? TargetKind::Number : TargetKind::Class;
                        },
@@ -131,14 +131,14 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     });
     if (!end) return end.problems();
     if (!reader.started) return Problem{file, "the recording contains no run"};
-    const auto spec = parseRunSpec(reader.started->spec);
+    const boost::json::value settings = readJson(reader.started->spec).value;
+    const auto spec = runSpecWithEarlierClients(settings);
     if (!spec) return Problem{file, "the recorded settings cannot run here: " + spec.error()};
 
-    const Lineage whole{forksOf(reader.branches),
-                        withStoredCodecs(*spec, readJson(reader.started->spec).value),
+    const Lineage whole{forksOf(reader.branches), withStoredCodecs(*spec, settings),
                         reader.started->unixMilliseconds};
-    RunPast past{whole.upTo(step),  {},           std::move(reader.events), reader.firstStepBegan,
-                 reader.pooledRows, reader.target};
+    RunPast past{whole.upTo(step),         {},           std::move(reader.events), reader.firstStepBegan,
+                 std::move(reader.schema), reader.target};
     for (const std::string& why : {whyNoBranch(past.lineage.spec), reader.whyStepIsUnusable()})
         if (!why.empty()) return Problem{file, why};
     if (past.lineage.forks.size() == whole.forks.size())

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/data/schema.h"
 #include "engine/training/branch/branch.h"
 
 namespace rondo {
@@ -18,8 +19,8 @@ struct RunPast {
     /// The recorded events that belong to these steps (isOfPast); empty for settings that have not run.
     std::vector<Event> events = {};
     std::optional<Nanoseconds> firstStepBegan = {};
-    bool pooledRows = false;               ///< see DataUse
-    TargetKind target = TargetKind::Auto;  ///< as the recorded run read its label
+    std::optional<DataSchema> schema = {};  ///< of its data, if the recording has a report
+    TargetKind target = TargetKind::Auto;   ///< as the recorded run read its label
 };
 
 /// True for the events that a branch at `step` takes over: losses, evaluations and warnings of divergence.

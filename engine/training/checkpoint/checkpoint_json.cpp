@@ -228,12 +228,8 @@ void require(bool valid, const std::string& where, const std::string& what) {
 }
 
 RunSpec specIn(const json::object& all, const std::string& where) {
-    auto spec = runSpecFrom(all.at("spec"));
+    auto spec = runSpecWithEarlierClients(all.at("spec"));
     if (spec) return withStoredCodecs(*spec, all.at("spec"));
-    // An earlier release may have counted a table's row of totals, or a held-out file, as a client.
-    for (const char* const reading : {"data.keep_totals", "data.earlier_names"})
-        if (const auto changed = withValue(all.at("spec"), reading, true))
-            if (auto earlier = runSpecFrom(*changed)) return withStoredCodecs(*earlier, *changed);
     if (auto stored = storedSpecFrom(all.at("spec"))) return std::move(*stored);
     Problems problems = spec.problems();
     for (Problem& problem : problems)

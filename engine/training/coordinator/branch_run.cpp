@@ -11,12 +11,12 @@
 #include "engine/base/format_text.h"
 #include "engine/base/text.h"
 #include "engine/data/client_split.h"
-#include "engine/data/released_guesses.h"
 #include "engine/model/worker_threads.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/recorded_run.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/resume.h"
+#include "engine/training/checkpoint/same_data.h"
 
 namespace rondo {
 
@@ -212,14 +212,19 @@ class PastRun final : public EventSink {
     std::chrono::steady_clock::time_point shown_;
 };
 
-/// The parent, its ancestors and the branch all train on the same data.
+/// The parent, its ancestors and the branch all train on the same data, read as the recorded run read it.
 DataSource readingOnce(DataSource source, const RunPast& past) {
     using Read = std::pair<DataSpec, std::shared_ptr<const Dataset>>;
-    return [source = std::move(source), pooledRows = past.pooledRows, target = past.target,
-            last = std::make_shared<Read>()](RunSpec spec, const LoadWatch& watch) {
-        spec.data = withTarget(std::move(spec.data), target);
-        if (pooledRows) spec.data = withPooledRows(std::move(spec.data));
-        if (!last->second || !(last->first == spec.data)) *last = {spec.data, source(spec, watch)};
+    return [source = std::move(source), schema = past.schema, target = past.target,
+            last = std::make_shared<Read>()](const RunSpec& spec, const LoadWatch& watch) {
+        const DataSpec data = withTarget(spec.data, target);
+        const auto read = [&](const DataSpec& reading) {
+            RunSpec changed = spec;
+            changed.data = reading;
+            return source(changed, watch);
+        };
+        if (!last->second || !(last->first == data))
+            *last = {data, schema && isFromFiles(data) ? readAsTrained(data, schema, read) : read(data)};
         return last->second;
     };
 }
