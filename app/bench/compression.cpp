@@ -86,7 +86,7 @@ static boost::json::object run() {
             simulated.stop = {.steps = 2};
             results.push_back({{"name", name},
                                {"batch", batch},
-                               {"real", addedTime(spec, compression, isBrief() ? 1 : 3)},
+                               {"real", addedTime(spec, compression, isBrief() ? 1 : 7)},
                                {"simulated", addedTime(simulated, compression, 1)}});
         }
     }

@@ -11,6 +11,29 @@ namespace rondo {
 /// The number of values that a codec processes at a time. Such a block fits in the L1 cache.
 inline constexpr std::size_t kCodecBlock = 2048;
 
+/// Adds squares in the order of sumOf(). Compilers do not vectorise that loop well by themselves.
+class SumOfSquares {
+  public:
+    void addEight(const float* v) {
+        const Doubles first{v[0], v[1], v[2], v[3]}, second{v[4], v[5], v[6], v[7]};
+        low_ += first * first;
+        high_ += second * second;
+    }
+    /// For the last values, which do not make up eight.
+    void addOne(double value) { rest_ += value * value; }
+    double total() const {
+        double sum = rest_;
+        for (int lane = 0; lane < 4; ++lane) sum += low_[lane];
+        for (int lane = 0; lane < 4; ++lane) sum += high_[lane];
+        return sum;
+    }
+
+  private:
+    using Doubles [[gnu::vector_size(32)]] = double;
+    Doubles low_{}, high_{};
+    double rest_ = 0;
+};
+
 /// Adds `values` to `into`, which has the same length.
 void addValues(std::span<const float> values, std::span<float> into);
 

@@ -46,6 +46,19 @@ void replace(const GradientCodec& codec, std::span<const std::byte> bytes, Value
     codec.add(bytes, values.floats());
 }
 
+/// Adds the other ranks' `parts` to the values of rank `own`, and rounds like a sum in the order of the
+/// ranks.
+void addInRankOrder(const GradientCodec& codec, std::span<const Encoded> parts, std::size_t own,
+                    std::span<float> values) {
+    if (own == 1) codec.add(parts[0], values);
+    if (own > 1) {
+        std::vector<float> earlier(values.size());
+        for (const Encoded& part : parts.first(own)) codec.add(part, earlier);
+        addValues(earlier, values);
+    }
+    for (const Encoded& part : parts.subspan(own + 1)) codec.add(part, values);
+}
+
 }  // namespace
 
 Parcel parcelOfEncoded(const GradientCodec& codec, Values values, std::span<const std::byte> bytes, Tag tag) {
@@ -91,14 +104,8 @@ void sumByChunks(Communicator& comm, const GradientCodec& codec, EncodeValues en
     }
     for (const SendTicket& ticket : sends) comm.finishSend(ticket);
     const Values own = chunk(r);
-    std::vector<float> sum(own.floats().size());
-    for (int from = 0; from < n && !own.onlyCounted(); ++from) {
-        if (from == r)
-            addValues(own.floats(), sum);
-        else
-            codec.add(parts[static_cast<std::size_t>(from)], sum);
-    }
-    encode(own.onlyCounted() ? own : Values(sum), pieces[static_cast<std::size_t>(r)]);
+    if (!own.onlyCounted()) addInRankOrder(codec, parts, comm.rank().index(), own.floats());
+    encode(own, pieces[static_cast<std::size_t>(r)]);
     gather(comm, codec, pieces, chunk, traits);
     for (int index = 0; index < n; ++index)
         replace(codec, pieces[static_cast<std::size_t>(index)], chunk(index));

@@ -21,25 +21,28 @@ namespace {
 
 constexpr std::int64_t kChannelBlock = 32;
 
-/// oneDNN's kernels either sum each sample's products first, or add all products in one chain.
-enum class SumOrder : std::uint8_t { BySample, OneChain };
+/// oneDNN's kernels first sum the products of each sample or of each row, or add all products in one chain.
+enum class SumOrder : std::uint8_t { BySample, ByRow, OneChain };
 
 /// An output pixel, and the input pixel under one tap of the filter.
 struct PixelPair {
     std::int64_t output = 0, input = 0;
+    bool endsPartialSum = false;
 };
 
-std::vector<std::vector<PixelPair>> pixelsByTap(const ConvBackward& pass, std::int64_t height,
-                                                std::int64_t width) {
-    std::vector<std::vector<PixelPair>> pairs(static_cast<std::size_t>(height * width));
-    for (std::int64_t tap = 0; tap < height * width; ++tap)
-        for (std::int64_t pixel = 0; pixel < pass.dy.size(2) * pass.dy.size(3); ++pixel) {
-            const std::int64_t row = pixel / pass.dy.size(3) * pass.stride[0] + tap / width - pass.padding[0];
-            const std::int64_t column =
-                pixel % pass.dy.size(3) * pass.stride[1] + tap % width - pass.padding[1];
+std::vector<PixelPair> pixelsOfTap(const ConvBackward& pass, std::int64_t tapRow, std::int64_t tapColumn,
+                                   SumOrder order) {
+    std::vector<PixelPair> pairs;
+    for (std::int64_t y = 0; y < pass.dy.size(2); ++y) {
+        const std::int64_t row = y * pass.stride[0] + tapRow - pass.padding[0];
+        for (std::int64_t x = 0; x < pass.dy.size(3); ++x) {
+            const std::int64_t column = x * pass.stride[1] + tapColumn - pass.padding[1];
             if (row >= 0 && row < pass.x.size(2) && column >= 0 && column < pass.x.size(3))
-                pairs[static_cast<std::size_t>(tap)].push_back({pixel, row * pass.x.size(3) + column});
+                pairs.push_back({y * pass.dy.size(3) + x, row * pass.x.size(3) + column});
         }
+        if (!pairs.empty() && order == SumOrder::ByRow) pairs.back().endsPartialSum = true;
+    }
+    if (!pairs.empty() && order == SumOrder::BySample) pairs.back().endsPartialSum = true;
     return pairs;
 }
 
@@ -52,26 +55,24 @@ struct TapOperands {
 using ChannelSums = std::array<float, kChannelBlock>;
 
 #ifdef __x86_64__
-template <SumOrder kOrder>
 [[gnu::target("avx2,fma")]] ChannelSums sumOfTap(const TapOperands& of, std::span<const PixelPair> pairs) {
     struct Registers {
         __m256 a, b, c, d;
     };
-    Registers total{};
-    for (std::int64_t n = 0; n < of.samples; ++n) {
-        Registers sums = kOrder == SumOrder::BySample ? Registers{} : total;
-        for (const PixelPair pair : pairs) {
+    Registers total{}, sums{};
+    for (std::int64_t n = 0; n < of.samples; ++n)
+        for (const PixelPair& pair : pairs) {
             const __m256 factor = _mm256_set1_ps(of.dy[n * of.outputs + pair.output]);
             const float* const x = of.x + (n * of.inputs + pair.input) * kChannelBlock;
             sums = {_mm256_fmadd_ps(factor, _mm256_loadu_ps(x), sums.a),
                     _mm256_fmadd_ps(factor, _mm256_loadu_ps(x + 8), sums.b),
                     _mm256_fmadd_ps(factor, _mm256_loadu_ps(x + 16), sums.c),
                     _mm256_fmadd_ps(factor, _mm256_loadu_ps(x + 24), sums.d)};
+            if (!pair.endsPartialSum) continue;
+            total = {total.a + sums.a, total.b + sums.b, total.c + sums.c, total.d + sums.d};
+            sums = Registers{};
         }
-        if (kOrder == SumOrder::BySample)
-            sums = {total.a + sums.a, total.b + sums.b, total.c + sums.c, total.d + sums.d};
-        total = sums;
-    }
+    if (!pairs.back().endsPartialSum) total = sums;
     ChannelSums result;
     _mm256_storeu_ps(result.data(), total.a);
     _mm256_storeu_ps(result.data() + 8, total.b);
@@ -80,7 +81,6 @@ template <SumOrder kOrder>
     return result;
 }
 #else
-template <SumOrder>
 ChannelSums sumOfTap(const TapOperands&, std::span<const PixelPair>) {
     throw std::logic_error("this kernel needs AVX2");
 }
@@ -88,14 +88,15 @@ ChannelSums sumOfTap(const TapOperands&, std::span<const PixelPair>) {
 
 void addInOrder(const ConvBackward& pass, const torch::Tensor& into, SumOrder order) {
     const std::int64_t samples = pass.x.size(0), channels = pass.x.size(1), filters = into.size(0);
-    const auto pairs = pixelsByTap(pass, into.size(2), into.size(3));
+    std::vector<std::vector<PixelPair>> pairs(static_cast<std::size_t>(into.size(2) * into.size(3)));
+    for (std::int64_t tap = 0; tap < std::ssize(pairs); ++tap)
+        pairs[static_cast<std::size_t>(tap)] =
+            pixelsOfTap(pass, tap / into.size(3), tap % into.size(3), order);
     const torch::Tensor dy = pass.dy.flatten(2).transpose(0, 1).contiguous();
     const torch::Tensor x = pass.x.reshape({samples, channels / kChannelBlock, kChannelBlock, -1})
                                 .permute({1, 0, 3, 2})
                                 .contiguous();
     const TapOperands all{dy.data_ptr<float>(), x.data_ptr<float>(), samples, dy.size(2), x.size(2)};
-    const auto sum =
-        order == SumOrder::BySample ? sumOfTap<SumOrder::BySample> : sumOfTap<SumOrder::OneChain>;
     const auto addBlock = [&, weights = into.data_ptr<float>()](std::int64_t filter, std::int64_t channel) {
         TapOperands operands = all;
         operands.dy += filter * samples * all.outputs;
@@ -103,7 +104,7 @@ void addInOrder(const ConvBackward& pass, const torch::Tensor& into, SumOrder or
         float* const to = weights + (filter * channels + channel) * std::ssize(pairs);
         for (std::size_t tap = 0; tap < pairs.size(); ++tap) {
             if (pairs[tap].empty()) continue;
-            const ChannelSums sums = sum(operands, pairs[tap]);
+            const ChannelSums sums = sumOfTap(operands, pairs[tap]);
             for (std::size_t c = 0; c < sums.size(); ++c) to[c * pairs.size() + tap] += sums[c];
         }
     };
@@ -137,7 +138,7 @@ std::optional<SumOrder> findOrderOfLibTorch(ConvBackward pass, at::IntArrayRef w
     const auto [dx, dw, db] = pass.byLibTorch(
         torch::empty(weightSizes, torch::kFloat, torch::MemoryFormat::ChannelsLast), {false, true, hasBias});
     if (hasBias && !biasGradientOf(pass, weightSizes).equal(db)) return std::nullopt;
-    for (const SumOrder order : {SumOrder::BySample, SumOrder::OneChain}) {
+    for (const SumOrder order : {SumOrder::BySample, SumOrder::ByRow, SumOrder::OneChain}) {
         const torch::Tensor weight = torch::zeros(weightSizes);
         addInOrder(pass, weight, order);
         if (weight.equal(dw)) return order;
