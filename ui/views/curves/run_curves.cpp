@@ -165,7 +165,10 @@ void RunCurves::addInterval(const RunStore& store, std::size_t first, std::size_
     add(Staleness, meanStalenessIn(store, interval));
     // Without the messages that were dropped, the rate would be too low.
     if (store.eventsDropped() > eventsDropped_) return;
-    const auto load = store.linkHistory().busiestIn(interval.begin, interval.end, store.capacities());
+    // Each round may select other clients, so a mean over several rounds would fall as the groups grow.
+    const AlgorithmTraits traits = traitsOf(store.spec());
+    const double begin = traits.hasClients() && traits.lockStep() ? steps[last].begin : interval.begin;
+    const auto load = store.linkHistory().busiestIn(begin, interval.end, store.capacities());
     if (!load) return;
     busiestLink_ = load->direction.link;
     add(Link, 8 * load->bytesPerSecond);

@@ -153,6 +153,31 @@ class tst_curve_plot : public QObject {
         }
     }
 
+    void busiestLink_ofSampledClients_staysLevelInALongRun() {
+        constexpr int kRounds = 300, kClients = 10;
+        constexpr Nanoseconds kRound{10'000'000};
+        std::vector<Event> events = RingRun{}.start();
+        RunSpec spec = RingRun{.steps = kRounds}.spec();
+        spec.algorithm.emplace<FederatedAlgorithm>().clients.clients = kClients;
+        std::get<RunStarted>(events[0]).spec = toText(spec);
+        for (int round = 0; round < kRounds; ++round) {
+            const Rank client{round % kClients};
+            const Stamp end{1, client, 0, (round + 1) * kRound};
+            events.emplace_back(Message{.stamp = end,
+                                        .from = client,
+                                        .to = Rank{kClients},
+                                        .payloadBytes = 1000,
+                                        .step = round,
+                                        .begin = round * kRound + kRound / 2});
+            events.emplace_back(StepCompleted{end, round, 0, 1.0});
+        }
+        Drawn plot;
+        plot.store.apply(events);
+        const std::vector<CurveXY>& line = plot.scene().current[Link].line;
+        QVERIFY(line.size() > 100);
+        QVERIFY(std::abs(line.back().y / (8 * 1000 / secondsOf(kRound)) - 1) < 0.01);
+    }
+
     void droppedMessages_leaveNoRateThatIsTooLow() {
         Drawn plot;
         std::vector<Event> events = RingRun{}.all();
