@@ -21,6 +21,7 @@ from PIL import ImageGrab
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 120
+CORNER = 1365, 767
 
 parse_once = functools.lru_cache(maxsize=1)(json.loads)  # A frame is read many times.
 
@@ -91,7 +92,16 @@ class Journey(unittest.TestCase):
         return "mousemove", round(x + across * width), y + height // 2
 
     def click(self, text, path=""):
+        # A new dialog lists its widgets before the window manager has shown it.
+        self.until(lambda: all(self.find(text, path)["box"][2:]), f"the appearance of {path} {text}")
         self.xdotool(*self.point(self.find(text, path)), "click", 1)
+
+    def choose(self, menu, *entries):
+        """Qt ignores a click in a menu unless it has seen the pointer travel there, so the pointer starts in a corner."""
+        self.xdotool("mousemove", *CORNER)
+        self.xdotool("key", f"alt+{menu}")
+        for entry in entries:
+            self.click(entry, "QAction")
 
     def fill(self, path, text):
         self.click(".*", path)
@@ -113,7 +123,7 @@ class Journey(unittest.TestCase):
     def screenshot(self, name):
         """Waits for animations with the mouse in a corner, where it opens no tooltip."""
         if folder := os.environ.get("RONDO_SCREENSHOTS"):
-            self.xdotool("mousemove", 1365, 767)
+            self.xdotool("mousemove", *CORNER)
             time.sleep(1)
             ImageGrab.grab(xdisplay=self.environment["DISPLAY"]).save(Path(folder) / f"{name}.png")
 

@@ -37,11 +37,6 @@ class ManagedJourney(Journey):
         self.until(lambda: not self.widgets(path=dialog), f"the end of {dialog}")
         self.until(lambda: self.focused("MainWindow"), "the return of the focus")
 
-    def choose(self, menu, *entries):
-        self.xdotool("key", f"alt+{menu}")
-        for entry in entries:
-            self.click(entry, "QAction")
-
     def open_file(self, file):
         self.until(lambda: self.focused("QFileDialog.*QLineEdit"), "the focus in the file's name")
         self.xdotool("type", "--delay", 2, file)

@@ -73,8 +73,7 @@ class GettingStarted(InTheLab):
         self.find(".*ring.*server.*", "PresetHint")
         self.find(".+", "exampleWhy")
         height = self.find(path="exampleQuestion")["box"][3]
-        self.xdotool("key", "alt+v")
-        self.click("Projector.*", "QAction")
+        self.choose("v", "Projector.*")
         self.until(lambda: self.find(path="exampleQuestion")["box"][3] > height, "larger type")
         self.await_end_of_run()
         self.assertLessEqual(set(kept), set(self.recordings()))

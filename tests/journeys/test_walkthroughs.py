@@ -96,8 +96,7 @@ class Convergence(Walkthrough):
         self.assertLess(self.await_run(2)["test_accuracy"], even["test_accuracy"] - 0.1)
         self.click("Clients", "LowerTabs.*TabBar")
         self.screenshot("convergence-clients")
-        self.xdotool("key", "alt+r")
-        self.click("Explain the accuracy.*", "QAction")
+        self.choose("r", "Explain the accuracy.*")
         self.find(".*[Nn]on-IID data costs.*")
         self.until(lambda: not self.widgets(".*[Pp]rovisional.*"), "all seeds")
         self.screenshot("convergence-answer")
@@ -106,7 +105,7 @@ class Convergence(Walkthrough):
 class PhoneRehearsal(Walkthrough):
     """training-on-phones.md"""
 
-    def choose(self, menu, *keys):
+    def pick(self, menu, *keys):
         self.click(".*", f"#{menu}$")
         self.xdotool("key", *keys, "Return")
 
@@ -117,8 +116,8 @@ class PhoneRehearsal(Walkthrough):
         self.fill("listenAt", f"127.0.0.1:{free_port()}")
         self.click("Train on phones.*")
         self.click("Fill seats")
-        self.choose("phonesPace", "End")
-        self.choose("phoneAttackers", "Down", "Down")
+        self.pick("phonesPace", "End")
+        self.pick("phoneAttackers", "Down", "Down")
         self.click("Start training")
         self.assertLess(self.await_run(1)["test_accuracy"], 0.5)
         self.click("Defence")
