@@ -233,6 +233,20 @@ class TestOverlappingCheckpoints : public QObject {
         QCOMPARE(watcher.steps.back(), kEnd - 1);
     }
 
+    void microBatchesInFlight_enterTheRunningStatisticsOnce() {
+        const std::string replicas = R"({"kind": "hybrid", "data": 3, "pipeline": 2, "tensor": 1,
+                                         "schedule": "pipedream", "micro_batches": 2, "recompute": true})";
+        for (const std::string& algorithm : {kPipeDream, kTwoBuffers, replicas}) {
+            RunSpec run = specWith(algorithm, algorithm == replicas ? R"({"workers": 6})" : "{}");
+            run.model = LayersModel{
+                {"linear 8", "norm batch", "tanh", "linear 8", "norm batch", "tanh", "linear 8", "tanh"}};
+            const TrainingResult whole = savedOnTheWay(run, 6);
+            compareExactly(trainWith(run, {.resume = read()}), whole);
+            compareExactly(trainWith(run, {.resume = savedAfter(run, 9)}), whole);
+            QVERIFY2(!QTest::currentTestFailed(), algorithm.c_str());
+        }
+    }
+
     void runStoppedAgainAndAgain_equalsTheUninterruptedOne_data() { addRuns(); }
     void runStoppedAgainAndAgain_equalsTheUninterruptedOne() {
         SKIP_UNLESS_SAMPLED(7);

@@ -281,7 +281,13 @@ void TorchStage::forward(const StageOp& op, Micro& micro, Phase phase, FunctionR
             if (!keep) micro.graph.reset();
             return nullptr;
         };
-        pieces.compute(forwardFlopsOf(own, micro.samples), advance, sum);
+        const auto pass = [&] { pieces.compute(forwardFlopsOf(own, micro.samples), advance, sum); };
+        if (!shared_.plan.streams()) {
+            pass();
+        } else if (auto after = weights_->forwardWithOwnStatistics(*micro.weights, pass);
+                   phase == Phase::Forward) {
+            micro.statistics = std::move(after);
+        }
     } else {
         sumCounted(pieces, sums, micro.samples, sum);
         if (part == lastPart()) batches_.at(op.step.value).lossSum = std::numeric_limits<double>::quiet_NaN();
@@ -320,6 +326,7 @@ void TorchStage::backward(const StageOp& op, Micro& micro, FunctionRef<void(Valu
     const auto& sums = learningAt(op.step).sums[static_cast<std::size_t>(op.op.chunk)].backward;
     Pieces pieces(*this, phase, op.op.pass == Pass::Backward, modelled, sums.size());
     if (computes(op.step)) {
+        if (shared_.plan.streams()) weights_->addStatistics(*micro.weights, micro.statistics);
         bool begun = false;
         const auto advance = [&]() -> torch::Tensor* {
             if (!begun && partOf(op) == lastPart()) {

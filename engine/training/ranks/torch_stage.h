@@ -92,7 +92,8 @@ class TorchStage final : public Stage {
         torch::Tensor loss;  ///< on the last part
         std::optional<SplitBackward> graph;
         StageWeights::Held weights;
-        std::int64_t version = 0;  ///< of the weights: updates made before it
+        std::vector<float> statistics;  ///< without a flush: the running ones after its forward pass
+        std::int64_t version = 0;       ///< of the weights: updates made before it
         bool underWay = false;
     };
     using Key = std::tuple<std::int32_t, std::int32_t, std::int32_t>;  // step, micro-batch, chunk

@@ -9,7 +9,7 @@ namespace rondo {
 
 StageWeights::StageWeights(std::vector<ModelPart> parts, std::span<const float> initial, int frozenLayers,
                            const OptimizerSpec& optimizer, int replicas)
-    : parts_(std::move(parts)), replicas_(replicas) {
+    : parts_(std::move(parts)), statistics_(parts_), replicas_(replicas) {
     std::int64_t size = 0;
     for (const ModelPart& part : parts_) {
         offsets_.push_back(size);
@@ -38,9 +38,29 @@ StageWeights::StageWeights(std::vector<ModelPart> parts, std::span<const float> 
 
 void StageWeights::resetGradients() {
     gradients_.zero_();
-    for (const Learner& learner : learners_)
-        learner.statistics.scatter(learner.statistics.gather(spanOf(learner.partOf(newest_->flat))),
-                                   spanOf(learner.partOf(gradients_)));
+    statistics_.scatter(statistics_.gather(values()), gradients());
+}
+
+std::vector<float> StageWeights::forwardWithOwnStatistics(const Version& version, FunctionRef<void()> pass) {
+    const std::vector<float> ofStage = statistics_.gather(gradients());
+    statistics_.scatter(statistics_.gather(spanOf(version.flat)), gradients());
+    pass();
+    std::vector<float> afterPass = statistics_.gather(gradients());
+    statistics_.scatter(ofStage, gradients());
+    return afterPass;
+}
+
+// The pass computed (1 − momentum)·before + momentum·batch. This replaces `before` by the stage's present
+// value.
+void StageWeights::addStatistics(const Version& version, std::span<const float> afterPass) {
+    constexpr auto kDecay = static_cast<float>(1 - kBatchNormMomentum);
+    const std::vector<float> before = statistics_.gather(spanOf(version.flat));
+    std::vector<float> ofStage = statistics_.gather(gradients());
+    for (std::size_t i = 0; i < ofStage.size(); ++i) {
+        const bool hasSeenBatch = afterPass[i] != before[i];  // a layer ignores a single value per channel
+        if (hasSeenBatch) ofStage[i] = afterPass[i] + kDecay * (ofStage[i] - before[i]);
+    }
+    statistics_.scatter(ofStage, gradients());
 }
 
 std::shared_ptr<StageWeights::Version> StageWeights::makeVersion(torch::Tensor flat,

@@ -37,6 +37,12 @@ class StageWeights {
     std::span<float> values() { return spanOf(newest_->flat); }
     std::span<float> gradients() { return spanOf(gradients_); }
 
+    /// For schedules without a flush, whose forward passes run ahead of the updates and are repeated after a
+    /// resume. Runs `pass` on the running statistics of `version`, and returns what it made of them.
+    std::vector<float> forwardWithOwnStatistics(const Version& version, FunctionRef<void()> pass);
+    /// Adds the batch of such a pass to the stage's running statistics, when its backward pass is due.
+    void addStatistics(const Version& version, std::span<const float> afterPass);
+
     /// From now on the first layers are frozen.
     void freeze();
     /// One update at `rate` times the learning rate; the gradients then start at zero. Changes the newest
@@ -74,6 +80,7 @@ class StageWeights {
         }
     };
     std::vector<ModelPart> parts_;
+    RunningStatistics statistics_;  ///< of all parts
     int replicas_;
     std::vector<std::int64_t> offsets_;  ///< of each part in the buffer
     std::vector<int> freezing_;          ///< number of each part's layers that will be frozen
