@@ -261,14 +261,18 @@ class ProbeLeader {
     }
 
     /// Workers that have only sent at the same time look alike with slow links of their own and behind one
-    /// uplink.
+    /// uplink. Returns the two that have carried the least, since the least is known about their links.
     std::vector<int> workersToTryAlone(std::span<const ProbeRound> done) const {
         const std::vector<SecondSwitch> possible = possibleSecondSwitches(host_ + 1, done);
         std::vector<int> workers;
         if (possible.empty() || findSecondSwitch(host_ + 1, done)) return workers;
-        for (int rank = 0; rank < host_ && workers.size() < 2; ++rank)
+        for (int rank = 0; rank < host_; ++rank)
             if (possible.front().behind[static_cast<std::size_t>(rank)] && isDirect(rank, host_))
                 workers.push_back(rank);
+        const std::vector<double> carried = highestLoads(possible.front().behind.size(), done);
+        std::ranges::stable_sort(workers, {},
+                                 [&](int rank) { return carried[static_cast<std::size_t>(rank)]; });
+        workers.resize(std::min<std::size_t>(workers.size(), 2));
         return workers;
     }
 

@@ -41,21 +41,6 @@ bool isFasterWithinSides(const SecondSwitch& division, std::span<const ProbeRoun
     });
 }
 
-/// The most that each machine has sent or received in a round.
-std::vector<double> highestLoads(std::size_t machines, std::span<const ProbeRound> rounds) {
-    std::vector<double> highest(machines);
-    for (const ProbeRound& round : rounds) {
-        std::vector<double> sent(machines), received(machines);
-        for (const ProbeFlow& flow : round.flows) {
-            sent[static_cast<std::size_t>(flow.from)] += flow.bytesPerSecond;
-            received[static_cast<std::size_t>(flow.to)] += flow.bytesPerSecond;
-        }
-        for (std::size_t machine = 0; machine < machines; ++machine)
-            highest[machine] = std::max({highest[machine], sent[machine], received[machine]});
-    }
-    return highest;
-}
-
 /// Counts the flows of the ring whose machines are clearly faster than both the flow and its share of the
 /// uplink. Delayed acknowledgements can halve every second flow on equal links too, but other rounds then
 /// carry more across.
@@ -96,6 +81,20 @@ bool isConfirmed(const SecondSwitch& division, std::span<const ProbeRound> round
 }
 
 }  // namespace
+
+std::vector<double> highestLoads(std::size_t machines, std::span<const ProbeRound> rounds) {
+    std::vector<double> highest(machines);
+    for (const ProbeRound& round : rounds) {
+        std::vector<double> sent(machines), received(machines);
+        for (const ProbeFlow& flow : round.flows) {
+            sent[static_cast<std::size_t>(flow.from)] += flow.bytesPerSecond;
+            received[static_cast<std::size_t>(flow.to)] += flow.bytesPerSecond;
+        }
+        for (std::size_t machine = 0; machine < machines; ++machine)
+            highest[machine] = std::max({highest[machine], sent[machine], received[machine]});
+    }
+    return highest;
+}
 
 std::vector<SecondSwitch> possibleSecondSwitches(int machines, std::span<const ProbeRound> rounds) {
     const auto ring = std::ranges::find(rounds, true, &ProbeRound::disjoint);

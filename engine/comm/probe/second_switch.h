@@ -18,6 +18,9 @@ struct SecondSwitch {
     }
 };
 
+/// The most that each machine has sent or received in a round.
+std::vector<double> highestLoads(std::size_t machines, std::span<const ProbeRound> rounds);
+
 /// In the round in which every machine sends to the next, the flows across an uplink are slow. Following the
 /// ring from the host, each slow flow therefore changes sides. Returns the division that this gives for each
 /// clear gap between the rates, with the most that crossed it in any round. Slow links at single machines

@@ -140,6 +140,17 @@ class TestLinkProbe : public QObject {
         QVERIFY(!estimateWith(0.5).medium);
     }
 
+    void lowRateOfABusyMachine_isNoBandwidth() {
+        const auto estimateWith = [](double rate) {
+            const std::vector<ProbeRound> rounds{{{{2, 0, 100, false}, {2, 1, rate, false}}},
+                                                 {{{0, 2, 100, false}, {1, 2, rate, false}}}};
+            return estimateLinks(3, rounds).machines;
+        };
+        QCOMPARE(estimateWith(55)[1].up, 55.0);
+        QCOMPARE(estimateWith(45)[1].up, 0.0);
+        QCOMPARE(estimateWith(45)[0].up, 100.0);
+    }
+
     void verySlowLink_isFoundAnywhereInTheList() {
         for (std::size_t slow = 0; slow < 7; ++slow) {
             Rates rates(7, 20);
@@ -191,6 +202,14 @@ class TestLinkProbe : public QObject {
                 QVERIFY2(link.atLeast || isNear(link.up, 40), where);
             }
         }
+    }
+
+    void machinesThatOnlyMetPeersAcrossAnUplink_areTriedAlone() {
+        ClusterSpec cluster = room(Rates(8, 40), 400);
+        cluster.groups = {.latencyUs = 0, .gbitPerS = 0.006};
+        for (const std::size_t worker : {0U, 1U, 4U, 7U}) cluster.overrides[worker].secondSwitch = true;
+        const NetworkEstimate network = probe(cluster).network;
+        QVERIFY(!network.medium && isNear(network.uplink.value_or(0), 6));
     }
 
     void equallySlowLinks_areNoUplink() {
