@@ -14,9 +14,12 @@
 #include "ui/kit/line_chart.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/pages/course/views/client/round_updates.h"
+#include "ui/pages/lab/accuracy_explainer.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/pages/run_name.h"
 #include "ui/run/settings/question_page.h"
+#include "ui/views/comparison/answer_view.h"
+#include "ui/views/comparison/learning_plots.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/curves/curve_canvas.h"
@@ -88,7 +91,7 @@ class TestExamplePage final : public QObject {
             qInfo("%d controls, curves of %.0f pixels", visibleControls(),
                   curves().charts.front().frame.area.height());
             QVERIFY(visibleControls() <= 30);
-            QCOMPARE(curves().charts.size(), std::size_t{2});
+            QCOMPARE(curves().charts.size(), std::size_t{4});
             for (const CurveChart& chart : curves().charts) QVERIFY(chart.frame.area.height() >= 130);
         }
         QVERIFY2(verdict().startsWith("Test accuracy is") &&
@@ -142,17 +145,22 @@ class TestExamplePage final : public QObject {
     void theButton_addressesWhatTheVerdictNames_data() {
         QTest::addColumn<QString>("lead");
         QTest::addColumn<QString>("remedy");
+        QTest::addColumn<QString>("cause");
         QTest::newRow("break-sum") << "The model learnt nothing"
-                                   << "Explain the accuracy";
+                                   << "Explain the accuracy"
+                                   << "Summed gradients cost";
         QTest::newRow("zero-does-not-fit") << "The model does not fit"
-                                           << "ZeRO stage 3";
+                                           << "ZeRO stage 3"
+                                           << "";
         QTest::newRow("krum-rare") << "The model learnt nothing"
-                                   << "Explain the accuracy";
+                                   << "Explain the accuracy"
+                                   << "The defence costs";
     }
     void theButton_addressesWhatTheVerdictNames() {
         SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(QString, lead);
         QFETCH(QString, remedy);
+        QFETCH(const QString, cause);
         // As the user's own settings, because an example's question hides the remedies.
         const QString file = QString(sourcePath("resources/runs/")) + QTest::currentDataTag() + ".json";
         const QTemporaryDir own;
@@ -164,6 +172,15 @@ class TestExamplePage final : public QObject {
         QTRY_VERIFY2(button().isVisible() && button().text().startsWith(remedy), qPrintable(button().text()));
         QCOMPARE(window_->messages().count(), 0);
         button().click();
+        if (remedy == "Explain the accuracy") {
+            const AnswerView& answer = window_->panels().get<AnswerView>();
+            QTRY_VERIFY_WITH_TIMEOUT(!window_->findChild<AccuracyExplainer*>()->isTraining(), 600'000);
+            keepPicture(*window_, QString("explained-") + QTest::currentDataTag());
+            QVERIFY2(answer.figure().wordings.first().contains(cause),
+                     qPrintable(answer.figure().wordings.first()));
+            QVERIFY(clickOn(*answer.findChild<LearningPlots*>(), "Use this"));
+            QTRY_COMPARE_WITH_TIMEOUT(window_->kept().entries().size(), 2U, 120'000);
+        }
         QVERIFY(ends());
         QVERIFY2(verdict().contains(" with "), qPrintable(verdict()));
         QVERIFY(!window_->panels().get<TopologyView>().bannerText().startsWith(lead));
@@ -346,8 +363,8 @@ class TestExamplePage final : public QObject {
                     .get<CurvePlot>()
                     .canvas()
                     .headerOf(curves().charts.front())
-                    .titles.front()
-                    .contains("local"));
+                    .details.value(0)
+                    .contains("clients' local"));
     }
 
     void privacyNoise_isDrawnApartFromTheMeanThatItHides() {

@@ -40,7 +40,7 @@ void layOutTransport(QWidget& parent, RunName* name, FittingLabel* status, QPush
                      std::initializer_list<QToolButton*> otherButtons) {
     status->setProperty("textStyle", "caption");
     status->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
-    status->setContentsMargins(0, 0, 4, 0);  // the last letter can overhang its advance
+    status->setIndent(4);  // the last letter can overhang, and the style sheet resets margins
     auto* row = new QHBoxLayout(&parent);
     row->setContentsMargins(0, 0, 0, 0);
     row->setSpacing(6);

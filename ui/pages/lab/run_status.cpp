@@ -74,11 +74,12 @@ QStringList endedStatus(const RunController& controller, const RunStore& store) 
                     : store.state() != RunState::Finished ? tr("Failed")
                     : recording                           ? tr("Recording")
                                                           : tr("Finished");
+    const QString shortest = state;
     if (isOnProcesses(store) && store.state() != RunState::Failed)
         state += isSlowed(store.spec()) ? tr(" (slowed)") : tr(" (full speed)");
     const auto& report = store.result();
-    if (!report) return {state};
-    if (report->error.empty()) return leadingParts(state + resultStatus(*report));
+    if (!report) return {state, shortest};
+    if (report->error.empty()) return leadingParts(state + resultStatus(*report)) << shortest;
     return {tr("%1: %2").arg(state, QString::fromStdString(report->error)) + resultStatus(*report), state};
 }
 

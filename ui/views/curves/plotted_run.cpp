@@ -193,17 +193,22 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
 
     std::vector<bool> drawn(kept.entries().size(), false);
     std::vector<PlottedRun> runs = seedGroups(kept, options, theme, drawn);
+    QStringList stoppedEarly;
     for (std::size_t i = 0; i < kept.entries().size(); ++i) {
         const KeptRuns::Entry& entry = kept.entries()[i];
         if (drawn[i] || !entry.shown || &entry == ofCurrent) continue;
         runs.push_back(families.plot(*entry.run, {entry.name}, RunStyle::of(entry.slot, theme)));
         runs.back().isPrevious = !entry.isKept;
+        if (!entry.isKept && entry.run->ending.state == RunState::Stopped) stoppedEarly << entry.name;
     }
     std::erase_if(runs, [](const PlottedRun& run) { return run.empty(); });
     std::vector<PlottedRun*> named;
     if (ofCurrent && ofCurrent->shown) named.push_back(&current);
     for (PlottedRun& run : runs) named.push_back(&run);
     addNamesWithoutPrefix(named);
+    for (PlottedRun& run : runs)
+        if (stoppedEarly.contains(run.names.first()))
+            run.names.prepend(tr("%1 (stopped early)").arg(run.names.first()));
     return runs;
 }
 

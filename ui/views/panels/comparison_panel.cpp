@@ -305,7 +305,17 @@ int ComparisonPanel::leaveOutColumns() {
 
 void ComparisonPanel::fitColumns() {
     using enum ComparisonModel::Column;
-    if (isVisible()) leaveOutColumns();
+    if (isVisible()) {
+        leaveOutColumns();
+        // One score and one time are enough if more would push the status out of sight.
+        for (const auto& [minor, major] : {std::pair(Metric::TestLoss, model_->mainScore()),
+                                           std::pair(Metric::StepSeconds, Metric::Seconds),
+                                           std::pair(Metric::Seconds, Metric::StepSeconds)}) {
+            const bool isAskedFor = std::ranges::count(kept_.question().measure, minor) > 0;
+            if (!isAskedFor && !table_->isColumnHidden(columnFor(major)))
+                leaveOut(*table_, {columnFor(minor)});
+        }
+    }
     table_->resizeColumnsToContents();
     int last = kColumns - 1;
     while (last > 0 && table_->isColumnHidden(last)) --last;

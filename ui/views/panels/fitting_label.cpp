@@ -43,7 +43,7 @@ void FittingLabel::setWordings(const QStringList& wordings) {
 }
 
 bool FittingLabel::fits(const QString& wording) const {
-    const QRect room = contentsRect();
+    const QRect room = contentsRect().adjusted(std::max(0, indent()), 0, 0, 0);
     if (!wordWrap()) return fontMetrics().size(0, wording).width() < room.width();
     const QRect needed = fontMetrics().boundingRect(room, Qt::TextWordWrap, wording);
     return needed.width() <= room.width() && needed.height() <= room.height();
