@@ -20,20 +20,32 @@ class TestMeasuredClass : public QObject {
              "--set", R"(data={"kind":"digits","train":256,"test":10})"},
             {"--report", file, "--save-simulation", simulation});
         const Program first(host.joining("direct")), second(host.joining("hidden") << "--relay");
-        QVERIFY2(host.code() == 0, host.readAllStandardError());
+        const int code = host.code();
+        const QByteArray notes = host.readAllStandardError();
+        QVERIFY2(code == 0, notes);
 
         const QJsonObject report = jsonIn(file);
         const QJsonArray machines = report["machines"].toArray();
         QCOMPARE(machines.size(), 2);
+        int unmeasured = 0;
         for (int rank = 0; rank < 2; ++rank) {
             const QJsonValue machine = machines[rank];
             QCOMPARE(machine["rank"].toInt(), rank);
             QCOMPARE(machine["relayed"].toBool(), machine["name"] == "hidden");
-            // Behind a relay, the host cannot tell that a worker is on its own computer.
-            QVERIFY(machine["at_least"].toBool() || machine["relayed"].toBool());
-            for (const char* key : {"mbit_per_s", "round_trip_ms", "gflops"})
-                QVERIFY2(machine[key].toDouble() > 0, key);
+            for (const char* key : {"round_trip_ms", "gflops"}) QVERIFY2(machine[key].toDouble() > 0, key);
+            if (machine["mbit_per_s"].isNull()) {
+                ++unmeasured;
+                continue;
+            }
+            QVERIFY(machine["mbit_per_s"].toDouble() > 0);
+            // Behind a relay, the host cannot tell that a worker is on its own computer, so both may get an
+            // exact rate. A local worker without a rate of its own gets the host's.
+            const bool hasHostsRate = machine["mbit_per_s"] == report["host_link"]["mbit_per_s"];
+            QVERIFY2(machine["at_least"].toBool() || machine["relayed"].toBool() || hasHostsRate,
+                     QJsonDocument(machines).toJson());
         }
+        // A busy CPU can halve one worker's rate. The host then discards that rate, and must say so.
+        QCOMPARE(unmeasured, notes.contains("1 unmeasured link") ? 1 : 0);
         const double modelBytes = 4 * 7850, payload = 4 * 2 * modelBytes;
         const QJsonValue overhead = report["overhead_bytes"];
         QVERIFY(overhead["relaying"].toDouble() >= payload &&
