@@ -259,13 +259,17 @@ class TestProcesses : public QObject {
     void failedRun_savesItsLastCompleteModel_besideAnEarlierOne() {
         SKIP_UNLESS_EXHAUSTIVE();
         const QTemporaryDir folder;
-        const QStringList run = small(R"({"kind":"zero","stage":1})", "processes") +
-                                QStringList{"--set", R"(faults=[{"kind":"kill","worker":1,"at_step":3}])",
-                                            "--weights", folder.filePath("w.safetensors")};
-        for (const QString name : {"w.safetensors", "w-step-3.safetensors"}) {
+        // The run gives up instead of going back to the evaluation of step 4 a fourth time.
+        QStringList kills;
+        for (const int step : {4, 5, 6, 7})
+            kills << QString(R"({"kind":"kill","worker":1,"at_step":%1})").arg(step);
+        const QStringList run = small(R"({"kind":"zero","stage":3})", "processes") +
+                                QStringList{"--set", "faults=[" + kills.join(',') + "]", "--weights",
+                                            folder.filePath("w.safetensors")};
+        for (const QString name : {"w.safetensors", "w-step-4.safetensors"}) {
             const Outcome outcome = call(run);
             QCOMPARE(outcome.code, 1);
-            QVERIFY2(outcome.err.contains("from step 3, is saved in " + folder.filePath(name)),
+            QVERIFY2(outcome.err.contains("from step 4, is saved in " + folder.filePath(name)),
                      qPrintable(outcome.err));
             QVERIFY(QFileInfo(folder.filePath(name)).size() > 0);
         }

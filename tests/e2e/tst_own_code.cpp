@@ -345,8 +345,9 @@ for step in range(12):
         window_->openFile(records);
         const CurvePlot& plot = window_->panels().get<CurvePlot>();
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().over() && plot.isVisible(), 60'000);
-        QTRY_VERIFY(plot.canvas().accessibleDescription().contains("Step time"));
-        QCOMPARE(plot.canvas().accessibleDescription().count(QRegularExpression("ank 1.*data loading")), 4);
+        const QRegularExpression pause("ank 1.*data loading");
+        QTRY_COMPARE(plot.canvas().accessibleDescription().count(pause), 4);
+        QVERIFY(plot.canvas().accessibleDescription().contains("Step time"));
         const auto* axis = plot.findChild<QComboBox*>();
         QCOMPARE(QStringList({axis->itemText(0), axis->itemText(1), axis->itemText(2)}),
                  QStringList({"Steps", "Seconds", ""}));

@@ -357,16 +357,22 @@ class TestCoordinatedCheckpoints : public QObject {
         };
         const TrainingResult result = elsewhere.train(options);
         QVERIFY(struck);
-        compare(result, wholeRun(spec()));
         const auto& worlds = elsewhere.sink.worlds;
         QCOMPARE(worlds.size(), std::size_t{2});
         QCOMPARE(worlds[1].workers, 4);
+        QVERIFY2(QString::fromStdString(worlds[1].why).contains(QString("member %1 took over").arg(spare)),
+                 worlds[1].why.c_str());
+        if (!elsewhere.sink.hasNotice("roll back to the checkpoint")) {
+            // Unless the loss came in the middle of an update, another replica has the stage. The traffic
+            // then includes the aborted step.
+            QVERIFY(traitsOf(spec()).mesh.data > 1 && worlds[1].firstStep >= (resumed ? 8 : 12));
+            QCOMPARE(result.report.weightsSha256, wholeRun(spec()).report.weightsSha256);
+            return;
+        }
+        compare(result, wholeRun(spec()));
         QVERIFY2(
             resumed ? worlds[1].firstStep == 8 : worlds[1].firstStep % 4 == 0 && worlds[1].firstStep >= 12,
             qPrintable(QString::number(worlds[1].firstStep)));
-        QVERIFY2(QString::fromStdString(worlds[1].why).contains(QString("member %1 took over").arg(spare)),
-                 worlds[1].why.c_str());
-        QVERIFY(elsewhere.sink.hasNotice("roll back to the checkpoint"));
     }
     void lostStage_withoutAReplacement_failsTheRun() {
         const RunSpec& stages = choices()[13].spec;

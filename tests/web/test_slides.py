@@ -60,7 +60,8 @@ class Slides(unittest.TestCase):
     def test_a_server_counts_like_its_picture_when_workers_are_staggered(self):
         said = self.narration("server-or-ring", options=("--step", 4))
         self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said)),
-                         ["Forward pass", "Backward pass", "Push", "Update", "Pull", "Every worker has the new parameters"])
+                         ["Forward pass", "Backward pass", "Push", "Update", "Pull",
+                          "Every worker has the new parameters, and the next push has already begun"])
         counts = [(found[0], picture) for line, picture in zip(said, self.pictures, strict=True)
                   if (found := re.search(r"\d of 8 gradients", line))]
         self.assertEqual(len(counts), 2)

@@ -248,7 +248,8 @@ class TestInspector final : public QObject {
                     const QRect box = lab_->popover.geometry();
                     QVERIFY2(lab_->popover.isVisible() && lab_->picture.rect().contains(box), name);
                     QVERIFY2(box.contains(lab_->popover.childrenRect().translated(box.topLeft())), name);
-                    QVERIFY2(!box.intersects(lab_->picture.selectionRect()), name);
+                    const QRect card = box - QMargins(1, 1, 1, 1) * theme->space(2);  // without its shadow
+                    QVERIFY2(!card.intersects(lab_->picture.selectionRect()), name);
                     QCOMPARE(test::textProblems(lab_->popover), QStringList());
                 };
                 for (int rank = 0; rank < lab_->spec().workers; ++rank) {
