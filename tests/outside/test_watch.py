@@ -32,6 +32,8 @@ model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(4, 4)); optimi
 def train(steps):
     for _ in range(steps): model(x).sum().backward(); optimiser.step()
 """
+# The launcher could otherwise end rank 0 so soon after rank 1 that their order is unknown.
+RANK_0_SURVIVES = "import signal\nif rank == 0: signal.signal(signal.SIGTERM, signal.SIG_IGN)\n"
 
 
 def torchrun(world, *options):
@@ -219,8 +221,8 @@ class Explained(WatchTest):
     @exhaustive_only
     def test_an_exit_before_the_first_step_is_blamed_but_not_one_after_a_failed_call(self):
         self.assertRegex(self.real("if rank == 0: sys.exit(3)\ntime.sleep(60)", code=1)["error"], "rank 0 exits with code 3")
-        error = self.real("import os\ntrain(2)\nif rank == 1: os.kill(os.getpid(), 15)\ntry: dist.barrier()\nexcept RuntimeError: pass\n"
-                          "sys.exit(3)", code=1)["error"]
+        error = self.real(RANK_0_SURVIVES + "train(2)\nif rank == 1: os.kill(os.getpid(), 15)\n"
+                          "try: dist.barrier()\nexcept RuntimeError: pass\nsys.exit(3)", code=1)["error"]
         self.assertRegex(error, "^Rank 1 .*first to end")
 
     @exhaustive_only
@@ -243,10 +245,7 @@ class Explained(WatchTest):
 
     @exhaustive_only
     def test_the_first_rank_to_die_is_named(self):
-        report = self.real("""
-            train(3); dist.barrier()
-            if rank: os.kill(os.getpid(), 9)
-            train(3)""", code=1)
+        report = self.real(RANK_0_SURVIVES + "train(3); dist.barrier()\nif rank: os.kill(os.getpid(), 9)\ntrain(3)", code=1)
         self.assertNotIn("could not read the loss", str(report))
         # The launcher may collect the status first.
         self.assertRegex(report["error"], r"^Rank 1 on \S+ was the first to end: it was (killed by SIGKILL|ended without an exception)")

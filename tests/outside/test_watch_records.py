@@ -240,6 +240,29 @@ class Hangs(RecordsTest):
         self.assertEqual((report["steps"], report["problem"]["kind"]), (6, "mismatch"))
 
 
+class Deaths(RecordsTest):
+    def error(self, *deaths):
+        """Each rank dies with a code, and is noticed a number of ms after the last step. None is a code that the launcher collected first."""
+        self.setUp()
+        job = self.job(world=len(deaths))
+        job.steps(5)
+        for rank, (code, ms) in enumerate(deaths):
+            job.fact(rank, "death", job.time + 1000 * ms, code, watch.OTHER, [])
+        job.end(code=1, exiting=False)
+        return self.json("follow", "job", code=1)["error"]
+
+    def test_a_rank_is_blamed_if_it_was_killed_or_died_clearly_earlier(self):
+        for deaths in ([(-15, 10), (-9, 0)], [(None, 10), (-9, 0)], [(-15, 500), (-15, 0)], [(-15, 500), (None, 0)]):
+            with self.subTest(deaths):
+                self.assertRegex(self.error(*deaths), "^Rank 1 .*first to end")
+
+    def test_no_rank_is_blamed_for_a_sigterm_that_others_may_have_caused_or_shared(self):
+        for deaths in ([(-15, 0), (None, 1)], [(-15, 0), (-9, 1)], [(None, 0), (-15, 1)], [(-15, 0), (-15, 1)],
+                       [(None, 0), (None, 1), (-15, 500)]):
+            with self.subTest(deaths):
+                self.assertRegex(self.error(*deaths), "^The job ended early: ranks? 0")
+
+
 class Input(RecordsTest):
     def finished(self):
         job = self.job()

@@ -17,6 +17,11 @@ bool wasAskedToEnd(const RankDeath& death) {
     return death.code == kTerminated || death.code == kInterrupted;
 }
 
+/// The code is unknown if the launcher has collected it first.
+bool mayHaveBeenAskedToEnd(const RankDeath& death) {
+    return !death.code || wasAskedToEnd(death);
+}
+
 bool diedInCall(const RankDeath& death) {
     return death.doing == Account::Wait && !death.lastCalls.empty();
 }
@@ -67,16 +72,20 @@ const RankProcess* firstToDie(const Attempt& attempt) {
     const RankDeath& death = *first->death;
     // A launcher ends the other ranks after one has failed, which may have been by an exit with any code.
     const auto cameBefore = [&](const RankProcess* other) {
-        if (leftByItself(*other) && (!death.code || wasAskedToEnd(death))) return other->exit->at < death.at;
+        if (leftByItself(*other) && mayHaveBeenAskedToEnd(death)) return other->exit->at < death.at;
         return other->exit && !other->exit->error.empty() &&
                other->exit->at < death.at - (wasAskedToEnd(death) ? 0 : kReactionTime);
     };
+    // The watcher may notice the deaths of one moment in any order.
+    const auto diedWithIt = [&](const RankProcess* other) {
+        return other->death && other->death->at < death.at + kSameMoment;
+    };
     const auto diedAlike = [&](const RankProcess* other) {
-        return other->death && other->death->code == death.code && other->death->at < death.at + kSameMoment;
+        return diedWithIt(other) && other->death->code == death.code;
     };
     const bool allDiedAlike = attempt.ranks.size() > 1 && std::ranges::all_of(attempt.ranks, diedAlike);
     const bool wasEndedWithOthers =
-        wasAskedToEnd(death) && std::ranges::count_if(attempt.ranks, diedAlike) > 1;
+        mayHaveBeenAskedToEnd(death) && std::ranges::count_if(attempt.ranks, diedWithIt) > 1;
     return allDiedAlike || wasEndedWithOthers || std::ranges::any_of(attempt.ranks, cameBefore) ? nullptr
                                                                                                 : first;
 }
