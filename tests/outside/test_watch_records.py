@@ -242,7 +242,7 @@ class Hangs(RecordsTest):
 
 class Deaths(RecordsTest):
     def error(self, *deaths):
-        """Each rank dies with a code, and is noticed a number of ms after the last step. None is a code that the launcher collected first."""
+        """Each rank has an exit code, and dies some ms after the last step. None is a code that the launcher collected first."""
         self.setUp()
         job = self.job(world=len(deaths))
         job.steps(5)
