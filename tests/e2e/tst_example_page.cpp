@@ -120,6 +120,7 @@ class TestExamplePage final : public QObject {
         QVERIFY2(legend.startsWith("Median") && legend.contains("|Average"), qPrintable(legend));
         QCOMPARE(window_->kept().entries().size(), std::size_t{2});
         QVERIFY(window_->kept().stored().empty());
+        QTRY_COMPARE(textProblems(*window_), QStringList());
         keepPicture(*window_, "median");
 
         QVERIFY(clickOn(*window_, "Side by side"));
