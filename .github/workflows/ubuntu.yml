@@ -34,8 +34,8 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends xvfb xauth
-          xvfb-run -a build/app/rondo --try-display
           xvfb-run -a app/run welcome --screenshot build/window --after 10
+          xvfb-run -a build/app/rondo --try-display
       - run: tests/run
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}

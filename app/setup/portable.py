@@ -1,6 +1,6 @@
 """Writes the portable edition, unpacked, into BUILD/portable. It is what runs outside the private Debian.
 
-Usage: portable.py BUILD (app/prepare calls it)
+Usage: portable.py BUILD PROGRAM (app/prepare calls it). With rondo-cli instead of rondo, the edition has no window.
 """
 import os
 import shutil
@@ -20,10 +20,12 @@ def main() -> None:
     stamp = previous.tree / "sources"
     if stamp.exists() and all(file.stat().st_mtime < stamp.stat().st_mtime for file in LIBRARY_INPUTS):
         shutil.copytree(previous.libraries, bundle.libraries, ignore=shutil.ignore_patterns("plugins"), copy_function=os.link)
-    for component in ("worker", "desktop"):
+    has_window = sys.argv[2] == "rondo"
+    for component in ("worker", "desktop") if has_window else ("worker",):
         run("cmake", "--install", build, "--component", component, "--prefix", bundle.tree)
     bundle.add_worker()
-    bundle.add_desktop()
+    if has_window:
+        bundle.add_desktop()
     # No file is overwritten, because the previous programs may still be running.
     stamp.unlink(missing_ok=True)
     shutil.rmtree(previous.tree, ignore_errors=True)

@@ -21,8 +21,13 @@ sources_digest() {
         \( -name '.*' -o -name __pycache__ \) -prune -o ! -type d -printf '%p %s %T@\n') | LC_ALL=C sort | sha256sum
 }
 
-portable_is_current() {
-    [[ -e $build/app/rondo && -e $build/app/rondo-cli && $(cat "$portable/sources" 2>/dev/null) = "$(sources_digest)" ]]
+# portable_program TARGET…: rondo if the portable edition needs the window, and otherwise rondo-cli. Once it has the window, it keeps it.
+portable_program() {
+    if [[ $# = 0 || " $* " = *" rondo "* || -e $portable/bin/rondo ]]; then echo rondo; else echo rondo-cli; fi
+}
+
+portable_is_current() {  # portable_is_current PROGRAM
+    [[ -e $portable/bin/$1 && -e $build/app/$1 && -e $build/app/rondo-cli && $(cat "$portable/sources" 2>/dev/null) = "$(sources_digest)" ]]
 }
 
 # Refuses, before anything is downloaded, what would otherwise fail at the end of the build.

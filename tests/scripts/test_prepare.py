@@ -141,10 +141,23 @@ class PrivateDebian(Checkout):
     def on_ubuntu(self, *arguments, **settings):
         return self.prepare(*arguments, **{"uid": "1000", "sudo": "yes", "plan": LACKING, "fresh_plan": LACKING, **settings})
 
-    def build(self):
+    def build(self, programs="rondo rondo-cli"):
         (self.parent / "rondo-debian-1000").mkdir(exist_ok=True)
         (self.folder / "build/private-debian").write_text(f"{self.parent}/rondo-debian-1000\n")
-        self.shell("private_debian", 'mkdir -p "$portable" build/app; touch build/app/rondo{,-cli}; sources_digest >"$portable/sources"')
+        self.shell("private_debian", f'mkdir -p "$portable/bin" build/app; '
+                                     f'for one in {programs}; do touch {{"$portable/bin",build/app}}/$one; done; '
+                                     'sources_digest >"$portable/sources"')
+
+    def test_the_window_is_built_only_once_it_is_asked_for(self):
+        def built(*targets):
+            self.on_ubuntu(*targets)
+            return [call.split()[-1] for call in self.as_root]
+        self.assertEqual(built("rondo-cli"), ["rondo-cli"])
+        self.build("rondo-cli")
+        self.assertEqual((built("rondo-cli"), built("rondo", "rondo-cli")), ([], ["rondo"]))
+        self.build()
+        (self.folder / "ui/a.cpp").touch()
+        self.assertEqual(built("rondo-cli"), ["rondo"])  # The portable edition must not lose its window.
 
     def test_one_call_of_sudo_installs_and_builds(self):
         result = self.on_ubuntu("--packages", "xvfb", "openssh-server")
