@@ -79,8 +79,10 @@ target_link_libraries(app_tests PRIVATE $<LINK_ONLY:rondo_command_line> ${ONNX_L
 foreach(folder tensors training room app)
     rondo_use_stand_ins(${folder}_tests ../app/stand_ins)
 endforeach()
-add_library(shifted_clock MODULE support/shifted_clock.cpp)
-target_link_libraries(shifted_clock PRIVATE ${CMAKE_DL_LIBS})
+foreach(preload shifted_clock stuck_thread)
+    add_library(${preload} MODULE support/${preload}.cpp)
+    target_link_libraries(${preload} PRIVATE ${CMAKE_DL_LIBS})
+endforeach()
 add_dependencies(app_tests rondo-cli rondo-bench shifted_clock)
 if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
@@ -107,14 +109,14 @@ if(RONDO_UI)
     endforeach()
     add_dependencies(bench_window rondo-cli)
 endif()
-foreach(script ccache ci_run prepare quick style)
+foreach(script ccache ci_run prepare quick run_scripts style)
     rondo_test(scripts/test_${script} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/scripts/test_${script}.py --verbose)
 endforeach()
 rondo_scripts(journeys test_remote_workers ARGUMENTS --verbose)
 rondo_scripts(app test_plan_memory ARGUMENTS --verbose)
 rondo_scripts(outside test_launch test_script_mistakes test_script_fidelity test_grading test_exercises test_traces test_trace_causes
     test_mpi test_homework test_watch test_watch_records test_shared_budget test_client_data test_folder_layouts test_private_data test_models test_running_statistics
-    test_image_inputs test_regression test_gloo_check test_worker_threads test_earlier_codecs ARGUMENTS --verbose)
+    test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_earlier_codecs ARGUMENTS --verbose)
 rondo_scripts(web test_page test_phone_page test_phone_rounds ARGUMENTS --verbose)
 # One short trial, which checks the counts but not the speed.
 rondo_scripts(web voters ARGUMENTS --trials 1 --seconds 0.5)
@@ -130,8 +132,7 @@ rondo_test_properties("web/.*" SKIP_RETURN_CODE 77)
 # These walk through all examples, lessons, exercises or commands, so they start first.
 rondo_test_properties(".*/(tst_example.*|tst_lesson_(played|claims)|tst_manual|test_course|test_exercises|test_trace_causes|FeaturedExamples)"
     TIMEOUT 3600 COST 100)
-# These measure real time, or have real ranks that judge each other by it.
-rondo_test_properties("net/tst_shaper" RUN_SERIAL ON)
-rondo_test_properties("net/tst_liveness|room/tst_stalled_links|app/tst_(bench|measured_class)|outside/test_watch" PROCESSORS 2 COST 200)
+# These start many processes, or wait for the product's own timeouts.
+rondo_test_properties("room/tst_stalled_links|app/tst_bench|outside/test_(watch|stuck_workers)" COST 200)
 include(single_subjects.cmake)
 add_subdirectory(fuzz)

@@ -106,9 +106,21 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
     const auto rank = present_->rankOf.find(member);
     if (rank == present_->rankOf.end() || progress.generation != present_->world) return;
     if (present_->stalls) present_->stalls->report(rank->second, progress.links);
+    // Gloo has no links to report, so there any worker may be waiting for a peer.
+    const bool mayWait = store_ || std::ranges::count(progress.links, net::LinkProgress::State::Reading,
+                                                      &net::LinkProgress::state) > 0;
+    present_->pulses[member] = {progress.pulse, mayWait ? 0 : progress.bytes};
     if (progress.transfers.size() <= net::Progress::kMaxTransfers)
         recordTransfers(member, progress.transfers);
     if (progress.coreWait > 0) present_->coreWaits[member] = std::min(1.0, progress.coreWait);
+}
+
+std::int64_t HostWorkerPool::pulseOf(MemberId member) {
+    const bool hasPulse = abilitiesOf(member).hasPulse;
+    const std::lock_guard lock(mutex_);
+    if (!present_) return 0;
+    const Present::Pulses& pulses = present_->pulses[member];
+    return hasPulse ? pulses.reported : pulses.ofTraffic;
 }
 
 Nanoseconds HostWorkerPool::silenceOf(MemberId member, Nanoseconds since) {

@@ -414,6 +414,7 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
         present.stalls.emplace(quietReports_);
         present.tallies.clear();
         present.coreWaits.clear();
+        present.pulses.clear();
         for (std::size_t i = 0; i < world.size(); ++i) {
             world[i].generation = present.world;
             present.rankOf[members[i]] = world[i].rank;
@@ -502,8 +503,28 @@ MemberAbilities HostWorkerPool::abilitiesOf(MemberId member) {
     return {.undoesSteps = undoes,
             .usesRunData = undoes && !software.has(kLocalDataCapability),
             .readsSchema = software.has(kImageTransformsCapability),
-            .usesThreads = software.has(kThreadsCapability),
-            .cores = static_cast<int>(info->cores) - (software.has(kSpareCoreCapability) ? 1 : 0)};
+            .hasPulse = software.has(kPulseCapability)};
+}
+
+std::vector<WorkerCores> HostWorkerPool::coresOf(std::span<const MemberId> workers) {
+    const auto roster = host_.roster();
+    std::vector<RankEndpoint> machines;
+    std::vector<WorkerCores> all;
+    for (const MemberId member : workers) {
+        const auto found = std::ranges::find(roster, member, &net::MemberInfo::member);
+        const net::MemberInfo info = found == roster.end() ? net::MemberInfo{} : *found;
+        const RankEndpoint place = RankEndpoint::of(info);
+        const auto isHere = [&](const RankEndpoint& other) { return other.sharesComputerWith(place); };
+        const auto machine = std::ranges::find_if(machines, isHere) - machines.begin();
+        if (machine == std::ssize(machines)) machines.push_back(place);
+        const Announcement software(info.software);
+        all.push_back({.processor = info.processor,
+                       .logicalCpus = static_cast<int>(info.cores),
+                       .machine = static_cast<int>(machine),
+                       .leavesACore = software.has(kSpareCoreCapability),
+                       .usesThreads = software.has(kThreadsCapability)});
+    }
+    return all;
 }
 
 Nanoseconds HostWorkerPool::now() const {

@@ -94,6 +94,8 @@ class HostWorkerPool final : public WorkerPool {
     std::chrono::seconds returnTimeout() override;
     bool wasSuspended() override;
     MemberAbilities abilitiesOf(MemberId member) override;
+    std::vector<WorkerCores> coresOf(std::span<const MemberId> workers) override;
+    std::int64_t pulseOf(MemberId member) override;
     std::int32_t processOf(MemberId member) override;
     bool hasExited(MemberId member) override;
     void endProcess(MemberId member) override;
@@ -194,6 +196,10 @@ class HostWorkerPool final : public WorkerPool {
 
         LinkRecord links;  ///< the host is its first server
         std::map<MemberId, double> coreWaits;
+        struct Pulses {
+            std::int64_t reported = 0, ofTraffic = 0;
+        };
+        std::map<MemberId, Pulses> pulses;
         std::map<MemberId, double> roundTrips;
         std::map<MemberId, ComputeTally> tallies;
         std::set<std::pair<MemberId, MemberId>> relayedRoutes;  ///< between workers, for whatever reason

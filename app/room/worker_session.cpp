@@ -19,6 +19,7 @@
 #include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/step_reporter.h"
 #include "engine/training/tensors/machine.h"
+#include "engine/training/tensors/thread_team.h"
 #include "net/data/link_monitor.h"
 #include "net/membership/host_place.h"
 
@@ -148,7 +149,8 @@ class WorkerSession::Session {
                                 const std::stop_token& stop) { return dataFor(spec, stop); },
                  .ownData = options.ownData,
                  .tellOwner = [this](const std::string& sentence) { showOwnDataNote(sentence); },
-                 .ownsProcess = true}),
+                 .ownsProcess = true,
+                 .pulse = &pulse_}),
           member_(io, memberOptions(), memberHandlers()) {
         events_.setMember(&member_);
     }
@@ -239,6 +241,7 @@ class WorkerSession::Session {
             if (progress.transfers.size() > net::Progress::kMaxTransfers) progress.transfers.clear();
             if (training_) progress.coreWait = coreWait_->fraction();
         }
+        if (hostReadsPulse_) progress.pulse = pulse_.read();
         member_.send(progress);
     }
     /// Leaves out what an older host would refuse, and weights that the host has itself.
@@ -330,6 +333,9 @@ class WorkerSession::Session {
                               Announcement(options_.software).has(kAddressesCapability);
         hostReadsTransfers_ = Announcement(welcome.software).has(kTransfersCapability);
         hostReadsArrivals_ = Announcement(welcome.software).has(kArrivalsCapability);
+        hostReadsPulse_ = Announcement(welcome.software).has(kPulseCapability);
+        hostReadsProcessor_ = Announcement(welcome.software).has(kProcessorCapability) &&
+                              Announcement(options_.software).has(kProcessorCapability);
         hostHasServerCopy_ = Announcement(welcome.software).has(kServerCopyCapability);
         {
             const std::lock_guard lock(mutex_);
@@ -366,6 +372,7 @@ class WorkerSession::Session {
         lock.unlock();
         net::Ready ready;
         ready.cores = static_cast<unsigned>(std::min(platform::usableCores(), 65535));
+        if (hostReadsProcessor_) ready.processor = ownProcessor();
         ready.gflops = *identity_.gflops;
         ready.peerPort = options_.byRelayOnly ? 0 : listener().port();
         if (hostReadsAddresses_ && !options_.byRelayOnly && !listensOnLoopback(options_)) {
@@ -498,9 +505,10 @@ class WorkerSession::Session {
     std::atomic<bool> training_ = false;
     std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
                       hostReadsCoreWait_ = false, hostReadsAddresses_ = false,
-                      hostReadsRunningFigures_ = false;
+                      hostReadsRunningFigures_ = false, hostReadsProcessor_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
     bool hostFollowsProgress_ = false, hostReadsTransfers_ = false, hostReadsArrivals_ = false,
+         hostReadsPulse_ = false,
          downloading_ = false;  ///< the io thread's
     std::atomic<std::int64_t> hostProgress_ = 0;
     std::atomic<Nanoseconds> lastStepEnded_{};
@@ -513,6 +521,7 @@ class WorkerSession::Session {
     std::string whyEnded_, whyShown_;  ///< the last world: the host's reason; the reason that was shown
     SampleReceiver samples_;
     RankEvents events_;
+    Pulse pulse_;
     std::once_flag listening_;
     std::unique_ptr<net::PeerListener> listener_;
     RemoteRank rank_;

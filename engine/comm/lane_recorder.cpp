@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/pulse.h"
+
 namespace rondo {
 
 namespace {
@@ -29,6 +31,7 @@ void LaneRecorder::add(Event event) {
 }
 
 void LaneRecorder::record(Phase phase, Picoseconds begin, Picoseconds end, bool fused) {
+    Pulse::beat();
     // The clock of a rank elsewhere may have been read while the run was paused, and is then ahead.
     begin = std::min(begin, end);
     seconds_[static_cast<std::size_t>(builtInPhaseOf(phase))] += secondsOf(end - begin);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "engine/base/pulse.h"
+
 namespace rondo {
 
 void InlineLane::post(std::function<void()> work) {
@@ -26,12 +28,16 @@ ThreadLane::~ThreadLane() {
 void ThreadLane::post(std::function<void()> work) {
     {
         const std::lock_guard lock(mutex_);
-        waiting_.push_back(std::move(work));
+        waiting_.emplace_back([work = std::move(work), pulse = Pulse::current()] {
+            const Pulse::Scope working(pulse);
+            work();
+        });
     }
     changed_.notify_all();
 }
 
 void ThreadLane::finish() {
+    const auto waiting = Pulse::waiting();
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return (waiting_.empty() && !busy_) || failure_; });
     if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));

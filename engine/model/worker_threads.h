@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/functions.h"
+#include "engine/base/platform/processor.h"
 #include "engine/model/model_plan.h"
 #include "engine/spec/run_spec.h"
 
@@ -20,15 +22,24 @@ inline bool assignsThreads(const RunSpec& spec) {
     return mayUseThreads(spec) && spec.workerThreads != 1;
 }
 
-/// A worker's machine, as far as it decides the number of threads.
+/// What a worker may compute on.
 struct WorkerCores {
-    int cores = 1, workers = 1;  ///< of the whole machine
-    bool usesThreads = true;     ///< false for an older Rondo
+    platform::Processor processor = {};
+    int logicalCpus = 1;       ///< stands in for `processor.cores`, which an older Rondo does not report
+    int machine = 0;           ///< equal for the workers of one machine
+    bool leavesACore = false;  ///< for the person at that machine
+    bool usesThreads = true;   ///< false before Rondo 0.7
 };
 
 /// The number of threads of each worker.
 std::vector<std::int32_t> assignThreads(const RunSpec& spec, const ModelPlan& model,
                                         std::span<const WorkerCores> workers);
+
+/// A sentence for each OpenMP setting that limits assignThreads(), or that the workers override. `nameOf`
+/// gets an index into `workers`.
+std::vector<std::string> threadWarnings(const RunSpec& spec, const ModelPlan& model,
+                                        std::span<const WorkerCores> workers,
+                                        FunctionRef<std::string(std::size_t)> nameOf);
 
 /// As in "2 threads" or "3 to 7 threads each". `threads` must not be empty.
 std::string threadsText(std::span<const std::int32_t> threads);

@@ -28,6 +28,10 @@ inline constexpr std::string_view kCoreWaitCapability = "core_wait";
 inline constexpr std::string_view kThreadsCapability = "worker_threads";
 /// The worker was started over SSH, so `worker_threads: auto` leaves a core for the person at that PC.
 inline constexpr std::string_view kSpareCoreCapability = "spare_core";
+/// The host reads which physical cores a worker may use, and how OpenMP limits its threads.
+inline constexpr std::string_view kProcessorCapability = "processor";
+/// Announced by programs that send and read a worker's pulse (net/PROTOCOL.md, "Progress").
+inline constexpr std::string_view kPulseCapability = "pulse";
 /// Announced by programs that undo an interrupted step (net/PROTOCOL.md, "Interrupted steps").
 inline constexpr std::string_view kStepUndoCapability = "step_undo";
 /// Announced by programs that report and follow the progress of transfers (net/PROTOCOL.md, "Progress").

@@ -7,6 +7,8 @@
 #include <thread>
 #include <utility>
 
+#include "engine/base/pulse.h"
+
 namespace rondo::net {
 
 namespace {
@@ -76,6 +78,7 @@ bool WsCommunicator::runUntil(FunctionRef<bool()> isDone, std::optional<Time> un
         return isDone();
     };
     if (done()) return true;
+    const auto waiting = Pulse::waiting();
     for (;;) {
         ++turn_;
         if (readConnections()) {

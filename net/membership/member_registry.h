@@ -12,6 +12,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/ids.h"
+#include "engine/base/platform/processor.h"
 #include "engine/events/event.h"
 #include "net/control/connection.h"
 #include "net/wire/control_message.h"
@@ -37,6 +38,7 @@ struct MemberInfo {
     std::uint16_t peerPort = 0;  ///< where other ranks dial it; 0: nowhere
     std::vector<std::string> offeredAddresses;
     std::string software;
+    platform::Processor processor;  ///< has no cores if an older Rondo has not described it
     bool present() const {
         return state == MemberState::Joining || state == MemberState::Ready || state == MemberState::Training;
     }

@@ -115,6 +115,7 @@ void WorkerSessions::receivedBinary(MemberId member, std::span<const std::byte> 
 void WorkerSessions::readied(MemberId member, const Ready& ready) {
     change(member, [&](MemberInfo& info) {
         info.cores = ready.cores;
+        info.processor = ready.processor;
         info.gflops = ready.gflops;
         info.peerPort = ready.peerPort;
         info.software = ready.software;

@@ -143,6 +143,16 @@ struct WireFormat : PlainJson {
                        m.addresses.size() <= Ready::kMaxAddresses &&
                            std::ranges::all_of(m.addresses, isNumericAddress),
                        "at most " + std::to_string(Ready::kMaxAddresses) + " numeric addresses");
+        io.optional("physical_cores", m.processor.cores);
+        if constexpr (Io::reads)
+            io.require("physical_cores",
+                       m.processor.cores.size() <= Ready::kMaxCores &&
+                           std::ranges::adjacent_find(m.processor.cores, std::greater_equal()) ==
+                               m.processor.cores.end(),
+                       "at most " + std::to_string(Ready::kMaxCores) + " numbers in ascending order");
+        io.optional("cpu_quota", m.processor.quota, 0, 65535);
+        io.optional("thread_limit", m.processor.threadLimit, 0, 65535);
+        io.optional("dynamic_teams", m.processor.dynamicTeams);
     }
     static void fields(auto& io, MaybeConst<Rename> auto& m) { name(io, m.name); }
     static void fields(auto& io, MaybeConst<Leave> auto& m) { freeText(io, "why", m.why); }
@@ -218,6 +228,7 @@ struct WireFormat : PlainJson {
         io("links", m.links);
         io.optional("transfers", m.transfers);
         io.optional("core_wait", m.coreWait, 0);
+        io.optional("pulse", m.pulse, 0);
     }
     static void fields(auto&, MaybeConst<KeepWaiting> auto&) {}
 };

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/base/names.h"
+#include "engine/base/platform/processor.h"
 #include "engine/base/result.h"
 #include "engine/comm/probe/transfer_slice.h"
 #include "engine/events/event.h"
@@ -88,7 +89,8 @@ struct Ready {
     std::uint16_t peerPort = 0;  ///< where other ranks can dial it; 0: they can't
     std::string software;
     std::vector<std::string> addresses = {};  ///< its own numeric addresses, the most promising first
-    static constexpr std::size_t kMaxAddresses = 6;
+    platform::Processor processor = {};       ///< only for a host that has announced `processor`
+    static constexpr std::size_t kMaxAddresses = 6, kMaxCores = 4096;
     bool operator==(const Ready&) const = default;
 };
 /// To the host: the name that the member wants. From the host: the name that it has now.
@@ -199,6 +201,7 @@ struct Progress {
     // Only for a host that has announced `transfers`.
     std::vector<TransferSlice> transfers = {};  ///< `from` is not sent
     double coreWait = 0;                        ///< see platform::CoreWaitWatch
+    std::int64_t pulse = 0;                     ///< Pulse::read(), for a host that has announced `pulse`
     static constexpr std::size_t kMaxTransfers = 200;
     bool operator==(const Progress&) const = default;
 };

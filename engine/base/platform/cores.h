@@ -1,16 +1,12 @@
 #pragma once
 
 #include <optional>
-#include <string_view>
 
 namespace rondo::platform {
 
-/// The number of cores that this process may use: those of its affinity mask, or fewer if its container has a
-/// CPU quota. It is read once. Thread: any.
+/// The number of logical CPUs that this process may use: those of its affinity mask, or fewer if its
+/// container has a CPU quota. It is read once. Thread: any.
 int usableCores();
-
-/// The cores that a cgroup's `cpu.max` allows, rounded up; 0 if it sets no quota.
-int coresOfQuota(std::string_view cpuMax);
 
 /// The seconds for which the calling thread has so far been ready to run without having a core. Empty if the
 /// kernel does not count them.

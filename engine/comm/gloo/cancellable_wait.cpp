@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "engine/base/pulse.h"
+
 namespace rondo {
 
 namespace {
@@ -58,6 +60,7 @@ void Watchdog::watch() {
 
 CancellableWait::Outcome CancellableWait::await(GlooBuffer& buffer, Direction direction, int* peer, Time due,
                                                 FunctionRef<bool()> hopeless) {
+    const auto waiting = Pulse::waiting();
     words_.clear();
     bool lastLook = false;
     for (;;) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <thread>
 
+#include "engine/base/pulse.h"
 #include "engine/comm/transfer_log.h"
 
 namespace rondo {
@@ -37,6 +38,7 @@ class Doorbell {
     bool wait(Ready&& ready, std::optional<std::chrono::steady_clock::time_point> deadline) {
         std::uint32_t seen = rings_.load(std::memory_order_acquire);
         if (ready()) return true;
+        const auto waiting = Pulse::waiting();
         if (spin_) {
             const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(1);
             do {

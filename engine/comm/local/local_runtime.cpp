@@ -10,6 +10,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/pulse.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/local/local_network.h"
 #include "engine/comm/rank_threads.h"
@@ -91,6 +92,7 @@ class LocalRuntime final : public Runtime {
     Picoseconds now() const override { return modelled_ ? modelled_->now() : clock_.now(); }
     void charge(Picoseconds) override {}
     void idle(Picoseconds duration) override {
+        const auto waiting = Pulse::waiting();
         const auto due = std::chrono::steady_clock::now() + nanosecondsOf(duration);
         for (;;) {
             const std::uint64_t seen = control_.commands();

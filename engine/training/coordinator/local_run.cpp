@@ -1,14 +1,18 @@
 #include <algorithm>
 #include <atomic>
+#include <condition_variable>
 #include <exception>
+#include <thread>
 
 #include "engine/algorithms/representative.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/pulse.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/control/fault_plan.h"
+#include "engine/comm/control/standstill_watch.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/model/worker_threads.h"
@@ -69,6 +73,11 @@ class LocalRun final : public TrainingFrame {
     /// Tells users if gradients can't be sent during the backward pass.
     void noticeMissingCores();
     void chooseThreads();
+    std::string nameOfWorker(std::size_t rank) const {
+        return numbers_.nameOf(static_cast<std::int32_t>(rank));
+    }
+    /// Runs on a thread of its own.
+    void watchPulses(const std::stop_token& stop);
     /// Null, or what ended the ranks early.
     std::exception_ptr runRanks(SharedRun& shared);
     /// Run time at which the rank starts; 0 in a new run.
@@ -96,6 +105,7 @@ class LocalRun final : public TrainingFrame {
     std::optional<ClientData> clients_;
     ModelledClock deviceClock_{control_};
     Nanoseconds preparingSince_{0};
+    std::vector<Pulse> pulses_;  ///< by worker; empty in a simulation
     std::unique_ptr<Runtime> runtime_;
     VirtualRuntime* virtualTime_ = nullptr;  ///< runtime_, if it has virtual time
     std::unique_ptr<StepTotals> totals_;
@@ -259,15 +269,36 @@ void LocalRun::noticeMissingCores() {
 }
 
 void LocalRun::chooseThreads() {
-    const std::vector<WorkerCores> cores(static_cast<std::size_t>(ranks_), {platform::usableCores(), ranks_});
-    threads_ = assignThreads(spec_, result_.model, cores);
+    threads_.assign(static_cast<std::size_t>(ranks_), 1);
     if (!assignsThreads(spec_)) return;
+    const std::vector<WorkerCores> cores(threads_.size(), {ownProcessor()});
+    threads_ = assignThreads(spec_, result_.model, cores);
     if (options_.threads.size() == threads_.size()) threads_ = options_.threads;
     sink_.publish(ThreadsAssigned{stamp(), first_.value, threads_});
+    const auto nameOf = [this](std::size_t rank) { return nameOfWorker(rank); };
+    for (std::string& warning : threadWarnings(spec_, result_.model, cores, nameOf))
+        notice(Notice::Kind::Warning, std::move(warning));
+}
+
+void LocalRun::watchPulses(const std::stop_token& stop) {
+    StandstillWatch watch(pulses_.size(), [this](std::size_t rank) { return nameOfWorker(rank); });
+    std::mutex mutex;
+    std::condition_variable_any sleeper;
+    std::unique_lock lock(mutex);
+    std::vector<std::int64_t> readings(pulses_.size());
+    while (!sleeper.wait_for(lock, stop, std::chrono::seconds(1), [&] { return stop.stop_requested(); })) {
+        std::ranges::transform(pulses_, readings.begin(), &Pulse::read);
+        for (Notice& found : watch.check(readings)) noticeFromOutside(found.kind, std::move(found.text));
+    }
 }
 
 std::exception_ptr LocalRun::runRanks(SharedRun& shared) {
     try {
+        std::jthread watcher;
+        if (spec_.runOn != RunOn::Virtual) {
+            pulses_ = std::vector<Pulse>(static_cast<std::size_t>(ranks_));
+            watcher = std::jthread([this](const std::stop_token& stop) { watchPulses(stop); });
+        }
         makeServers(shared);
         // The first worker may take a checkpoint of all ranks before the others have run.
         for (Rank rank{0}; timing_ && rank.value < ranks_; ++rank.value) prepareWorker(shared, rank);
@@ -344,7 +375,10 @@ void LocalRun::work(SharedRun& shared, Rank rank) {
     countPreparation(worker->computeLane());
     runtime_->whileOthersWait(rank, [] {});  // all ranks start the first step together
     waitForStart(rank);
-    worker->train();
+    {
+        const Pulse::Scope working(pulses_.empty() ? nullptr : &pulses_[rank.index()]);
+        worker->train();
+    }
     worker->computeLane().flush();
     if (checkpoints_) checkpoints_->leave(rank);
 }

@@ -38,6 +38,10 @@ class StepGrants {
     Step lastReported(Rank rank) const { return Step{ranks_[rank.index()].reported}; }
     /// The last step that the rank may make.
     Step granted(Rank rank) const { return Step{ranks_[rank.index()].granted}; }
+    bool isWaiting(Rank rank) const {
+        const Progress& own = ranks_[rank.index()];
+        return own.waitsBefore && *own.waitsBefore > own.granted;
+    }
     /// The evaluation after `stepsDone` steps is over.
     void met(std::int64_t stepsDone) { met_ = std::max(met_, stepsDone); }
 

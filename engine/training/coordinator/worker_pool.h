@@ -18,6 +18,7 @@
 
 #include "engine/comm/control/progress_rule.h"
 #include "engine/data/dataset.h"
+#include "engine/model/worker_threads.h"
 #include "engine/results/measured_class.h"
 #include "engine/training/messages/rank_messages.h"
 
@@ -100,8 +101,7 @@ struct MemberAbilities {
     bool undoesSteps = true;  ///< its state keeps no trace of an interrupted step that is repeated
     bool usesRunData = true;  ///< its federated clients are known not to train on the machine's own data
     bool readsSchema = true;  ///< it knows BeginWorld's normalisation and schema
-    bool usesThreads = true;  ///< it knows `worker_threads`
-    int cores = 1;            ///< that the workers on its machine may use together
+    bool hasPulse = true;     ///< it reports when it computes; else pulseOf() follows its traffic
 };
 
 /// How long a worker has computed in the present world, and for how much work.
@@ -188,6 +188,12 @@ class WorkerPool {
     /// True if the host has just woken from a suspension.
     virtual bool wasSuspended() { return false; }
     virtual MemberAbilities abilitiesOf(MemberId /*member*/) { return {}; }
+    /// What each of these workers may compute on.
+    virtual std::vector<WorkerCores> coresOf(std::span<const MemberId> workers) {
+        return std::vector<WorkerCores>(workers.size());
+    }
+    /// The member's latest pulse in the present world (base/pulse.h).
+    virtual std::int64_t pulseOf(MemberId /*member*/) { return 0; }
     /// The host's clock, with which members compare theirs.
     virtual Nanoseconds now() const = 0;
 };

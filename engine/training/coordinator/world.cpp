@@ -35,22 +35,14 @@ RunSpec withoutKills(RunSpec spec) {
     return spec;
 }
 
-/// Gives each rank its settings, with its own number of threads. Returns those of the workers.
-std::vector<std::int32_t> addSettings(RunContext& run, const WorldStart& start,
-                                      std::span<BeginWorld> orders) {
-    std::vector<WorkerCores> cores(start.workers.size());
-    for (std::size_t i = 0; i < cores.size() && assignsThreads(start.spec); ++i) {
-        const MemberAbilities abilities = run.pool.abilitiesOf(start.workers[i]);
-        cores[i] = {abilities.cores, std::min(orders[i].ranksHere, static_cast<int>(cores.size())),
-                    abilities.usesThreads};
-    }
-    std::vector<std::int32_t> threads = assignThreads(start.spec, run.model, cores);
-    RunSpec spec = settingsForWorkers(withoutKills(start.spec));
+/// Gives each rank its settings. The workers come first, each with its own number of threads.
+void addSettings(const RunSpec& settings, std::span<const std::int32_t> threads,
+                 std::span<BeginWorld> orders) {
+    RunSpec spec = settingsForWorkers(withoutKills(settings));
     for (std::size_t i = 0; i < orders.size(); ++i) {
         spec.workerThreads = i < threads.size() ? threads[i] : 1;
         orders[i].spec = boost::json::serialize(toJson(spec));
     }
-    return threads;
 }
 
 }  // namespace
@@ -132,6 +124,7 @@ void World::beginRanks(const WorldStart& start) {
         order.normalisation = run_.model.normalisation();
         const MemberAbilities abilities =
             member.server ? MemberAbilities{} : run_.pool.abilitiesOf(member.id);
+        member.hasPulse = abilities.hasPulse;
         if (!member.server &&
             (!order.normalisation.empty() || run_.schema.image.value_or(ImageSchema{}).keepsValues))
             requireNormalisation(run_.pool, member.id);
@@ -153,7 +146,13 @@ void World::beginRanks(const WorldStart& start) {
         members_.push_back(std::move(member));
     }
     run_.pool.arrange(all, orders);
-    const std::vector<std::int32_t> threads = addSettings(run_, start, orders);
+    const std::vector<WorkerCores> cores = run_.pool.coresOf(start.workers);
+    const std::vector<std::int32_t> threads = assignThreads(spec_, run_.model, cores);
+    addSettings(spec_, threads, orders);
+    std::vector<std::string> warnings = start.warnings;
+    const auto nameOf = [this](std::size_t rank) { return nameOfWorker(rank); };
+    for (std::string& warning : threadWarnings(spec_, run_.model, cores, nameOf))
+        if (run_.threadWarnings.insert(warning).second) warnings.push_back(std::move(warning));
 
     WorkersPlaced placed{run_.sequence.stamp(nanosecondsOf(run_.clock.now())), numbers_, start.workers, {}};
     for (const MemberId worker : start.workers) placed.processes.push_back(run_.pool.processOf(worker));
@@ -167,7 +166,7 @@ void World::beginRanks(const WorldStart& start) {
     std::vector<Event> news{placed, changed};
     if (assignsThreads(spec_))
         news.emplace_back(ThreadsAssigned{run_.sequence.stampAfterLast(), first_.value, threads});
-    for (const std::string& warning : start.warnings)
+    for (const std::string& warning : warnings)
         news.emplace_back(
             Notice{.stamp = run_.sequence.stampAfterLast(), .kind = Notice::Kind::Warning, .text = warning});
     run_.sink.publish(news);
@@ -212,6 +211,7 @@ World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
             takeCommands();
             allowSteps();
             strikeKills();
+            watchPulses();
         }
         loseSilentMembers();
         meanwhile();

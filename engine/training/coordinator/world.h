@@ -12,6 +12,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/shard_layout.h"
 #include "engine/comm/control/run_control.h"
+#include "engine/comm/control/standstill_watch.h"
 #include "engine/data/batch_plan.h"
 #include "engine/events/event_sink.h"
 #include "engine/results/measured.h"
@@ -84,6 +85,7 @@ struct RunContext {
     std::vector<MemberId> spares = {};  ///< members that stay idle while the run has all its workers
     std::set<MemberId> leftOut = {};    ///< members that were killed or have failed, and so are no spares
     std::set<MemberId> starting = {};   ///< lost members whose new processes have not joined yet
+    std::set<std::string> threadWarnings = {};  ///< that were published, so that no later world repeats them
     LatestWeights latest = {};
     std::vector<Picoseconds> replacementsDue = {};  ///< when to start a process for each killed worker
     int stallsInARow = 0;  ///< worlds that a dead link has ended since the last completed step
@@ -183,7 +185,8 @@ class World {
         bool mayKeepState = false;  ///< its program has not said that it exits
         bool returned = false;      ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
-        Step first{0};  ///< the step it begins with
+        bool hasPulse = true;  ///< see MemberAbilities
+        Step first{0};         ///< the step it begins with
         std::optional<StateAtEnd> endState;
         std::optional<RankFailed> failed;  ///< it has lost the connection to another rank
         RankFigures figures;
@@ -251,6 +254,11 @@ class World {
     /// Publishes a throughput of 0 once a step is overdue and nothing moves, so that no view keeps an old
     /// rate.
     void reportStandstill();
+    /// Names the workers that hang, and gives them up if they keep a stopped run from ending.
+    void watchPulses();
+    std::int64_t pulseOf(Rank rank) const;
+    /// "worker 2", with its machine in a class.
+    std::string nameOfWorker(std::size_t rank) const;
     void addWhy(const std::string& text);
     bool mayGrow() const;
     /// Ends all ranks and waits for their states. Those that have not answered are lost once nothing has
@@ -356,7 +364,12 @@ class World {
     std::optional<StepGrants> grants_;
     std::optional<StateCollector> collector_;
     std::optional<StateValidator> validator_;
-    std::vector<Member> members_;  ///< by rank
+    StandstillWatch standstills_{static_cast<std::size_t>(spec_.workers),
+                                 [this](std::size_t rank) { return nameOfWorker(rank); }};
+    Nanoseconds pulsesReadAt_{0};  ///< by awake_
+    int secondsSinceStop_ = 0;
+    bool hasFaults_ = !spec_.faults.empty();  ///< planned or injected
+    std::vector<Member> members_;             ///< by rank
     std::vector<std::unique_ptr<RemoteWorker>> remote_;
     std::string why_;  ///< members lost or joined, in order
     /// Time since the world began, without suspensions of the host, so that those use up no timeout.

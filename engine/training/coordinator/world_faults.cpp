@@ -26,6 +26,7 @@ void World::takeCommands() {
 }
 
 void World::inject(const FaultSpec& byPlace) {
+    hasFaults_ = true;
     if (traits_.hasClients())
         return run_.pool.order(members_.back().id, ApplyFault{toLine(InjectFault{byPlace})});
     std::optional<FaultSpec> fault = run_.roster.withRanks(byPlace);

@@ -1,5 +1,7 @@
 #include "engine/training/messages/rank_gate.h"
 
+#include "engine/base/pulse.h"
+
 namespace rondo {
 
 RankGate::RankGate(Tell tell, std::function<Nanoseconds()> hostNow, const BeginWorld& world)
@@ -75,6 +77,7 @@ void RankGate::meet(ReadyForEvaluation meeting) {
 }
 
 void RankGate::idle(Nanoseconds duration) {
+    const auto waiting = Pulse::waiting();
     beforeWaits_();
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, realTimeOf(duration, slowMotion_), [&] { return over_.has_value(); });

@@ -257,6 +257,7 @@ void RemoteRank::World::train() {
                 gate_.tell(StateSaved{worker_->state(true), worker_->figures()});
             });
         });
+        const Pulse::Scope working(environment_.pulse);
         worker_->train();
         worker_->computeLane().flush();
     });

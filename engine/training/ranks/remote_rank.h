@@ -7,6 +7,7 @@
 #include <mutex>
 #include <optional>
 
+#include "engine/base/pulse.h"
 #include "engine/comm/rank_network.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/messages/rank_messages.h"
@@ -43,6 +44,8 @@ class RemoteRank {
         std::function<void(const std::string&)> tellOwner = [](const std::string&) {};
         /// True if the rank has its process to itself, so that the resident memory is its own.
         bool ownsProcess = false;
+        /// Shows the progress of a worker's steps; null if nobody reads it.
+        Pulse* pulse = nullptr;
     };
     explicit RemoteRank(Environment environment);
     ~RemoteRank();

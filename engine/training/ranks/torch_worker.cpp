@@ -5,6 +5,7 @@
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/pulse.h"
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/results/time_split.h"
 #include "engine/training/ranks/interrupted_state.h"
@@ -88,6 +89,7 @@ TorchWorker::~TorchWorker() {
 }
 
 void TorchWorker::evaluating(FunctionRef<void()> work) {
+    const auto outsideOfSteps = Pulse::waiting();
     compute_.span(Phase::Evaluate, work);
     compute_.flush();
     takeCoreWait();  // an evaluation is not part of a step
@@ -102,6 +104,7 @@ std::optional<double> TorchWorker::takeCoreWait() {
 }
 
 bool TorchWorker::mayBegin(Step step) {
+    const auto waiting = Pulse::waiting();
     if (killed_) {
         shared_.reporter.leave(*this, step);
         return false;
@@ -219,6 +222,7 @@ void TorchWorker::reportStep(Step step) {
         publishCompression(*tally);
     // If steps overlap, the next one has begun, but its gradients are compressed only from now on.
     if (compressor_ && step < step_) compressor_->beginStep(batches_.epochOf(Step{step.value + 1}));
+    const auto waiting = Pulse::waiting();
     shared_.reporter.endStep(*this, step, sent);
 }
 

@@ -16,21 +16,50 @@ namespace {
 
 thread_local int teamSize = 1, activeThreads = 1;
 
+/// A function of the OpenMP runtime that LibTorch has loaded; null if there is none.
+template <class Function>
+Function* openMp(const char* name) {
+    return reinterpret_cast<Function*>(dlsym(RTLD_DEFAULT, name));
+}
+
+int openMpValue(const char* getter, int fallback) {
+    auto* const get = openMp<int()>(getter);
+    return get ? get() : fallback;
+}
+
+/// The largest team that OpenMP grants; 0 without a limit.
+int threadLimit() {
+    constexpr int kUnlimited = 65536;
+    if (openMpValue("omp_get_max_active_levels", 1) == 0) return 1;
+    const int limit = openMpValue("omp_get_thread_limit", kUnlimited);
+    return limit > 0 && limit < kUnlimited ? limit : 0;
+}
+
 /// Returns the earlier number. at::set_num_threads() would affect other threads too, and clear oneDNN's
 /// caches.
 int activateThreads(int threads) {
-    // It must be the OpenMP runtime that LibTorch has loaded.
-    static const auto set = reinterpret_cast<void (*)(int)>(dlsym(RTLD_DEFAULT, "omp_set_num_threads"));
+    static auto* const set = openMp<void(int)>("omp_set_num_threads");
     if (set && threads != activeThreads) set(threads);
     return std::exchange(activeThreads, threads);
 }
 
 }  // namespace
 
+platform::Processor ownProcessor() {
+    return {.cores = platform::physicalCoresOf(platform::allowedCpus()),
+            .quota = platform::cpuQuota(),
+            .threadLimit = threadLimit(),
+            .dynamicTeams = openMpValue("omp_get_dynamic", 0) != 0};
+}
+
 ThreadTeam::ThreadTeam(int threads) {
     useOneTorchThread();
     at::get_num_threads();  // its first call on a thread resets OpenMP's count
-    teamSize = threads;
+    // oneDNN's barriers wait for as many threads as it has asked for, so a smaller team would never pass
+    // them.
+    if (auto* const setDynamic = openMp<void(int)>("omp_set_dynamic")) setDynamic(0);
+    const int limit = threadLimit();
+    teamSize = limit > 0 ? std::min(threads, limit) : threads;
 }
 
 ThreadTeam::~ThreadTeam() {

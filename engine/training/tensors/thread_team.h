@@ -3,10 +3,16 @@
 #include <cstdint>
 
 #include "engine/base/functions.h"
+#include "engine/base/platform/processor.h"
 
 namespace rondo {
 
-/// While it lives, the calling thread has a team of OpenMP threads, itself included. Only ParallelPass and
+/// What this process may compute on, with the settings of the OpenMP runtime that LibTorch has loaded. Call
+/// it on a thread without a team.
+platform::Processor ownProcessor();
+
+/// While it lives, the calling thread has a team of OpenMP threads, itself included. The team is smaller than
+/// `threads` if OpenMP's limit demands it. Only ParallelPass and
 /// splitAmongTeam() use them. Everything else, such as a gradient's norm, stays on one thread, so that
 /// replicas with different teams compute the same update. A process must not fork without exec while it has a
 /// team.

@@ -78,12 +78,6 @@ class TestSharedWork final : public QObject {
         });
         QCOMPARE(std::ranges::count(sums, 30), 40);
     }
-    void containersQuota_isRoundedUpToCores() {
-        QCOMPARE(platform::coresOfQuota("150000 100000"), 2);
-        QCOMPARE(platform::coresOfQuota("5000 100000"), 1);
-        for (const char* none : {"max 100000", "", "-1 100000", "1 0"})
-            QCOMPARE(platform::coresOfQuota(none), 0);
-    }
 
     void everyNumber_isTakenOnce_data() {
         QTest::addColumn<int>("threads");

@@ -29,6 +29,7 @@ inline std::vector<net::ControlMessage> controlMessages() {
         Welcome{proof, 0, "viewer", {}, ""},
         Refused{CloseCode::NotReachable, "the other rank isn't there"},
         Ready{65535, 52.5, 65535, "0.1.0"},
+        Ready{8, 0, 0, "", {}, {{0, 2, 1023}, 65535, 1, true}},
         Rename{"\\/\"{}"},
         Leave{""},
         Removed{std::string(kMostWordsBytes, 'w')},
@@ -54,6 +55,7 @@ inline std::vector<net::ControlMessage> controlMessages() {
         Progress{},
         Progress{
             most, 100, mostId, {{Rank{3}, Lane::Communication, most, 0, most, LinkProgress::State::Broken}}},
+        Progress{0, {}, 0, {}, {}, 0, most},
         KeepWaiting{},
         Want{std::string(64, 'f')},
         BlobComes{std::string(64, '0'), mostId, most},
