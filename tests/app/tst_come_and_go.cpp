@@ -200,9 +200,16 @@ class TestComeAndGo : public QObject {
             R"({"run_on":"processes","workers":3,"batch":4,"model":{"kind":"logistic"},"evaluate_every":0,
             "data":{"kind":"digits","train":600,"test":50},"cluster":{"paced":true,"times":{"forward_ms":100}},"stop":{"steps":16}})",
             {}});
-        QVERIFY(engine.until([&] { return engine.steps >= 4; }));
+        engine.send(PauseRun{});
+        QVERIFY(engine.until([&] { return !engine.worlds.empty(); }));
+        while (engine.steps < 4) {
+            const int before = engine.steps;
+            engine.send(StepRun{});
+            QVERIFY(engine.until([&] { return engine.steps > before; }));
+        }
         const pid_t process = engine.placed.back().processes.at(1);
         ::kill(process, SIGSTOP);
+        engine.send(ResumeRun{});
         QTest::qSleep(2800);
         ::kill(process, SIGCONT);
         QVERIFY(engine.until([&] { return !engine.ends.empty(); }));

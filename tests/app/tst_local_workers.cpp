@@ -58,6 +58,13 @@ struct Running : QProcess {
         }
         return true;
     }
+    /// Stops an endless run after another evaluation.
+    bool continuesAndEnds() {
+        text.clear();
+        if (!prints("test accuracy")) return false;
+        terminate();
+        return waitForFinished(120'000) && exitCode() == 0;
+    }
     /// Its only child is the process that forks them.
     QList<qint64> workers() const {
         const QList<qint64> forkServer = childrenOf(processId());
@@ -95,20 +102,20 @@ class TestLocalWorkers : public QObject {
         QCOMPARE(processes.json()["weights_sha256"], threads.json()["weights_sha256"]);
     }
 
-    void killedWorker_isLeftOut_andTheOthersFinish() {
-        Running run(settings(3, 400));
+    void killedWorker_isLeftOut_andTheOthersContinue() {
+        Running run(settings(3, 1'000'000));
         QVERIFY2(run.prints("step "), qPrintable(run.text));
         const QList<qint64> workers = run.workers();
         QCOMPARE(workers.size(), 3);
         ::kill(static_cast<pid_t>(workers[1]), SIGKILL);
         QVERIFY2(run.prints(" with 2 workers: "), qPrintable(run.text));
-        QVERIFY(run.waitForFinished(120'000));
-        QCOMPARE(run.exitCode(), 0);
+        const QString untilTheLoss = run.text;
+        QVERIFY2(run.continuesAndEnds(), qPrintable(run.text));
         const QJsonArray faults = QJsonDocument::fromJson(run.readAllStandardOutput())["faults"].toArray();
         QCOMPARE(faults.size(), 1);
         QCOMPARE(faults[0]["kind"].toString(), QString("kill"));
-        QVERIFY2(run.text.contains(QString("worker-%1 was lost").arg(faults[0]["worker"].toInt())),
-                 qPrintable(run.text));
+        QVERIFY2(untilTheLoss.contains(QString("worker-%1 was lost").arg(faults[0]["worker"].toInt())),
+                 qPrintable(untilTheLoss));
     }
 
     /// Whatever the moment: also before they have joined, and before the first step.
@@ -121,14 +128,13 @@ class TestLocalWorkers : public QObject {
     void workerKilledWhileStarting_isLeftOut() {
         SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, after);
-        Running run(settings(3, 40));
+        Running run(settings(3, 1'000'000));
         if (!after.isEmpty()) QVERIFY2(run.prints(after), qPrintable(run.text));
         QList<qint64> workers;
         QTRY_VERIFY_WITH_TIMEOUT((workers = run.workers()).size() == 3, 60'000);
         ::kill(static_cast<pid_t>(workers[2]), SIGKILL);
         QVERIFY2(run.prints(" with 2 workers: "), qPrintable(run.text));
-        QVERIFY(run.waitForFinished(120'000));
-        QCOMPARE(run.exitCode(), 0);
+        QVERIFY2(run.continuesAndEnds(), qPrintable(run.text));
     }
 
     void localRun_listensOnLoopbackOnly_andHidesItsCode_data() {

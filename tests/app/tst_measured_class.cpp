@@ -1,5 +1,6 @@
 // What `rondo-cli host` reports about its machines. Loopback has no known rate; tests/rooms/links checks the
 // rates.
+#include <QRegularExpression>
 #include <QTest>
 
 #include "tests/support/programs/programs.h"
@@ -44,8 +45,8 @@ class TestMeasuredClass : public QObject {
             QVERIFY2(machine["at_least"].toBool() || machine["relayed"].toBool() || hasHostsRate,
                      QJsonDocument(machines).toJson());
         }
-        // A busy CPU can halve one worker's rate. The host then discards that rate, and must say so.
-        QCOMPARE(unmeasured, notes.contains("1 unmeasured link") ? 1 : 0);
+        // A busy CPU can halve a worker's rate. The host then discards that rate, and must say so.
+        QCOMPARE(QRegularExpression(R"((\d) unmeasured link)").match(notes).captured(1).toInt(), unmeasured);
         const double modelBytes = 4 * 7850, payload = 4 * 2 * modelBytes;
         const QJsonValue overhead = report["overhead_bytes"];
         QVERIFY(overhead["relaying"].toDouble() >= payload &&

@@ -276,8 +276,8 @@ class TestProcesses : public QObject {
     }
 
     void killedWorker_isLeftOut_andTheOthersFinish() {
-        HostProgram host({"--set", "workers=3", "--set", "stop={\"steps\":4000}", "--set", "data.train=600",
-                          "--set", "data.test=100", "--set", "evaluate_every=5"});
+        HostProgram host({"--set", "workers=3", "--set", "stop={\"steps\":1000000}", "--set",
+                          "data.train=600", "--set", "data.test=100", "--set", "evaluate_every=5"});
         Program first(host.joining("desk-1")), second(host.joining("desk-2")), victim(host.joining("desk-3"));
         // After the first evaluation all three are training.
         QByteArray errors;

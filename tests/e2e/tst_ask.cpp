@@ -117,11 +117,12 @@ class TestAsk final : public QObject {
         QVERIFY(ask.isVisible());
         QVERIFY2(ask.words().startsWith("Press Run"), qPrintable(ask.words()));
         draw(ask, 3);
-        window_->startRun();
+        window_->controller().step(window_->document().validSpec());  // The run then waits.
         auto& bars = *ask.findChild<AnswerBars*>();
         QTRY_VERIFY_WITH_TIMEOUT(!bars.answers().empty(), 60'000);
         const int early = bars.answers().front().step;
         QVERIFY(window_->controller().busy());  // it answers while it learns
+        window_->controller().resume();
         QTRY_VERIFY_WITH_TIMEOUT(bars.answers().front().step > early, 60'000);
         QTRY_VERIFY_WITH_TIMEOUT(!window_->controller().busy(), 120'000);
         int right = 0;

@@ -84,7 +84,6 @@ class TestExampleAnswers final : public QObject {
         for (const QString name : {"few", "slow"})
             folder_->write("resources/runs/" + name + ".json", settings.arg(name).toStdString());
         window_ = folder_->openAsInstalled();
-        window_->findChild<ExampleRunner*>()->setPatience(1e9);
         window_->show();
         QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
         open("few");

@@ -73,7 +73,6 @@ class TestExamplePage final : public QObject {
     void init() {
         folder_ = std::make_unique<WindowFolder>(kEngine);
         window_ = folder_->openAsInstalled();
-        window_->findChild<ExampleRunner*>()->setPatience(1e9);
         window_->findChild<ExampleRunner*>()->setRunsBaselines(false);
         window_->show();
         QVERIFY(QTest::qWaitForWindowActive(window_.get()));

@@ -59,7 +59,7 @@ class Journey(unittest.TestCase):
 
     def state(self):
         self.assertIsNone(self.rondo.poll(), "the window has ended")
-        state = parse_once(self.probe.read_bytes()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": []}
+        state = parse_once(self.probe.read_bytes()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": [], "speeds": []}
         patterns = [each if isinstance(each, re.Pattern) else re.escape(each) for each in self.expected_problems]
         self.assertEqual([problem for problem in state["problems"] if not any(re.fullmatch(each, problem) for each in patterns)], [])
         return state
@@ -119,6 +119,17 @@ class Journey(unittest.TestCase):
         self.xdotool("type", words)
         self.click(re.escape(question), "/Card$")
         self.find(re.escape(question), "exampleQuestion")
+
+    def make_endless(self):
+        """Only Stop can then end a run, so it cannot finish before a click that is meant for it."""
+        def field_in_sight():
+            self.xdotool("mousemove", 30, 400, "click", "--repeat", 3, "--delay", 10, 5)
+            return [each for each in self.widgets(r"[\d,]+") if each.get("accessibleName") in ("Steps", "Rounds") and each["box"][3] > 20]
+        self.click("Optimiser", "SummaryRow")
+        self.xdotool(*self.point(self.until(field_in_sight, "scrolling to Steps")[0]), "click", 1)
+        self.xdotool("key", "ctrl+a", "type", 1_000_000)
+        self.xdotool("key", "Return")
+        self.click(".*", "formBack")
 
     def screenshot(self, name):
         """Waits for animations with the mouse in a corner, where it opens no tooltip."""

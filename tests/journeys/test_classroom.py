@@ -6,14 +6,6 @@ from ssh_room import PASSWORD, SshRoom, free_port
 
 
 class ClassJourney(Journey):
-    def set_steps(self, steps):
-        def field_in_sight():
-            self.xdotool("mousemove", 30, 400, "click", "--repeat", 3, "--delay", 10, 5)
-            return [each for each in self.widgets(r"\d+") if each.get("accessibleName") == "Steps" and each["box"][3] > 20]
-        self.xdotool(*self.point(self.until(field_in_sight, "scrolling to Steps")[0]), "click", 1)
-        self.xdotool("key", "ctrl+a", "type", steps)
-        self.xdotool("key", "Return")
-
     def log_in(self):
         self.find(path="sshQuestion.*QLineEdit")
         self.focus("SSH login")
@@ -23,9 +15,7 @@ class ClassJourney(Journey):
 
     def train_until_stopped(self):
         self.xdotool("key", "ctrl+n")
-        self.click("Optimiser", "SummaryRow")
-        self.set_steps(1_000_000)  # Only Stop can end this run.
-        self.click(".*", "formBack")
+        self.make_endless()
         self.click("Run", "TopBar")
         self.click(".*class.*", "QMessageBox.*QPushButton")
         self.click("Machines", "TopBar")
@@ -62,13 +52,17 @@ class Classroom(ClassJourney):
         self.assertEqual([cell["text"] for cell in self.widgets(r"pc\d|new1", "Cell")], ["pc1", "pc2", "pc3", "new1"])
         self.assertEqual([cell["text"] for cell in self.widgets(r"\d+", "Cell")][::2], ["0", "1", "2", "3"])  # ranks and cores
         self.assertEqual(self.widgets("relayed.*"), [])
-        self.find("at least .*bit/s")
+        self.find(r"(at least )?\d.*bit/s", "Cell")
         self.click("Lab", "TopBar")
         self.find(r".*step [1-9]\d.*", "TopBar")
         self.click("Stop", "TopBar")
         self.find("Stopped.*", "TopBar")
         self.click("Simulate this class.*")
-        self.find("The settings now simulate this class.* may be faster.*")
+        message = self.find("The settings now simulate this class.*")
+        # The machine's load decides which loopback rates are only lower bounds, so the run's report says what to expect.
+        report = self.replay(self.recordings()[-1])
+        has_bounds = sum(machine["at_least"] for machine in report["machines"]) >= 2 or report["host_link"]["at_least"]
+        self.assertEqual("may be faster" in str(message), has_bounds and not report["medium_mbit_per_s"], message)
         self.assertTrue(self.find("Simulated")["checked"])
         self.click("Machines", "FrontPage")
         self.click("Run", "TopBar")

@@ -52,9 +52,8 @@ class GettingStarted(InTheLab):
     def test_the_steps_of_the_manual(self):
         self.start()
         self.click("Run a first example")
-        self.find("1/500×", "speedButton")
         self.find(".*learns to read digits.*")
-        self.find("1/20×", "speedButton")
+        self.until(lambda: re.search("1/500×.*1/20×", str(self.state()["speeds"])), "the slow first step and the faster rest")
         self.await_end_of_run()
         self.assertGreaterEqual(self.correct_predictions(), 5)
         kept = self.recordings()

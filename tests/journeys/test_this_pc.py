@@ -35,7 +35,7 @@ class ThisPcJourney(Journey):
 
     def stop(self):
         self.click("Stop", "TopBar")
-        self.find(r"(Stopped|Finished) \(slowed\).*", "TopBar")
+        self.find(r"Stopped \(slowed\).*", "TopBar")
         return self.replay(max(self.recordings(), key=os.path.getmtime))
 
     def process_of(self, worker):
@@ -53,9 +53,10 @@ class ThisPc(ThisPcJourney):
         self.start()
         self.click("New experiment.*")
         self.click("This PC")
+        self.make_endless()
         self.watch("ring", 6)
 
-        self.click("Pause", "TopBar")  # so that a slow machine does not miss the end
+        self.click("Pause", "TopBar")
         first = self.process_of(1)
         self.screenshot("popover")
         self.click("Kill", "Popover")
@@ -117,6 +118,7 @@ class ComeAndGo(ThisPcJourney):
         self.start()
         self.click("New experiment.*")
         self.click("This PC")
+        self.make_endless()
         self.click(r"Param\. server", "StrategyTiles")
         self.watch("server", 2)
         self.act("Worker 0", "Kill")

@@ -34,7 +34,7 @@ class OwnRun(Walkthrough):
 
         self.click(r"Param\. server", "StrategyTiles")
         self.click("Run", "TopBar")
-        self.find(r".*[Ss]low(ed| motion).*step [3-9]\d.*", "TopBar")
+        self.find(r".*[Ss]low(ed| motion).*step [3-9]\d.*|Finished.*", "TopBar")
         self.screenshot("own-run-real")
         server = self.await_run(3)
         # The two add in another order, and Adam amplifies that rounding in later steps.

@@ -1,6 +1,6 @@
 // Preloaded into the real program by the journeys. Ten times a second it lists the visible widgets in the
-// file RONDO_PROBE, together with every warning and error that has been shown. It changes one thing: no run
-// counts as slow, so that examples keep running by themselves on a busy machine.
+// file RONDO_PROBE, together with every warning, error and playback speed that has been shown. It changes one
+// thing: no run counts as slow, so that examples keep running by themselves on a busy machine.
 #include <QApplication>
 #include <QJsonArray>
 #include <QJsonDocument>
@@ -76,6 +76,7 @@ class WindowProbe final : public QObject {
         if (event->type() != QEvent::Paint) return false;
         if (watched->objectName() == u"messageBar" && watched->property("severity").toInt() > 0)
             problems_ << watched->property("accessibleName").toString();
+        if (watched->objectName() == u"speedButton") speeds_ << watched->property("text").toString();
         if (const auto* box = qobject_cast<QMessageBox*>(watched);
             box && (box->icon() == QMessageBox::Warning || box->icon() == QMessageBox::Critical))
             problems_ << box->text();
@@ -91,14 +92,17 @@ class WindowProbe final : public QObject {
         QJsonArray widgets;
         for (const QWidget* window : QApplication::topLevelWidgets()) listWidgets(*window, {}, widgets);
         problems_.removeDuplicates();
-        const QJsonObject state{
-            {"frame", ++frame_}, {"widgets", widgets}, {"problems", QJsonArray::fromStringList(problems_)}};
+        speeds_.removeDuplicates();
+        const QJsonObject state{{"frame", ++frame_},
+                                {"widgets", widgets},
+                                {"problems", QJsonArray::fromStringList(problems_)},
+                                {"speeds", QJsonArray::fromStringList(speeds_)}};
         std::ofstream(file_ + ".part") << QJsonDocument(state).toJson(QJsonDocument::Compact).toStdString();
         std::filesystem::rename(file_ + ".part", file_);
     }
 
     const std::string file_ = qgetenv("RONDO_PROBE").toStdString();
-    QStringList problems_;
+    QStringList problems_, speeds_;
     int frame_ = 0;
 };
 

@@ -315,7 +315,7 @@ class TestShaper : public CommunicatorConformance {
         fault.join();
     }
 
-    void ring_takesTheTimeThatVirtualPredicts() {
+    void ring_isNeverFasterThanItsSimulation() {
         const ClusterSpec spec = cluster(2000, 0.4);
         constexpr int kWorld = 3, kTurns = 5;
         const std::size_t elements = 150'000;
@@ -334,8 +334,7 @@ class TestShaper : public CommunicatorConformance {
         const double measured = static_cast<double>(timer.nsecsElapsed()) * 1e-9;
         qInfo("%.1f ms on real sockets, %.1f ms in virtual time: %+.1f %%", measured * 1e3, predicted * 1e3,
               (measured / predicted - 1) * 100);
-        QVERIFY(measured > 0.99 * predicted);  // never faster
-        QVERIFY(measured < 10 * predicted);
+        QVERIFY(measured > 0.99 * predicted);  // `bench paced` measures how much slower it is.
     }
 };
 

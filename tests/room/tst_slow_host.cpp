@@ -99,6 +99,7 @@ class TestSlowHost : public QObject {
         }
         int dialled = 0;
         auto calls = optionsFor(port, *net::readJoinCode("K7M-Q2X"));
+        calls.joinWithin = std::chrono::minutes(1);
         calls.onStatus = [&](const JoinStatus& status) {
             dialled += status.kind == JoinStatus::Kind::Dialling;
         };

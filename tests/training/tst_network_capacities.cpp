@@ -6,6 +6,7 @@
 #include "engine/results/simulated_class.h"
 #include "engine/results/step_formula.h"
 #include "engine/training/coordinator/class_findings.h"
+#include "tests/support/message_facts.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -143,6 +144,19 @@ class TestNetworkCapacities : public QObject {
         QVERIFY(simulatedClass(real, measured).cluster.overrides.empty());
         QCOMPARE(assumptionsOfSimulation(real, measured),
                  std::string("The median link stands in for 1 unmeasured link."));
+    }
+
+    void simulatedClass_saysWhichLinksMayBeFaster() {
+        MeasuredClass measured = desks();
+        const RunSpec real = runWith("run_on=class cluster={}").spec();
+        measured.host.atLeast = true;
+        VERIFY_FACTS(assumptionsOfSimulation(real, measured),
+                     "The host's link carries at least …may be faster.");
+        for (MeasuredMachine& machine : measured.machines) machine.atLeast = true;
+        VERIFY_FACTS(measured.machines[0].bandwidthText(), "at least …bit/s");
+        VERIFY_FACTS(assumptionsOfSimulation(real, measured), "The links may be faster…");
+        measured.mediumMbitPerS = 50;
+        QCOMPARE(assumptionsOfSimulation(real, measured), std::string());
     }
 
     void causeInAClass_namesItsMachine() {

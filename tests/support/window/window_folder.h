@@ -27,7 +27,6 @@ class WindowFolder {
         const bool first = session().firstLaunch();
         auto window = openAsInstalled(recording);
         window->findChild<ui::ExampleRunner*>()->setRunsBaselines(false);
-        window->findChild<ui::ExampleRunner*>()->setPatience(1e9);  // A busy machine makes any run slow.
         if (first) window->document().replace(*loadRunSpec(sourcePath("resources/runs/welcome.json")), {});
         return window;
     }
@@ -38,6 +37,7 @@ class WindowFolder {
                                    .resources = QFileInfo::exists(own) ? own : sourcePath("resources"),
                                    .recordings = path("recordings"),
                                    .sessionFile = path("session.ini")});
+        window->findChild<ui::ExampleRunner*>()->setPatience(1e9);  // A busy machine makes any run slow.
         window->resize(1366, 768);
         window->restoreSession(recording);
         return window;

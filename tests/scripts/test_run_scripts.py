@@ -1,0 +1,83 @@
+"""app/run and tests/run with stand-ins for the build, the programs and CTest."""
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+class Scripts(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="with space ")))
+        self.stand_in("app/prepare", 'echo "prepare $*"')
+        for script in "app/run", "tests/run":
+            self.stand_in(script, "")
+            shutil.copy(ROOT / script, self.root / script)
+
+    def stand_in(self, name, body):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(f"#!/bin/bash\n{body}\n")
+        (self.root / name).chmod(0o755)
+
+    def call(self, script, *arguments, code=0, **environment):
+        done = subprocess.run([self.root / script, *arguments], env={"PATH": f"{self.root}/bin:{os.defpath}", **environment},
+                              capture_output=True, text=True)
+        self.assertEqual(done.returncode, code, done.stderr)
+        self.errors = done.stderr
+        return done.stdout.replace(f"{self.root}/", "").splitlines()
+
+
+class AppRun(Scripts):
+    def setUp(self):
+        super().setUp()
+        self.stand_in("build/app/rondo",
+                      '[ "$1" != --try-display ] || { echo "Cannot open it."; [ "$DISPLAY" != :9 ]; exit; }; echo "rondo $*"')
+        self.stand_in("build/app/rondo-cli", '[ "$1" != predict ] || [ "$2" = ring ] && echo "rondo-cli $*"')
+
+    def test_without_a_display_the_window_is_not_built(self):
+        (self.root / "build/app/rondo").unlink()
+        cases = ([], "run resources/runs/welcome.json"), (["ring", "--start"], "run ring"), (["a.rondo"], "replay a.rondo")
+        for arguments, command in cases:
+            self.assertEqual(self.call("app/run", *arguments, DISPLAY=""), ["prepare rondo-cli", f"rondo-cli {command}"])
+            self.assertIn("no display", self.errors)
+
+    def test_a_display_or_a_platform_gets_the_window(self):
+        for environment in {"DISPLAY": ":0"}, {"WAYLAND_DISPLAY": "wayland-0"}, {"QT_QPA_PLATFORM": "vnc"}:
+            self.assertEqual(self.call("app/run", "ring", **environment), ["prepare rondo rondo-cli", "rondo ring"])
+
+    def test_options_of_the_window_get_it_without_a_display(self):
+        for options in "ring --screenshot out", "--screenshot=out", "a.rondo --export-html a.html", "--export-course out", "--help":
+            self.assertEqual(self.call("app/run", *options.split()), ["prepare rondo rondo-cli", f"rondo {options}"])
+
+    def test_a_display_that_cannot_be_opened_falls_back_to_the_terminal(self):
+        self.assertEqual(self.call("app/run", "ring", DISPLAY=":9")[-1], "rondo-cli run ring")
+        self.assertIn("Cannot open it.", self.errors)
+
+
+class TestsRun(Scripts):
+    def setUp(self):
+        super().setUp()
+        (self.root / "build").mkdir()
+        self.stand_in("app/prepare", 'echo "build on $(nproc)"')
+        self.stand_in("bin/xvfb-run", 'exec "${@:4}"')
+        self.stand_in("bin/ctest", 'echo "ctest on $(nproc): $*"')
+
+    def test_one_core_pins_the_tests_but_not_the_build(self):
+        build, _, tests = self.call("tests/run", "--prepared", "--one-core", "-R", "net")
+        self.assertEqual(build, f"build on {len(os.sched_getaffinity(0))}")
+        self.assertEqual(tests, "ctest on 1: -j 2 --output-on-failure --no-tests=error -R net")
+
+    def test_four_busy_loops_last_as_long_as_the_tests(self):
+        self.stand_in("bin/ctest", 'until [ "$(pgrep -cf "^busy-loop .* $PWD$")" = 4 ]; do sleep 0.05; done; '
+                                   'pgrep -f "^busy-loop .* $PWD$"; exit 8')
+        loops = self.call("tests/run", "--prepared", "--busy", code=8)[2:]
+        self.assertEqual(len(loops), 4)
+        # They hold the pipe of standard error, so the call has waited for their end.
+        self.assertEqual(subprocess.run(["pgrep", "-f", f"^busy-loop .* {self.root}/build$"]).returncode, 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
