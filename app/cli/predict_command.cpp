@@ -78,9 +78,9 @@ struct PredictedOutcome {
 Bottleneck predictBottleneck(const ResolvedRun& run, Prediction prediction,
                              std::span<const std::int64_t> amounts) {
     if (const auto samples = run.data().trainSamples; samples && hasModelledTimes(run.spec())) {
-        prediction.machines = clientTitles(run.spec(), run.data().clientNames);
-        prediction.delay =
-            predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps, {prediction.machines});
+        prediction.machines = rankTitles(run.spec(), run.data().clientNames);
+        prediction.delay = predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps,
+                                        {clientTitles(run.spec(), run.data().clientNames)});
     }
     return previewVerdict(run, prediction).bottleneck;
 }

@@ -1,7 +1,6 @@
 #include "engine/algorithms/all_reduce.h"
 
 #include "engine/algorithms/compression/compressor.h"
-#include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/collectives/collectives.h"
 
 namespace rondo {
@@ -44,12 +43,10 @@ void AllReduce::sum(DataParallelWorker& worker, Communicator& comm, Values value
     const CollectiveTraits traits{.tag = static_cast<Tag>(bucket.value), .bucket = bucket.value};
     if (Compressor* compressor = worker.compressor())
         return compressor->allReduce(comm, values, bucket, traits);
-    const Collective collective = spec_.collective == Collective::Auto
-                                      ? fastestCollective(static_cast<double>(values.size()) * 4, network_)
-                                      : spec_.collective;
+    const Collective collective = plan_.collectiveFor(static_cast<double>(values.size()) * 4);
     // The backend's built-in all-reduce is a ring, so it can only stand in for that collective.
     if (collective == Collective::Ring && comm.sumOverAll(values, bucket.value)) return;
-    allReduceBy(collective, comm, values, network_.groupSize, traits);
+    plan_.allReduce(collective, comm, values, traits);
 }
 
 }  // namespace rondo

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "engine/algorithms/ports/algorithm.h"
-#include "engine/comm/network_terms.h"
+#include "engine/comm/collectives/collective_plan.h"
 
 namespace rondo {
 
@@ -20,14 +20,14 @@ class AllReduce final : public DataParallelAlgorithm {
     AllReduce(const AllReduceAlgorithm& spec, const RunSpec& run)
         : spec_(spec),
           workers_(static_cast<int>(run.workers)),
-          network_(networkTermsOf(run.cluster, workers_)) {}
+          plan_(spec.collective, run.cluster, workers_) {}
     void train(DataParallelWorker& worker) const override;
 
   private:
     void sum(DataParallelWorker& worker, Communicator& comm, Values values, Bucket bucket) const;
     AllReduceAlgorithm spec_;
     int workers_;
-    NetworkTerms network_;
+    CollectivePlan plan_;
 };
 
 }  // namespace rondo

@@ -2,8 +2,10 @@
 
 #include "engine/algorithms/robustness_theory.h"
 #include "engine/algorithms/unused_settings.h"
+#include "engine/base/phrases.h"
 #include "engine/base/text.h"
 #include "engine/serving/queue_theory.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -35,6 +37,24 @@ void addOptimizerDoubts(const RunSpec& spec, const ModelPlan& model, Problems& d
                               " will not change the model."});
 }
 
+void addSiteDoubts(const RunSpec& spec, Problems& doubts) {
+    constexpr std::size_t kMaxNamed = 4;
+    if (spec.cluster.sites.empty()) return;
+    if (const std::string why = whySitesHaveNoEffect(spec); !why.empty())
+        doubts.push_back({"cluster.sites", "The links of the sites have no effect " + why + "."});
+    std::vector<std::string> missing;
+    for (const SiteSpec& site : spec.cluster.sites)
+        for (const std::int64_t worker : site.workers)
+            if (worker >= spec.workers)
+                missing.push_back("worker " + std::to_string(worker) + " of " + site.name);
+    if (missing.empty()) return;
+    const bool isOne = missing.size() == 1;
+    if (missing.size() > kMaxNamed) missing = {counted(missing.size(), "member") + " of the sites"};
+    doubts.push_back({"cluster.sites", capitalised(joinedWithAnd(missing)) + (isOne ? " is" : " are") +
+                                           " ignored, because the run has only " +
+                                           counted(spec.workers, "worker") + ", counted from 0."});
+}
+
 }  // namespace
 
 Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
@@ -49,6 +69,7 @@ Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
         doubts.push_back({"cluster.compression_cost",
                           "Encoding and decoding take no time in this simulation, which favours compression. "
                           "Set cluster.compression_cost to 1 to include them."});
+    addSiteDoubts(spec, doubts);
     for (Problem& unused : unusedSettings(spec)) doubts.push_back(std::move(unused));
     return doubts;
 }

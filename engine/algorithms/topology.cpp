@@ -9,7 +9,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/comm/network_terms.h"
+#include "engine/comm/collectives/collective_plan.h"
 #include "engine/serving/serving_topology.h"
 
 namespace rondo {
@@ -44,10 +44,11 @@ struct TopologyBuilder {
                                                       : "Ring all-reduce of low-rank factors, ") +
                         workers,
                     linksOf(Collective::Ring, n, 0, maxLinks)};
-        const NetworkTerms network = networkTermsOf(spec.cluster, n);
+        const CollectivePlan plan(algorithm.collective, spec.cluster, n);
+        const NetworkTerms& network = plan.network();
         RunTopology topology{describe(algorithm.collective, network.groupSize)};
         if (algorithm.collective != Collective::Auto && canRun(algorithm.collective, network))
-            topology.links = linksOf(algorithm.collective, n, network.groupSize, maxLinks);
+            topology.links = plan.links(algorithm.collective, maxLinks);
         return topology;
     }
     std::string describe(Collective collective, int groupSize) const {
@@ -61,7 +62,9 @@ struct TopologyBuilder {
             case Collective::HalvingDoubling:
                 return "Halving-doubling all-reduce, " + workers;
             case Collective::Hierarchical:
-                return "Hierarchical all-reduce, " + workers + " in racks of " + std::to_string(groupSize);
+                return "Hierarchical all-reduce, " + workers +
+                       (spec.cluster.sites.empty() ? " in racks of " : " in sites of ") +
+                       std::to_string(groupSize);
             case Collective::SendFirst:
                 return "Ring all-reduce that sends before it receives, " + workers;
             case Collective::Auto:

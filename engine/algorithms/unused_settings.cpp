@@ -10,6 +10,7 @@
 #include "engine/model/language_model.h"
 #include "engine/model/worker_threads.h"
 #include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -108,6 +109,10 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
                {"cluster.device_gflops", limitsFederatedServer(cluster) ? "" : "cluster.link.*"},
                ", because cluster.devices sets the clients' speeds and links");
     unused.add(
+        !cluster.devices.empty() && traits.hasClients(),
+        {"cluster.overrides.*.speed", "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s"},
+        ", because cluster.devices sets the clients' speeds and links");
+    unused.add(
         !traits.trains,
         {"cluster.times.*backward_input_ms", "cluster.times.*backward_weight_ms", "cluster.times.update_ms"},
         " in inference serving, which runs only forward passes");
@@ -142,8 +147,8 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
             ", because cluster.times.message_ms sets the delay of every message");
     const char* const ofClients = " in federated learning, where each client has one link to the server";
     unused.add(traits.hasClients(), {"cluster.link.second_gbit_per_s", "cluster.link.jitter_us"}, ofClients);
-    unused.add(traits.hasClients() && !cluster.clientsOnWorkers, {"cluster.overrides.*.second_switch"},
-               ofClients);
+    unused.add(traits.hasClients() && !cluster.clientsOnWorkers,
+               {"cluster.overrides.*.second_switch", "cluster.overrides.*.relayed"}, ofClients);
     if (hasSecondSwitch(cluster)) return;
     unused.add(traits.hasClients(), {"cluster.groups.*"}, ofClients);
     unused.add(cluster.groups.size == 0, {"cluster.groups.*"}, " while cluster.groups.size is 0");
@@ -261,6 +266,11 @@ void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
 
 UnusedList findUnused(const RunSpec& spec, std::vector<ChangedSetting> settings) {
     UnusedList unused(std::move(settings));
+    // doubtsAbout() says this once for all sites.
+    if (const std::string why = whySitesHaveNoEffect(spec); !why.empty())
+        for (const char* path :
+             {"cluster.sites.*gbit_per_s", "cluster.sites.*.latency_us", "cluster.server_site"})
+            unused.addQuietly(true, path, ' ' + why);
     addUnusedOfLargeModels(spec, unused);
     if (traitsOf(spec).trains)
         addUnusedOfAlgorithm(spec, unused);

@@ -2,7 +2,18 @@
 
 #include <algorithm>
 
+#include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
+
 namespace rondo {
+
+namespace {
+
+LinkTerms termsOf(double latencyUs, double gbitPerS) {
+    return {latencyUs * 1e-6, gbitPerS * 1e9 / 8};
+}
+
+}  // namespace
 
 ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
     : firstServer_(firstServer), sharesUplinks_(cluster.link.sharing == LinkSharing::Fair) {
@@ -10,9 +21,6 @@ ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
         default_.out.latency = default_.in.latency = *cluster.times.messageMs * 1e-3;
         return;
     }
-    const auto termsOf = [](double latencyUs, double gbitPerS) {
-        return LinkTerms{latencyUs * 1e-6, gbitPerS * 1e9 / 8};
-    };
     const auto machineOf = [&, &link = cluster.link](const auto& own) {
         const double latencyUs = own.latencyUs.value_or(link.latencyUs);
         const double out = own.gbitPerS.value_or(link.gbitPerS), second = link.secondGbitPerS.value_or(0);
@@ -22,16 +30,47 @@ ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
     default_ = machineOf(WorkerOverride{});
     if (cluster.serverLink.given()) server_ = machineOf(cluster.serverLink);
     for (const WorkerOverride& own : cluster.overrides) {
-        const auto rank = static_cast<std::size_t>(own.worker);
-        if (rank >= workers_.size()) workers_.resize(rank + 1, default_);
-        workers_[rank] = machineOf(own);
-        workers_[rank].relayed = own.relayed;
-        workers_[rank].secondSwitch = own.secondSwitch;
-        hasSecondSwitch_ = hasSecondSwitch_ || own.secondSwitch;
+        Machine& worker = ownMachine(own.worker) = machineOf(own);
+        worker.relayed = own.relayed;
+    }
+    if (cluster.mediumGbitPerS) medium_ = termsOf(0, *cluster.mediumGbitPerS);
+    readSites(cluster);
+}
+
+ClusterLinks ClusterLinks::ofTraffic(const RunSpec& spec) {
+    const ClientsSpec* clients = clientsOf(spec);
+    return clients ? ClusterLinks(clusterOfClients(spec), static_cast<int>(clients->clients)) : of(spec);
+}
+
+void ClusterLinks::readSites(const ClusterSpec& cluster) {
+    rack_.uplink = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);
+    if (hasSecondSwitch(cluster)) {
+        sites_.assign(2, rack_);
+        serverSite_ = default_.site = 0;
+        for (Machine& worker : workers_) worker.site = 0;
+        for (const WorkerOverride& own : cluster.overrides)
+            if (own.secondSwitch) ownMachine(own.worker).site = 1;
+        return;
     }
     rackSize_ = static_cast<int>(cluster.groups.size);
-    uplink_ = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);
-    if (cluster.mediumGbitPerS) medium_ = termsOf(0, *cluster.mediumGbitPerS);
+    if (!sharesUplinks_) return;  // resolveSharing() leaves fifo to the runs on which sites have no effect
+    serverSite_ = siteOfServers(cluster);
+    for (const SiteSpec& given : cluster.sites) {
+        for (const std::int64_t worker : given.workers)
+            ownMachine(worker).site = static_cast<int>(sites_.size());
+        sites_.push_back({termsOf(given.latencyUs.value_or(cluster.link.latencyUs), given.gbitPerS)});
+        if (given.mediumGbitPerS) sites_.back().medium = termsOf(0, *given.mediumGbitPerS);
+    }
+}
+
+ClusterLinks::Machine& ClusterLinks::ownMachine(std::int64_t worker) {
+    const auto rank = static_cast<std::size_t>(worker);
+    if (rank >= workers_.size()) workers_.resize(rank + 1, default_);
+    return workers_[rank];
+}
+
+const ClusterLinks::Site& ClusterLinks::site(int index) const {
+    return index >= 0 && index < std::ssize(sites_) ? sites_[static_cast<std::size_t>(index)] : rack_;
 }
 
 const ClusterLinks::Machine& ClusterLinks::machine(int rank) const {
@@ -43,13 +82,22 @@ LinkTerms ClusterLinks::terms(LinkDirection direction) const {
     const auto [kind, index] = direction.link;
     if (kind == NetworkLink::Kind::Machine)
         return direction.outgoing ? machine(index).out : machine(index).in;
-    return kind == NetworkLink::Kind::Uplink ? uplink_ : medium_.value_or(LinkTerms{});
+    if (kind == NetworkLink::Kind::Uplink) return site(index).uplink;
+    return (index == 0 ? medium_ : site(index - 1).medium).value_or(LinkTerms{});
 }
 
 LinkTerms ClusterLinks::between(int from, int to) const {
-    LinkTerms slowest = LinkTerms::slower(machine(from).out, machine(to).in);
-    if (rackOf(from) != rackOf(to)) slowest = LinkTerms::slower(slowest, uplink_);
-    return medium_ ? LinkTerms::slower(slowest, *medium_) : slowest;
+    LinkTerms slowest;
+    for (const LinkDirection direction : path(from, to))
+        slowest = LinkTerms::slower(slowest, terms(direction));
+    return slowest;
+}
+
+int ClusterLinks::slowerSite(int from, int to) const {
+    const int here = siteOf(from), there = siteOf(to);
+    if (here == there) return kNone;
+    if (here == kNone || there == kNone) return std::max(here, there);
+    return site(there).uplink.bytesPerSecond < site(here).uplink.bytesPerSecond ? there : here;
 }
 
 NetworkLink ClusterLinks::narrowest(int from, int to) const {
@@ -61,11 +109,14 @@ NetworkLink ClusterLinks::narrowest(int from, int to) const {
 ClusterLinks::Path ClusterLinks::path(int from, int to) const {
     using enum NetworkLink::Kind;
     Path links{{{Machine, from}, true}, {{Machine, to}, false}};
-    if (rackOf(from) != rackOf(to)) {
-        if (rackOf(from) != kNone) links.push_back({{Uplink, sharesUplinks_ ? rackOf(from) : from}, true});
-        if (rackOf(to) != kNone) links.push_back({{Uplink, sharesUplinks_ ? rackOf(to) : to}, false});
+    const int here = siteOf(from), there = siteOf(to);
+    if (here != there) {
+        if (here != kNone) links.push_back({{Uplink, sharesUplinks_ ? here : from}, true});
+        if (there != kNone) links.push_back({{Uplink, sharesUplinks_ ? there : to}, false});
     }
     if (medium_) links.push_back({{Medium, 0}, true});
+    if (site(here).medium) links.push_back({{Medium, here + 1}, true});
+    if (there != here && site(there).medium) links.push_back({{Medium, there + 1}, true});
     return links;
 }
 

@@ -15,8 +15,10 @@ namespace rondo {
 struct NetworkLink {
     enum class Kind {
         Machine,  ///< the full-duplex link of the worker or server whose rank is `index`
-        Uplink,   ///< the full-duplex uplink of rack `index`; with fifo, of rank `index`
-        Medium    ///< what all transfers share, as in Wi-Fi; it has only an outgoing direction
+        Uplink,   ///< the full-duplex uplink of site `index`; with fifo, of rank `index`
+        /// What transfers share, as in Wi-Fi: all of them for `index` 0, and otherwise those with an end in
+        /// site `index` − 1. It has only an outgoing direction.
+        Medium
     };
     Kind kind = Kind::Machine;
     int index = 0;
@@ -30,10 +32,11 @@ struct LinkDirection {
 };
 
 /// The capacities that a cluster's settings describe. The simulator, the predictions and the pictures all
-/// take them from here.
+/// take them from here. Each machine is on the common switch or in a site, which has an uplink to that switch
+/// and may have a medium. Racks are sites of consecutive ranks, and two switches are two sites.
 class ClusterLinks {
   public:
-    using Path = boost::container::static_vector<LinkDirection, 5>;
+    using Path = boost::container::static_vector<LinkDirection, 7>;
 
     /// The ranks from `firstServer` on are servers.
     explicit ClusterLinks(const ClusterSpec& cluster, int firstServer = std::numeric_limits<int>::max());
@@ -41,6 +44,9 @@ class ClusterLinks {
     static ClusterLinks of(const RunSpec& spec) {
         return ClusterLinks(spec.cluster, static_cast<int>(spec.workers));
     }
+
+    /// For the ranks that a run's traffic is counted by, which in a federated run are its clients.
+    static ClusterLinks ofTraffic(const RunSpec& spec);
 
     /// The outgoing direction of a rank's link; for kNone, the default link.
     LinkTerms nic(int rank) const { return machine(rank).out; }
@@ -55,17 +61,17 @@ class ClusterLinks {
 
     /// True for a server with `cluster.server_link`, which connects it to the switch between the racks.
     bool hasServerLink(int rank) const { return server_ && rank >= firstServer_; }
-    /// kNone outside of racks. Two switches are two racks, of which the first has the servers.
-    int rackOf(int rank) const {
-        if (hasSecondSwitch_) return machine(rank).secondSwitch ? 1 : 0;
-        return rackSize_ > 0 && !hasServerLink(rank) ? rank / rackSize_ : kNone;
+    /// kNone on the switch.
+    int siteOf(int rank) const {
+        if (rackSize_ > 0) return hasServerLink(rank) ? kNone : rank / rackSize_;
+        return rank >= firstServer_ ? serverSite_ : machine(rank).site;
     }
-    /// An upper bound of the number of racks that these ranks are in.
-    int racksOf(int ranks) const {
-        if (hasSecondSwitch_) return 2;
-        return rackSize_ > 0 ? ranks / rackSize_ + 1 : 0;
+    /// An upper bound of the number of sites that these ranks are in.
+    int sitesOf(int ranks) const {
+        return rackSize_ > 0 ? ranks / rackSize_ + 1 : static_cast<int>(sites_.size());
     }
-    int rackSize() const { return rackSize_; }
+    /// The site with the slower of the uplinks between two ranks; kNone if there is none.
+    int slowerSite(int from, int to) const;
     /// The rank through whose link the messages between two workers are relayed, if they are. The run need
     /// not have that rank.
     std::optional<int> relayOf(int from, int to) const;
@@ -73,17 +79,26 @@ class ClusterLinks {
   private:
     struct Machine {
         LinkTerms out, in;
-        bool relayed = false, secondSwitch = false;
+        bool relayed = false;
+        int site = kNone;
     };
+    struct Site {
+        LinkTerms uplink;
+        std::optional<LinkTerms> medium = {};
+    };
+    void readSites(const ClusterSpec& cluster);
+    Machine& ownMachine(std::int64_t worker);
     const Machine& machine(int rank) const;
+    const Site& site(int index) const;
 
     Machine default_;
     std::optional<Machine> server_;
-    std::vector<Machine> workers_;  ///< up to the last overridden rank
-    LinkTerms uplink_;
+    std::vector<Machine> workers_;  ///< up to the last rank that differs from default_
+    std::vector<Site> sites_;
+    Site rack_;  ///< every site that sites_ does not list
     std::optional<LinkTerms> medium_;
-    int firstServer_, rackSize_ = 0;
-    bool sharesUplinks_, hasSecondSwitch_ = false;
+    int firstServer_, serverSite_ = kNone, rackSize_ = 0;
+    bool sharesUplinks_;
 };
 
 /// True if a worker or server has another latency or bandwidth than `cluster.link`.

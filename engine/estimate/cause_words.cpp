@@ -8,6 +8,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -40,12 +41,13 @@ class CauseWords {
     CausePhrase worker(std::int32_t rank) const {
         const auto index = static_cast<std::size_t>(rank);
         if (isReal()) return {real_.names.at(index), true};
+        if (index < given_.size() && !given_[index].empty()) return {given_[index], true};
         if (workersAreStages()) return {"stage " + std::to_string(rank)};
         return {"worker " + std::to_string(real_.numbers.empty() ? rank : real_.numbers.at(index))};
     }
     CausePhrase stage(std::int32_t rank) const {
         const CausePhrase name{"stage " + std::to_string(placeOf(mesh_, Rank{rank}).stage)};
-        if (isReal()) return name + " (" + worker(rank).text + ")";
+        if (worker(rank).beginsWithName) return name + " (" + worker(rank).text + ")";
         return workersAreStages() ? name : name + " (worker " + std::to_string(rank) + ")";
     }
     LinkNotes notesOf(std::int32_t rank) const {
@@ -76,6 +78,14 @@ class CauseWords {
         if (behind.size() > kMaxNamed) behind = {counted(behind.size(), isReal() ? "machine" : "worker")};
         return {rate + " uplink to the switch of " + joinedWithAnd(behind)};
     }
+    CausePhrase linkOfSite(const CausePart& part) const {
+        const bool isUplink = part.what == CauseWhat::Uplink;
+        const std::string rate = part.value > 0 ? "the " + formatBandwidth(part.value) : "the";
+        if (part.count > 1)
+            return {rate + (isUplink ? " uplinks of " : " shared media of ") + counted(part.count, "site")};
+        return {rate + (isUplink ? " uplink of " : " shared medium of ") +
+                spec_.cluster.sites.at(static_cast<std::size_t>(part.site.value_or(kNone))).name};
+    }
     /// "3 slow links", or "3 more slow links" after a single one.
     CausePhrase several(const CausePart& part, const char* noun) const {
         const bool isRest = std::ranges::count(parts_, part.what, &CausePart::what) > 1;
@@ -84,6 +94,7 @@ class CauseWords {
 
     /// As one of several causes.
     CausePhrase subject(const CausePart& part) const {
+        if (part.site) return linkOfSite(part);
         switch (part.what) {
             case CauseWhat::Straggler:
                 if (part.count > 1) return several(part, "stragglers");
@@ -115,7 +126,8 @@ class CauseWords {
         names.reserve(parts_.size());
         for (const CausePart& part : parts_) names.push_back(nameOfPart(part).text);
         const CausePhrase all{joinedWithAnd(names), nameOfPart(parts_.front()).beginsWithName};
-        if (!onlyStragglers) return all + " limit the step together";
+        if (!onlyStragglers)
+            return all + (clientsOf(spec_) ? " limit the round together" : " limit the step together");
         return all + " are stragglers that compute up to " +
                roundedNumber(std::ranges::max(parts_, {}, &CausePart::value).value, 2) +
                "× slower than the others";
@@ -124,6 +136,7 @@ class CauseWords {
     CausePhrase single(const CausePart& part) const {
         using enum CausePart::What;
         const std::string largest = " the largest overhead";
+        if (part.site) return linkOfSite(part) + (part.count > 1 ? " are" : " is") + largest;
         const std::string serverIs = hasSeveralServerLinks() ? " are" : " is";
         const std::string workers =
             groupedDigits(spec_.workers) + (spec_.workers == 1 ? " worker" : " workers");
@@ -219,6 +232,7 @@ class CauseWords {
     const RealMachines& real_;
     const MeshShape mesh_ = meshOf(spec_);
     const int servers_ = serversOf(spec_);
+    const std::vector<std::string> given_ = machineNamesOf(spec_);
 };
 
 }  // namespace

@@ -78,6 +78,7 @@ struct CausePart {
     std::optional<std::int32_t> rank = {};
     double value = 0;
     std::int64_t count = 1;  ///< of workers or links; `rank` and `value` are those of the worst
+    std::optional<std::int32_t> site = {};  ///< of an uplink or a medium, as an index into `cluster.sites`
 };
 
 /// Time that a run loses to one cause, which is the time that removing the cause would gain.

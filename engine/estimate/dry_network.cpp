@@ -5,6 +5,7 @@
 #include <limits>
 #include <stdexcept>
 
+#include "engine/comm/link_loads.h"
 #include "engine/comm/ring_shortcut.h"
 #include "engine/comm/transfer_log.h"
 
@@ -74,8 +75,8 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
     void logRing(std::span<const Rank> members, std::size_t position, double bytes, Picoseconds entered) {
         const std::size_t n = members.size();
         const Rank left = members[(position + n - 1) % n], right = members[(position + 1) % n];
-        const double each = std::max(network_.links_.between(left.value, rank().value).seconds(bytes),
-                                     network_.links_.between(rank().value, right.value).seconds(bytes));
+        const double each = std::max(network_.linkOfRing(left, rank()).seconds(bytes),
+                                     network_.linkOfRing(rank(), right).seconds(bytes));
         const Picoseconds end = network_.runtime_.now();
         const Picoseconds begin = end - picosecondsOf(each * static_cast<double>(n - 1));
         // The two sums round differently.
@@ -118,6 +119,10 @@ DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_
         for (const Lane lane : {Lane::Compute, Lane::Communication})
             endpoints_.push_back(std::make_unique<Endpoint>(*this, Rank{rank}, lane));
     }
+    if (sharesLinks_ || cluster.sites.empty()) return;
+    ClusterSpec shared = cluster;
+    shared.link.setSharing(LinkSharing::Fair);
+    sharesOfRing_ = sharesOfRing(ClusterLinks(shared), runtime.worldSize());
 }
 
 DryNetwork::~DryNetwork() = default;
@@ -139,7 +144,7 @@ void DryNetwork::advance(std::vector<double>& clocks, std::span<const Rank> memb
     addCost(static_cast<std::int64_t>(n * n / kUpdatesPerMessage));
     std::vector<double> sending(n), arriving(n);
     for (std::size_t i = 0; i < n; ++i) {
-        const LinkTerms link = links_.between(members[i].value, members[(i + 1) % n].value);
+        const LinkTerms link = linkOfRing(members[i], members[(i + 1) % n]);
         sending[i] = bytes / link.bytesPerSecond;
         arriving[i] = link.seconds(bytes);
     }

@@ -33,6 +33,10 @@ class DryNetwork {
         std::vector<double> clocks;  ///< seconds, by position in the ring
         std::size_t entered = 0;
     };
+    /// The link from a member of a ring to the next.
+    LinkTerms linkOfRing(Rank from, Rank to) const {
+        return sharesOfRing_.empty() ? links_.between(from.value, to.value) : sharesOfRing_[from.index()];
+    }
     /// Advances each member's clock from its entry to the end of its N−1 ring steps.
     void advance(std::vector<double>& clocks, std::span<const Rank> members, double bytes);
 
@@ -44,6 +48,7 @@ class DryNetwork {
     const std::int64_t maxCost_;
     std::int64_t cost_ = 0;
     std::vector<Rank> allRanks_;
+    std::vector<LinkTerms> sharesOfRing_;                 ///< of the ring of all ranks, if there are sites
     std::vector<std::unique_ptr<Endpoint>> endpoints_;    ///< at rank · 2 + lane
     std::map<std::tuple<Rank, Rank, Lane>, Ring> rings_;  ///< by the first two members
 };

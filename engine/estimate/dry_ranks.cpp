@@ -442,15 +442,19 @@ DryTimes DryRanks::finish() {
 
 namespace {
 
-/// In one ring of all workers, no two messages use the same direction of a NIC or of a rack's uplink. It then
-/// takes as long with fair sharing as without, and DryNetwork can compute it without its N² messages.
-bool isLargeRingThatSharesNoLink(const RunSpec& spec) {
+/// DryNetwork can compute one ring of all workers without its N² messages. No two of them use the same
+/// direction of a NIC or of a rack's uplink, so it takes as long with fair sharing as without. Between sites,
+/// each link of the ring gets a fixed share, which holds only if there are no other messages.
+bool isLargeRingWithFixedShares(const RunSpec& spec) {
     constexpr std::int64_t kLargeRing = 64;
     const ClusterSpec& cluster = spec.cluster;
     const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
     const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
     const bool isOneRing =
         (allReduce && allReduce->collective == Collective::Ring) || (zero && zero->shardGroup == 0);
+    const bool sendsMore =
+        !std::holds_alternative<NoCompression>(spec.compression) || (zero && spec.clipNorm);
+    if (sendsMore && !cluster.sites.empty()) return false;
     return cluster.link.sharing == LinkSharing::Fair && spec.workers > kLargeRing && isOneRing &&
            !needsFairSharing(cluster);
 }
@@ -461,7 +465,7 @@ std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model,
                                     const DrySteps& steps, std::int64_t maxCost) {
     if (traitsOf(spec).represented)
         return runDryRepresentatives(spec, std::get<ModelParallel>(algorithm), steps, maxCost);
-    if (isLargeRingThatSharesNoLink(spec)) {
+    if (isLargeRingWithFixedShares(spec)) {
         RunSpec unshared = spec;
         unshared.cluster.link.setSharing(LinkSharing::Fifo);
         return runDryRanks(unshared, model, algorithm, steps, maxCost);

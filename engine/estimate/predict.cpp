@@ -31,6 +31,7 @@
 #include "engine/model/cost_model.h"
 #include "engine/model/running_statistics.h"
 #include "engine/serving/queue_theory.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -166,7 +167,7 @@ bool closedFormIsExact(const RunSpec& spec, std::span<const std::int64_t> amount
     const ClusterSpec& cluster = spec.cluster;
     return traits.layout == RankLayout::Alone ||
            (ring && amounts.empty() && cluster.overrides.empty() && cluster.groups.size == 0 &&
-            cluster.link.jitterUs == 0 && !cluster.mediumGbitPerS);
+            !sitesHaveEffect(spec) && cluster.link.jitterUs == 0 && !cluster.mediumGbitPerS);
 }
 
 /// The closed forms are not even an estimate if NICs differ, or if transfers divide a link's bandwidth.

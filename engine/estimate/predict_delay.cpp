@@ -13,6 +13,7 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/estimate/predict_rounds.h"
+#include "engine/estimate/site_delay.h"
 #include "engine/spec/link_sharing.h"
 
 namespace rondo {
@@ -70,6 +71,7 @@ std::int32_t busiestWorker(const RunSpec& spec, const DryRun::Estimate& estimate
 ClusterSpec withoutLatency(ClusterSpec cluster) {
     cluster.link.latencyUs = cluster.link.jitterUs = cluster.groups.latencyUs = 0;
     for (WorkerOverride& own : cluster.overrides) own.latencyUs.reset();
+    for (SiteSpec& site : cluster.sites) site.latencyUs.reset();
     if (cluster.serverLink.latencyUs) cluster.serverLink.latencyUs = 0;
     if (cluster.times.messageMs) cluster.times.messageMs = 0;
     return cluster;
@@ -80,6 +82,10 @@ ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
     for (WorkerOverride& own : cluster.overrides) own.gbitPerS = own.downGbitPerS = std::nullopt;
     if (cluster.serverLink.given()) cluster.serverLink = {cluster.serverLink.latencyUs, kUnlimitedRate};
     cluster.mediumGbitPerS.reset();
+    for (SiteSpec& site : cluster.sites) {
+        site.gbitPerS = kUnlimitedRate;
+        site.mediumGbitPerS.reset();
+    }
     return cluster;
 }
 
@@ -306,6 +312,16 @@ class WhatIf {
                            [](ClusterSpec& one) { one.mediumGbitPerS.reset(); }});
         if (hasUplinks(spec_.cluster))
             all.push_back({uplink(), [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
+        const std::vector<SiteLink> ofSites = busiestSiteLinks(spec_);
+        for (const CausePart& part : partsOfSiteLinks(ofSites)) {
+            std::vector<SiteLink> links = ofSites;
+            std::erase_if(links, [&](const SiteLink& link) {
+                return link.part.what != part.what || (part.count == 1 && link.part.site != part.site);
+            });
+            all.push_back({part, [links](ClusterSpec& one) {
+                               one = withFasterSiteLinks(one, links, kUnlimitedFactor);
+                           }});
+        }
         return all;
     }
 
@@ -381,6 +397,8 @@ class WhatIf {
             cluster.groups.gbitPerS = kUnlimitedRate;
             if (const double racks = saving(cluster); racks > all / 2) return delayBy(uplink(), racks);
         }
+        const auto savingOn = [this](const ClusterSpec& changed) { return saving(changed); };
+        if (auto sites = siteDelay(spec_, cluster, perStep(actualSeconds_), all / 2, savingOn)) return *sites;
         const int servers = traits_.servers;
         // A server has N/K times the traffic of a worker.
         const double serverLoad =

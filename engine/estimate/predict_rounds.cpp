@@ -9,7 +9,10 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/estimate/cause_words.h"
 #include "engine/estimate/longest_delay.h"
+#include "engine/estimate/site_delay.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -19,9 +22,7 @@ namespace {
 /// of the round's median client is charged to the last one, and the rest is split as the median client's.
 class RoundDelays {
   public:
-    explicit RoundDelays(const RunSpec& spec)
-        : cluster_(spec.cluster),
-          devices_(dealDevices(cluster_, clientsOf(spec)->clients, static_cast<std::uint64_t>(spec.seed))) {}
+    explicit RoundDelays(const RunSpec& spec) : devices_(profilesOfClients(spec)) {}
 
     void add(const RoundPlan& plan, double seconds, bool waitsForAll) {
         std::vector<Times> tasks;
@@ -70,9 +71,7 @@ class RoundDelays {
         double all() const { return computing + latency + transfer; }
     };
     Times timesOf(const ClientTask& task) const {
-        const DeviceProfile device =
-            devices_.empty() ? profileOf(cluster_)
-                             : profileOf(cluster_.devices[devices_[static_cast<std::size_t>(task.client)]]);
+        const DeviceProfile& device = devices_[static_cast<std::size_t>(task.client)];
         // A deadline may have cut the task short.
         const double computing =
             secondsOf(std::min(task.trained, task.returned) - std::min(task.received, task.returned));
@@ -81,8 +80,7 @@ class RoundDelays {
         return {task.client, computing, latency, network - latency};
     }
 
-    const ClusterSpec& cluster_;
-    const std::vector<std::uint8_t> devices_;
+    const std::vector<DeviceProfile> devices_;
     std::map<std::int64_t, double> slowDevices_, slowLinks_;  ///< seconds lost, by client
     double latency_ = 0, transfer_ = 0;
 };
@@ -101,6 +99,70 @@ Delay contentionAtServer(const RunSpec& spec, double seconds) {
     return {BottleneckKind::Server, static_cast<std::int32_t>(clientsOf(spec)->clients), seconds,
             "The server's " + formatBandwidth(gbitPerS) + " link is the largest overhead, shared by " +
                 counted(chosenPerRound(*clientsOf(spec)), "client")};
+}
+
+/// Plays the same rounds on changed clusters.
+struct RoundPlayer {
+    const RunSpec& spec;
+    const std::vector<ClientLoad> loads;
+    const std::int64_t rounds;
+    const std::span<const std::string> titles;
+
+    std::optional<RoundsEstimate> on(const ClusterSpec& cluster) const {
+        RunSpec changed = spec;
+        changed.cluster = cluster;
+        ClientTimeline timeline(changed, loads);
+        RoundDelays delays(changed);
+        Picoseconds end{0};
+        try {
+            for (std::int64_t round = 0; round < rounds; ++round) {
+                const RoundPlan plan = timeline.next();
+                delays.add(plan, secondsOf(plan.ends - end), traitsOf(spec).updateBuffer == 0);
+                end = plan.ends;
+                if (end >= kLongestRun) return std::nullopt;
+            }
+        } catch (const NoClientsLeft&) {
+            return std::nullopt;
+        }
+        const auto count = static_cast<double>(rounds);
+        return RoundsEstimate{secondsOf(end) / count, delays.longest(secondsOf(end), count, titles)};
+    }
+};
+
+/// Compares a round of `seconds` with those in which clients do not compete for some or all links.
+std::optional<Delay> delayWithContention(const RoundPlayer& player, double seconds) {
+    const RunSpec& spec = player.spec;
+    ClusterSpec unshared = spec.cluster;
+    unshared.serverLink = {};
+    unshared.link.setSharing(LinkSharing::Fifo);
+    const auto alone = player.on(unshared);
+    if (!alone) return std::nullopt;
+    LongestDelay longest(seconds);
+    longest.consider(alone->delay);
+    const double contention = seconds - alone->roundSeconds;
+    const std::vector<SiteLink> ofSites = busiestSiteLinks(spec);
+    if (ofSites.empty()) {
+        longest.consider(contentionAtServer(spec, contention));
+        return longest.delay();
+    }
+    const auto saving = [&](const ClusterSpec& cluster) {
+        const auto estimate = player.on(cluster);
+        return estimate ? seconds - estimate->roundSeconds : 0;
+    };
+    ClusterSpec fastServer = spec.cluster;
+    fastServer.serverLink = {0, kUnlimitedFactor};
+    fastServer.mediumGbitPerS.reset();
+    const double ofServer = saving(fastServer);
+    auto sites = siteDelay(spec, spec.cluster, seconds, contention / 2, saving);
+    if (sites) {
+        sites->cause = describeCause(sites->parts, spec, {});
+        longest.consider(*sites);
+    }
+    longest.consider(contentionAtServer(spec, ofServer));
+    if (!sites && ofServer <= contention / 2)
+        longest.consider({BottleneckKind::Link, std::nullopt, contention,
+                          "The links of the sites and the server limit the round together"});
+    return longest.delay();
 }
 
 }  // namespace
@@ -131,8 +193,10 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
     constexpr std::int64_t kMaxClientVisits = 1'000'000, kRoundsIfUnknown = 100;
     const std::int64_t buffer = traitsOf(spec).updateBuffer;
     const bool shares = limitsFederatedServer(spec.cluster);
+    const std::size_t maxFlows =
+        ClientNetwork::kMaxFlows + spec.cluster.sites.size() + spec.cluster.overrides.size();
     const std::int64_t cohort = chosenPerRound(clients),
-                       flows = std::min<std::int64_t>(cohort, ClientNetwork::kMaxFlows);
+                       flows = std::min(cohort, static_cast<std::int64_t>(maxFlows));
     const std::int64_t rateChanges = spec.cluster.clientsOnWorkers ? cohort * spec.workers
                                      : shares                      ? 4 * flows * flows
                                                                    : 0;
@@ -140,39 +204,17 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
     if (visits > 10 * kMaxClientVisits) return std::nullopt;
     const std::int64_t simulated =
         std::max<std::int64_t>(1, std::min(rounds.value_or(kRoundsIfUnknown), kMaxClientVisits / visits));
-    ClientTimeline timeline(spec, clientLoads(spec, model, samples));
-    RoundDelays delays(spec);
-    Picoseconds end{0};
-    try {
-        for (std::int64_t round = 0; round < simulated; ++round) {
-            const RoundPlan plan = timeline.next();
-            delays.add(plan, secondsOf(plan.ends - end), buffer == 0);
-            end = plan.ends;
-            if (end >= kLongestRun) return std::nullopt;
-        }
-    } catch (const NoClientsLeft&) {
-        return std::nullopt;
-    }
-    const auto count = static_cast<double>(simulated);
-    RoundsEstimate estimate{secondsOf(end) / count, delays.longest(secondsOf(end), count, titles)};
-    if (!shares || spec.cluster.clientsOnWorkers) return estimate;
-
-    RunSpec unlimited = spec;
-    unlimited.cluster.serverLink = {};
-    unlimited.cluster.link.setSharing(LinkSharing::Fifo);
-    if (const auto alone = predictRounds(unlimited, model, trainSamples, amounts, simulated, titles)) {
-        LongestDelay longest(estimate.roundSeconds);
-        longest.consider(alone->delay);
-        longest.consider(contentionAtServer(spec, estimate.roundSeconds - alone->roundSeconds));
-        estimate.delay = longest.delay();
-    }
+    const RoundPlayer player{spec, clientLoads(spec, model, samples), simulated, titles};
+    auto estimate = player.on(spec.cluster);
+    if (estimate && shares && !spec.cluster.clientsOnWorkers)
+        estimate->delay = delayWithContention(player, estimate->roundSeconds).value_or(estimate->delay);
     return estimate;
 }
 
 std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::string> names) {
-    if (!clientsOf(spec) || !hasModelledTimes(spec) || spec.cluster.clientsOnWorkers ||
-        !std::holds_alternative<ColumnSplit>(spec.split))
-        return {};
+    if (!clientsOf(spec) || !hasModelledTimes(spec) || spec.cluster.clientsOnWorkers) return {};
+    const std::vector<std::string> ofMachines = machineNamesOf(spec);
+    if (!std::holds_alternative<ColumnSplit>(spec.split)) names = ofMachines;
     std::vector<std::string> titles;
     for (const std::string& name : names) {
         const bool isNumber = name.find_first_not_of("0123456789") == std::string::npos;
@@ -180,6 +222,11 @@ std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::
         titles.push_back(isNumber ? "client " + label : label);
     }
     return titles;
+}
+
+std::vector<std::string> rankTitles(const RunSpec& spec, std::span<const std::string> clientNames) {
+    return clientsOf(spec) && !spec.cluster.clientsOnWorkers ? clientTitles(spec, clientNames)
+                                                             : machineNamesOf(spec);
 }
 
 }  // namespace rondo

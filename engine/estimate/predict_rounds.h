@@ -23,8 +23,10 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
                                             std::optional<std::int64_t> rounds,
                                             std::span<const std::string> titles = {});
 
-/// What verdicts call the clients of a run with modelled times, if its data has these `names` for them. Empty
-/// for other runs.
+/// What verdicts call the clients of a run with modelled times, if its data has these `names` for them or
+/// its machines are named. Empty for other runs.
 std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::string> names);
+/// The same for the ranks of any run. A rank without a name has an empty title, or none.
+std::vector<std::string> rankTitles(const RunSpec& spec, std::span<const std::string> clientNames);
 
 }  // namespace rondo

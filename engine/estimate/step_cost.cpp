@@ -11,7 +11,7 @@
 #include "engine/algorithms/privacy/masks.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/cluster_links.h"
-#include "engine/comm/collectives/collective_cost.h"
+#include "engine/comm/collectives/collective_plan.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/zero_cost.h"
 
@@ -42,19 +42,18 @@ struct StepCostBuilder {
     StepCost operator()(const AllReduceAlgorithm& algorithm) const {
         const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
         StepCost cost{std::vector<std::int64_t>(static_cast<std::size_t>(n))};
+        const CollectivePlan plan(algorithm.collective, spec.cluster, n);
         for (const BucketRange& bucket : buckets) {
             const double size = static_cast<double>(bucket.elements()) * 4;
-            const Collective collective = algorithm.collective == Collective::Auto
-                                              ? fastestCollective(size, network)
-                                              : algorithm.collective;
+            const Collective collective = plan.collectiveFor(size);
             for (Rank rank{0}; rank.value < n; ++rank.value)
-                cost.bytesSent[rank.index()] +=
-                    compressed ? compressedBytesSent(spec.compression, bucket, rank, n)
-                               : bytesSent(collective, bucket.elements(), rank, n, network.groupSize);
+                cost.bytesSent[rank.index()] += compressed
+                                                    ? compressedBytesSent(spec.compression, bucket, rank, n)
+                                                    : plan.bytesSent(collective, bucket.elements(), rank);
             cost.messages += compressed ? compressedMessages(spec.compression, n)
-                                        : messagesOf(collective, n, network.groupSize);
+                                        : messagesOf(collective, n, plan.network().groupSize);
             cost.seconds.push_back(compressed ? compressedSeconds(spec.compression, bucket, network)
-                                              : secondsOf(collective, size, network));
+                                              : secondsOf(collective, size, plan.network()));
             cost.codecFlops += allReduceFlops(chargedMethodOf(spec), bucket, n).total();
         }
         if (!compressed || statistics == 0) return cost;

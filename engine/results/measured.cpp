@@ -9,6 +9,7 @@
 #include "engine/algorithms/robustness/attacks.h"
 #include "engine/base/sha256.h"
 #include "engine/comm/control/recovery.h"
+#include "engine/results/site_traffic.h"
 #include "engine/results/time_split.h"
 
 namespace rondo {
@@ -106,6 +107,7 @@ void sumTraffic(Report& report) {
         report.rankTraffic[link.from.index()].sent += link.traffic.payloadBytes;
         report.rankTraffic[link.to.index()].received += link.traffic.payloadBytes;
     }
+    report.siteTraffic = trafficOfSites(report.spec, report.links);
 }
 
 /// Who is Byzantine, and whose updates the defence mostly rejected.

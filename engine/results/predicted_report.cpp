@@ -10,9 +10,11 @@
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/predict_quickly.h"
 #include "engine/results/large_model_report.h"
+#include "engine/results/site_traffic.h"
 #include "engine/results/step_trace.h"
 #include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -89,14 +91,22 @@ void fillTraffic(Report& report, const TraceTotals& totals, const Prediction& pr
         report.rankTraffic.at(ends.first.index()).sent += traffic.payloadBytes;
         report.rankTraffic.at(ends.second.index()).received += traffic.payloadBytes;
     }
+    report.siteTraffic = trafficOfSites(report.spec, report.links);
     if (!report.links.empty()) return;
     // The trace of a large ring has no messages. Each of its ranks receives as much as it sends.
     const auto* exact = prediction.totals && prediction.steps == report.steps ? &*prediction.totals : nullptr;
-    for (std::size_t rank = 0; rank < prediction.sentPerStep.size(); ++rank) {
+    const std::size_t ranks = prediction.sentPerStep.size();
+    std::vector<LinkReport> ring;
+    for (std::size_t rank = 0; rank < ranks; ++rank) {
         const std::int64_t bytes = exact ? exact->sent[rank] : prediction.sentPerStep[rank] * report.steps;
         report.rankTraffic.at(rank) = {bytes, bytes};
         report.traffic += {bytes, bytes, 0};
+        ring.push_back({Rank{static_cast<std::int32_t>(rank)},
+                        Rank{static_cast<std::int32_t>((rank + 1) % ranks)},
+                        {bytes}});
     }
+    report.siteTraffic.clear();
+    if (sitesHaveEffect(report.spec)) report.siteTraffic = trafficOfSites(report.spec, ring);
     report.traffic.messages = exact ? exact->messages : prediction.messagesPerStep * report.steps;
 }
 

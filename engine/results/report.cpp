@@ -65,6 +65,12 @@ struct ReportFields {
             item("sent", rank.sent);
             item("received", rank.received);
         });
+        if (io.has("sites", !report.siteTraffic.empty()))
+            io.objects("sites", report.siteTraffic, [](Io& item, auto& site) {
+                item("name", site.name);
+                item("sent", site.sent);
+                item("received", site.received);
+            });
         io.objects("links", report.links, [&](Io& item, auto& link) {
             item("from", link.from.value);
             item("to", link.to.value);

@@ -52,6 +52,12 @@ struct RankTraffic {
     std::int64_t sent = 0, received = 0;
 };
 
+/// The payload bytes that have crossed a site's uplink.
+struct SiteTraffic {
+    std::string name;
+    std::int64_t sent = 0, received = 0;
+};
+
 /// Totals over the gradients of all ranks and steps.
 struct CompressionReport {
     std::int64_t denseBytes = 0, encodedBytes = 0;
@@ -125,6 +131,7 @@ struct Report {
     std::vector<LinkReport> links;
     LinkTraffic traffic;                                 ///< the sum over all links
     std::vector<RankTraffic> rankTraffic;                ///< by rank
+    std::vector<SiteTraffic> siteTraffic;                ///< in the order of `cluster.sites`
     std::vector<std::map<Phase, double>> phases;         ///< seconds, by rank
     std::vector<TimeSplit> timeSplit;                    ///< by rank; empty in reports of earlier versions
     std::optional<std::vector<std::int64_t>> staleness;  ///< a histogram; parameter servers only

@@ -17,6 +17,7 @@
 #include "engine/settings/setting_differences.h"
 #include "engine/settings/setting_words.h"
 #include "engine/spec/origin_traits.h"
+#include "engine/spec/sites.h"
 #include "engine/spec/spec_visitor.h"
 
 namespace rondo {
@@ -68,7 +69,8 @@ std::string overridePhrase(const WorkerOverride& one) {
         parts.push_back("with " + quantityText(*one.memoryGb * 1e9, Quantity::Bytes) + " of memory");
     if (one.relayed) parts.emplace_back("relayed");
     if (one.secondSwitch) parts.emplace_back("on a second switch");
-    return "worker " + std::to_string(one.worker) + ' ' + joinedWithAnd(parts);
+    return (one.name.empty() ? "worker " + std::to_string(one.worker) : one.name) + ' ' +
+           joinedWithAnd(parts);
 }
 
 /// The cluster with only those overrides that have an effect where `run` runs.
@@ -76,10 +78,11 @@ ClusterSpec withOverridesInEffect(ClusterSpec cluster, const RunSpec& run) {
     for (WorkerOverride& one : cluster.overrides) {
         if (!hasModelledCompute(run)) one.speed = 1;
         if (!hasModelledLinks(run))
-            one = {.worker = one.worker, .speed = one.speed, .memoryGb = one.memoryGb};
+            one = {.worker = one.worker, .speed = one.speed, .memoryGb = one.memoryGb, .name = one.name};
     }
-    std::erase_if(cluster.overrides,
-                  [](const auto& one) { return one == WorkerOverride{.worker = one.worker}; });
+    std::erase_if(cluster.overrides, [](const auto& one) {
+        return one == WorkerOverride{.worker = one.worker, .name = one.name};
+    });
     return cluster;
 }
 
@@ -94,6 +97,41 @@ std::vector<std::string> overridePhrases(const ClusterSpec& cluster, const Clust
     if (std::ranges::any_of(other.overrides, [](const auto& one) { return one.gbitPerS.has_value(); }))
         return {"all links " + formatBandwidth(cluster.link.gbitPerS)};
     return {"all workers alike"};
+}
+
+/// What sets the sites of `spec` apart from those of `other`.
+std::vector<std::string> sitePhrases(const RunSpec& spec, const RunSpec& other) {
+    if (!sitesHaveEffect(spec))
+        return sitesHaveEffect(other) ? std::vector<std::string>{"no sites"} : std::vector<std::string>{};
+    const ClusterSpec &own = spec.cluster, &theirs = other.cluster;
+    if (own.sites.size() != theirs.sites.size()) return {counted(own.sites.size(), "site")};
+    std::vector<std::string> phrases;
+    if (sitesOfWorkers(own, spec.workers) != sitesOfWorkers(theirs, spec.workers)) {
+        const auto isInOrder = [&](const ClusterSpec& one) {
+            return std::ranges::is_sorted(workersBySite(one, spec.workers));
+        };
+        if (isInOrder(own) == isInOrder(theirs))
+            phrases.emplace_back("other workers in the sites");
+        else
+            phrases.emplace_back(isInOrder(own) ? "workers numbered by site"
+                                                : "workers not numbered by site");
+    }
+    for (std::size_t i = 0; i < own.sites.size(); ++i) {
+        const SiteSpec &site = own.sites[i], &before = theirs.sites[i];
+        if (site.gbitPerS != before.gbitPerS)
+            phrases.push_back(site.name + "'s uplink at " + formatBandwidth(site.gbitPerS));
+        if (site.latencyUs != before.latencyUs)
+            phrases.push_back(site.name + " with " +
+                              formatLatency(site.latencyUs.value_or(own.link.latencyUs) * 1e-6) + " latency");
+        if (site.mediumGbitPerS != before.mediumGbitPerS)
+            phrases.push_back(site.mediumGbitPerS
+                                  ? site.name + "'s medium at " + formatBandwidth(*site.mediumGbitPerS)
+                                  : "no shared medium in " + site.name);
+    }
+    if (siteOfServers(own) != siteOfServers(theirs) && serversOf(spec) > 0)
+        phrases.push_back(own.serverSite.empty() ? "the server on the switch"
+                                                 : "the server in " + own.serverSite);
+    return phrases;
 }
 
 std::string faultPhrase(const RunSpec& spec, const FaultSpec& fault) {
@@ -207,16 +245,25 @@ RunSpec alignedWith(const RunSpec& spec, RunSpec other) {
         other.cluster.shaped = spec.cluster.shaped;
     }
     other.cluster.overrides = spec.cluster.overrides;
+    other.cluster.sites = spec.cluster.sites;
+    other.cluster.serverSite = spec.cluster.serverSite;
     other.faults = spec.faults;
     return other;
 }
 
 /// True if the number of workers follows from the strategies, or makes no difference to the run.
 bool impliesWorkers(const RunSpec& spec, const RunSpec& other) {
-    if (clientsOf(spec)) return hasModelledTimes(spec) && !spec.cluster.clientsOnWorkers;
+    if (clientsOf(spec))
+        return hasModelledTimes(spec) && !spec.cluster.clientsOnWorkers && !hasOwnMachines(spec.cluster);
     if (clientsOf(other) && spec.workers == batchesPerStep(other)) return true;
     const auto isAlone = [](const RunSpec& run) { return traitsOf(run).layout == RankLayout::Alone; };
     return isAlone(spec) || isAlone(other);
+}
+
+/// True if fair sharing gives a federated server the limited link that it has anyway in the other run.
+bool onlyKeepsServerLink(const RunSpec& federated, const RunSpec& other) {
+    return clientsOf(federated) && federated.cluster.link.sharing == LinkSharing::Fair &&
+           (!clientsOf(other) || !hasModelledLinks(other));
 }
 
 /// True for a value that is part of another difference, as two chunks are part of the interleaved schedule.
@@ -228,7 +275,9 @@ bool isImplied(const SettingDifference& one, const RunSpec& spec, const RunSpec&
     if (path == "algorithm.divide_by") return isOtherMode && one.b == "nothing";
     if (path == "algorithm.chunks") return isOtherMode && one.b == 2;
     if (path == "algorithm.shared_budget" || path == "algorithm.order") return isOtherMode;
-    if (path == "cluster.link.sharing") return spec.cluster.link.sharing == other.cluster.link.sharing;
+    if (path == "cluster.link.sharing")
+        return spec.cluster.link.sharing == other.cluster.link.sharing || onlyKeepsServerLink(spec, other) ||
+               onlyKeepsServerLink(other, spec);
     const TimesSpec& times = other.cluster.times;
     return path == "cluster.times.samples" && !times.ofStages() && times.layers.empty();
 }
@@ -274,6 +323,8 @@ std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& co
     for (const std::string& phrase : overridePhrases(withOverridesInEffect(spec.cluster, spec),
                                                      withOverridesInEffect(other.cluster, spec)))
         add(kOverridesPath, phrase, spec.cluster.overrides.empty());
+    for (const std::string& phrase : sitePhrases(spec, other))
+        add("cluster.sites", phrase, spec.cluster.sites.empty());
     if (spec.faults != other.faults) add("faults", faultsPhrase(spec, other), spec.faults.empty());
     const std::string variantPath = "algorithm." + std::string(traitsOf(spec).variantKey);
     std::string replaced;  // a group of another kind, which its kind describes

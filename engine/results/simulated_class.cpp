@@ -11,6 +11,7 @@
 #include "engine/results/speed_remedies.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -83,7 +84,7 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
     for (WorkerOverride& own : cluster.overrides) {
         const MeasuredMachine& machine = measured.machines[static_cast<std::size_t>(own.worker)];
         own.relayed = machine.relayed;
-        own.secondSwitch = machine.secondSwitch && measured.uplinkMbitPerS;
+        own.secondSwitch = machine.secondSwitch && measured.uplinkMbitPerS && cluster.sites.empty();
         if (std::abs(latencyOf(machine) - latency) > kNoticeableUs &&
             differBy(kLatencyNoise, latencyOf(machine), latency))
             own.latencyUs = settingValue(latencyOf(machine));
@@ -123,7 +124,7 @@ bool mostLinksAreLowerBounds(const MeasuredClass& measured) {
 }  // namespace
 
 RunSpec simulatedClass(const RunSpec& real, const MeasuredClass& measured) {
-    RunSpec spec = real;
+    RunSpec spec = withoutSiteLinks(real);
     spec.runOn = RunOn::Virtual;
     spec.workers = std::ssize(measured.machines);
     spec.faults.clear();

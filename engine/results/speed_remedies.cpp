@@ -7,10 +7,13 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/comm/control/world_settings.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/predict.h"
+#include "engine/estimate/site_delay.h"
 #include "engine/model/large/gpu.h"
 #include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -21,6 +24,8 @@ using RemedyPrice = RunRemedy::Price;
 
 constexpr const char* kDoubleBandwidth = "Double the bandwidth";
 constexpr const char* kDoubleRackBandwidth = "Double the racks' bandwidth";
+constexpr const char* kDoubleSiteBandwidth = "Double the sites' bandwidth";
+constexpr std::string_view kDoubleOfSite = "Double the bandwidth of ";
 constexpr const char* kEqualWorkers = "Make all workers alike";
 
 /// Says which bottlenecks the candidates from index `first` on relieve.
@@ -65,8 +70,12 @@ void addShardingChanges(const RunSpec& spec, RemedyCandidates& all) {
     const std::size_t first = all.size();
     all.push_back({"Prefetch the next layer", {"algorithm.prefetch=true"}});
     if (zero->stage == 3) all.push_back({"Use ZeRO stage 2", {"algorithm.stage=2"}});
-    all.push_back(
-        {"Shard within each rack", {"algorithm.shard_group=" + std::to_string(spec.cluster.groups.size)}});
+    const bool hasSites = !spec.cluster.sites.empty();
+    const std::int64_t size =
+        hasSites ? groupsOfSites(spec.cluster, spec.workers).size : spec.cluster.groups.size;
+    if (std::ranges::is_sorted(workersBySite(spec.cluster, spec.workers)))
+        all.push_back({hasSites ? "Shard within each site" : "Shard within each rack",
+                       {"algorithm.shard_group=" + std::to_string(size)}});
     markAsRelieving(all, first, {BottleneckKind::Link, BottleneckKind::Latency});
 }
 
@@ -116,6 +125,55 @@ void addPipelineChanges(const ResolvedRun& run, RemedyPrice price, RemedyCandida
     all.push_back({"Turn recomputation off", {"algorithm.recompute=false"}, RemedyPrice::None, computation});
 }
 
+/// A ring visits the workers in the order of their numbers, so it may cross an uplink several times.
+void addRenumbering(const RunSpec& spec, RemedyPrice regrouping, RemedyCandidates& all) {
+    // A worker's own data belongs to its number, and would move to another site.
+    if (!sitesHaveEffect(spec) || clientsOf(spec) || workersOwnSamples(spec)) return;
+    const std::vector<Rank> order = workersBySite(spec.cluster, spec.workers);
+    if (std::ranges::is_sorted(order)) return;
+    NextPlaces places(order.size());
+    for (Rank place{0}; place.index() < order.size(); ++place.value)
+        places[order[place.index()].index()] = place;
+    RunSpec renumbered = spec;
+    renumbered.cluster = settingsOfNextWorld(spec, places, spec.workers, Step{0}, -1).cluster;
+    RemedyPrice price = spec.batchSplit == BatchSplit::Speed ? regrouping : RemedyPrice::None;
+    if (!traitsOf(spec).lockStep() || traitsOf(spec).backupWorkers > 0) price = RemedyPrice::ChangesTraining;
+    all.push_back({"Renumber the machines by site",
+                   assignmentsBetween(spec, renumbered),
+                   price,
+                   {BottleneckKind::Link, BottleneckKind::Latency}});
+}
+
+void addFasterSites(const RunSpec& spec, RemedyCandidates& all) {
+    const std::vector<SiteLink> links = busiestSiteLinks(spec);
+    const auto add = [&](std::string title, std::span<const SiteLink> doubled) {
+        RunSpec faster = spec;
+        faster.cluster = withFasterSiteLinks(spec.cluster, doubled, 2);
+        all.push_back({std::move(title),
+                       assignmentsBetween(spec, faster),
+                       RemedyPrice::NeedsHardware,
+                       {BottleneckKind::Link}});
+    };
+    if (links.empty()) return;
+    const CausePart& busiest = links.front().part;
+    const std::string& site =
+        spec.cluster.sites.at(static_cast<std::size_t>(busiest.site.value_or(kNone))).name;
+    if (links.size() == 1 || links[1].load < links[0].load)
+        add(std::string(kDoubleOfSite) + site +
+                (busiest.what == CausePart::What::Uplink ? "'s uplink" : "'s shared medium"),
+            std::span(links).first(1));
+    if (links.size() > 1) add(kDoubleSiteBandwidth, links);
+}
+
+/// Removes the overrides, except for the machines' names.
+std::vector<std::string> assignmentsOfEqualWorkers(const RunSpec& spec) {
+    const auto isNamed = [](const WorkerOverride& own) { return !own.name.empty(); };
+    if (std::ranges::none_of(spec.cluster.overrides, isNamed)) return {"cluster.overrides=[]"};
+    RunSpec alike = spec;
+    for (WorkerOverride& own : alike.cluster.overrides) own = {.worker = own.worker, .name = own.name};
+    return assignmentsBetween(spec, alike);
+}
+
 void addHardwareChanges(const RunSpec& spec, RemedyCandidates& all) {
     const auto add = [&](const char* title, const char* path, double value) {
         all.push_back({title,
@@ -136,8 +194,9 @@ void addHardwareChanges(const RunSpec& spec, RemedyCandidates& all) {
         add("Double the shared bandwidth", "cluster.medium_gbit_per_s", 2 * *cluster.mediumGbitPerS);
     if (hasUplinks(cluster))
         add(kDoubleRackBandwidth, "cluster.groups.gbit_per_s", 2 * cluster.groups.gbitPerS);
+    addFasterSites(spec, all);
     all.push_back({kEqualWorkers,
-                   {"cluster.overrides=[]"},
+                   assignmentsOfEqualWorkers(spec),
                    RemedyPrice::NeedsHardware,
                    {BottleneckKind::Worker, BottleneckKind::Link, BottleneckKind::Latency}});
 }
@@ -161,6 +220,7 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
     const bool mayCompress = spec.workers <= kMaxCompressedWorkers;
     if (!compressed || mayCompress)
         addCollectiveChanges(spec, compressed ? RemedyPrice::ChangesTraining : RemedyPrice::None, all);
+    addRenumbering(spec, regrouping, all);
     addShardingChanges(spec, all);
     addPipelineChanges(run, regrouping, all);
     std::vector<std::string> halving{"compression.kind=fp16"};
@@ -185,10 +245,11 @@ bool relievesCause(const RunRemedy& remedy, const MinorDelay& cause) {
     return std::ranges::find(remedy.relieves, cause.kind) != remedy.relieves.end();
 }
 
-/// The verdict names either the links within the racks or those between them.
+/// The verdict names either the links within the racks or sites, or those between them.
 void keepBetterDoubling(std::vector<RunRemedy>& sorted) {
     const auto doubles = [](const RunRemedy& remedy) {
-        return remedy.title == kDoubleBandwidth || remedy.title == kDoubleRackBandwidth;
+        return remedy.title == kDoubleBandwidth || remedy.title == kDoubleRackBandwidth ||
+               remedy.title == kDoubleSiteBandwidth || remedy.title.starts_with(kDoubleOfSite);
     };
     if (const auto best = std::ranges::find_if(sorted, doubles); best != sorted.end())
         sorted.erase(std::remove_if(best + 1, sorted.end(), doubles), sorted.end());

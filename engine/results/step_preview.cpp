@@ -112,6 +112,7 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
         if (traits.represented || cost * steps <= kMaxDelayCost)
             prediction.delay = predictDelay(spec, run.model(), meshOf(spec).data * spec.batch, {}, steps);
     }
+    prediction.machines = rankTitles(spec, {});
     if (hasUnknownShards(spec) && !prediction.stepSeconds && !prediction.seconds)
         prediction.delay.reset();
     else
@@ -135,7 +136,7 @@ void previewRounds(RunPreview& preview, const ResolvedRun& run) {
                                       clientTitles(spec, run.data().clientNames));
     if (!rounds) return;
     preview.prediction = predictQuickly(run, StepSeconds{rounds->roundSeconds, rounds->roundSeconds});
-    preview.prediction.machines = clientTitles(spec, run.data().clientNames);
+    preview.prediction.machines = rankTitles(spec, run.data().clientNames);
     preview.prediction.delay =
         spec.cluster.clientsOnWorkers
             ? predictDelay(spec, run.model(), *run.data().trainSamples, {}, preview.prediction.steps)

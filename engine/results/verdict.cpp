@@ -462,7 +462,7 @@ VerdictEvidence evidenceIn(const Report& report) {
         .epsilon = report.epsilon,
         .consensusDistance = report.history.empty() ? std::nullopt : report.history.back().consensusDistance,
         .machines =
-            namesRanks ? report.measuredClass.names() : clientTitles(report.spec, report.data.clients())};
+            namesRanks ? report.measuredClass.names() : rankTitles(report.spec, report.data.clients())};
 }
 
 VerdictEvidence evidenceIn(const Prediction& prediction, Bottleneck bottleneck) {

@@ -43,8 +43,9 @@ namespace {
 
 void checkAllReduce(const AllReduceAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {
     const std::int64_t size = spec.cluster.groups.size;
-    check.require(algorithm.collective != Collective::Hierarchical || (size > 0 && spec.workers % size == 0),
-                  "cluster.groups.size", "hierarchical all-reduce needs equal racks; use a divisor of the ",
+    const bool needsRacks = algorithm.collective == Collective::Hierarchical && spec.cluster.sites.empty();
+    check.require(!needsRacks || (size > 0 && spec.workers % size == 0), "cluster.groups.size",
+                  "hierarchical all-reduce needs equal racks; use a divisor of the ",
                   counted(spec.workers, "worker"), " instead of ", size);
     check.require(algorithm.average || !algorithm.overlap, "algorithm.overlap",
                   "must be false when algorithm.average is false");

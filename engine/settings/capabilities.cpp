@@ -8,6 +8,7 @@
 #include "engine/algorithms/pipeline/schedule_text.h"
 #include "engine/base/version.h"
 #include "engine/spec/layer_words.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -242,6 +243,10 @@ constexpr std::array kCapabilities{
     Capability{"fair_shaping", "traffic shaping with fair link sharing", "cluster.link.sharing",
                [](const RunSpec& run) {
                    return run.cluster.shaped && run.cluster.link.sharing == LinkSharing::Fair;
+               }},
+    Capability{"sites", "hierarchical all-reduce over sites", "cluster.sites",
+               [](const RunSpec& run) {
+                   return !run.cluster.sites.empty() && !withoutSiteLinks(run).cluster.sites.empty();
                }},
     Capability{"server_link", "server links and download bandwidths", "cluster",
                [](const RunSpec& run) {

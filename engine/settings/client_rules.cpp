@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cmath>
 
 #include "engine/algorithms/compression/residual.h"
@@ -46,8 +47,12 @@ void checkClients(const ResolvedRun& run, RuleCheck& check) {
     check.require(
         !spec.cluster.clientsOnWorkers || (spec.cluster.devices.empty() && !clients.deadline && buffer == 0),
         "cluster.clients_on_workers", "clients on workers have no devices, deadline or buffer; use false");
-    check.require(spec.cluster.overrides.empty() || spec.cluster.clientsOnWorkers, "cluster.overrides",
-                  "overrides do not apply to clients; use cluster.devices");
+    const auto onlyNames = [](const WorkerOverride& own) {
+        return own == WorkerOverride{.worker = own.worker, .name = own.name};
+    };
+    check.require(!isSlowed(spec) || std::ranges::all_of(spec.cluster.overrides, onlyNames),
+                  "cluster.overrides",
+                  "a slowed process trains other clients in each round, so overrides need run_on simulated");
     check.require(!spec.cluster.times.given(), "cluster.times",
                   "compute times do not apply to clients; use cluster.devices");
     check.require(!spec.cluster.shaped || spec.runOn != RunOn::Lab, "cluster.shaped",

@@ -213,6 +213,12 @@ boost::json::value freshItem(const RunSpec& spec, std::string_view path) {
         while (worker + 1 < spec.workers && named(worker)) ++worker;
         item["worker"] = worker;
     }
+    if (path == "cluster.sites") {
+        const auto& sites = spec.cluster.sites;
+        std::size_t number = sites.size() + 1;
+        while (std::ranges::count(sites, "Site " + std::to_string(number), &SiteSpec::name) > 0) ++number;
+        item["name"] = "Site " + std::to_string(number);
+    }
     return item;
 }
 

@@ -386,6 +386,10 @@ void readInto(RunSpec& spec, const json::object& object, Problems& problems) {
     }
     Reader::read([&](SpecVisitor& v) { spec.describe(v); }, object, problems, aliasOf);
     spec.data = dataOf(spec);
+    if (!spec.cluster.sites.empty() && spec.cluster.link.sharing == LinkSharing::Fifo) {
+        json::value given = object;
+        if (!findSetting(given, "cluster.link.sharing")) spec.cluster.link.autoSharing = true;
+    }
     resolveSharing(spec);
 }
 

@@ -64,5 +64,7 @@ void checkBatchNorm(const ResolvedRun& run, RuleCheck& check);
 void checkImageTransforms(const ResolvedRun& run, RuleCheck& check);
 /// The number of ranks, overrides, faults and given compute times.
 void checkCluster(const RunSpec& spec, RuleCheck& check);
+/// Sites, and the names of machines.
+void checkSites(const RunSpec& spec, RuleCheck& check);
 
 }  // namespace rondo

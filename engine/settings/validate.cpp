@@ -69,6 +69,7 @@ Problems validate(const ResolvedRun& run) {
     checkImageTransforms(run, check);
     checkModel(run, check);
     checkCluster(spec, check);
+    checkSites(spec, check);
     return check.problems.empty() ? partitionProblems(spec, run.model()) : std::move(check.problems);
 }
 
@@ -101,10 +102,13 @@ bool dropSharedNetwork(ClusterSpec& cluster) {
                      .groups = {.size = cluster.groups.size},
                      .devices = cluster.devices,
                      .times = cluster.times,
-                     .paced = cluster.paced};
+                     .paced = cluster.paced,
+                     .sites = cluster.sites,
+                     .serverSite = cluster.serverSite};
+    kept.link.autoSharing = !kept.sites.empty();
     for (const WorkerOverride& own : cluster.overrides)
-        if (own.memoryGb && !cluster.clientsOnWorkers)
-            kept.overrides.push_back({.worker = own.worker, .memoryGb = own.memoryGb});
+        if ((own.memoryGb && !cluster.clientsOnWorkers) || !own.name.empty())
+            kept.overrides.push_back({.worker = own.worker, .memoryGb = own.memoryGb, .name = own.name});
     cluster = std::move(kept);
     return true;
 }

@@ -106,6 +106,7 @@ class RunPlanner {
         };
         clear("cluster.link", json::object());
         clear("cluster.server_link", json::object());
+        clear("cluster.server_site", "");
         clear("cluster.medium_gbit_per_s", nullptr);
         clear("cluster.shaped", false);
         clear("cluster.paced", false);
@@ -139,6 +140,7 @@ class RunPlanner {
         if (!run->data().shapeKnown)
             refuse("data.path", "the dataset cannot be read, so the model's size is unknown");
         if (spec.cluster.groups.size > 0) note("the cluster's links replace those of cluster.groups");
+        if (!spec.cluster.sites.empty()) note("the cluster's links replace those of cluster.sites");
         if (workersOwnSamples(spec)) note("its steps are timed as if all workers had equally many samples");
         return *std::move(run);
     }

@@ -19,6 +19,8 @@ constexpr RealLimits kMbitPerS{.low = 1e-3, .high = 1e9};
 constexpr RealLimits kMicroseconds{.low = 0, .high = 1e9};
 constexpr RealLimits kMilliseconds{.low = 0, .high = 1e8};
 
+constexpr std::size_t kMaxSites = 256;
+
 constexpr Field kDeviceSpeed{"device_gflops", "Device speed", "Compute throughput of each simulated worker",
                              "GFLOP/s"};
 constexpr Field kDownload{"down_gbit_per_s", "Download",
@@ -75,7 +77,7 @@ void LinkSpec::describe(SpecVisitor& v) {
          .label = "Link sharing",
          .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
                  "bandwidth max-min fairly, and gives each rack one uplink for all of its workers. auto is "
-                 "fair if the workers' links differ, and fifo otherwise",
+                 "fair if there are sites or the workers' links differ, and fifo otherwise",
          .newer = true,
          .unset = choice == SharingChoice::Fifo},
         choice);
@@ -101,6 +103,21 @@ void GroupsSpec::describe(SpecVisitor& v) {
             "has all of it",
             "Gbit/s"},
            gbitPerS, kGbitPerS);
+}
+
+void SiteSpec::describe(SpecVisitor& v) {
+    v.text({"name", "Name", "What pictures, verdicts and reports call this site"}, name);
+    v.integers({"workers", "Workers", "The workers in this site, counted from 0"}, workers,
+               {0, RunLimits::workers - 1}, RunLimits::workers);
+    v.real({"gbit_per_s", "Uplink bandwidth",
+            "Bandwidth in each direction that the site's machines share to the common switch (β)", "Gbit/s"},
+           gbitPerS, kGbitPerS);
+    v.optionalReal({"latency_us", "Uplink latency",
+                    "Latency of the messages that enter or leave the site (α); if empty, the link's", "µs"},
+                   latencyUs, kMicroseconds);
+    v.optionalReal({"medium_gbit_per_s", "Shared medium",
+                    "Bandwidth that all transfers with an end in this site share, as in Wi-Fi", "Gbit/s"},
+                   mediumGbitPerS, kGbitPerS);
 }
 
 void TimesSpec::describe(SpecVisitor& v) {
@@ -223,6 +240,21 @@ void ClusterSpec::describe(SpecVisitor& v) {
          .newer = true,
          .unset = slowMotion == 1},
         slowMotion, {.low = 1e-3, .high = 1e6});
+    describeList(
+        v,
+        {.key = "sites",
+         .label = "Sites",
+         .help = "Places whose workers share one uplink to the common switch. Workers in no site are "
+                 "on the switch",
+         .unit = "Site",
+         .newer = true,
+         .unset = sites.empty()},
+        sites, kMaxSites);
+    v.text({.key = "server_site",
+            .label = "Server's site",
+            .help = "Name of the site that the servers are in; if empty, they are on the switch",
+            .newer = true},
+           serverSite);
     describeUnequalWorkers(*this, v);
     describeList(
         v, {"devices", "Client devices", "The simulated devices on which federated clients train", "Device"},
@@ -242,6 +274,11 @@ void ClusterSpec::describe(SpecVisitor& v) {
 
 void WorkerOverride::describe(SpecVisitor& v) {
     v.integer({"worker", "Worker", "Rank of the worker, counted from 0"}, worker, {0, 1'000'000});
+    v.text({.key = "name",
+            .label = "Name",
+            .help = "What pictures and verdicts call this worker's machine",
+            .newer = true},
+           name);
     v.real({"speed", "Speed", "Relative compute speed: 0.25 is 4× slower"}, speed, kSpeed);
     v.optionalReal({"latency_us", "Latency", "Latency of this worker's link; if empty, the cluster's", "µs"},
                    latencyUs, kMicroseconds);

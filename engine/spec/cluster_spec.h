@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -44,6 +45,16 @@ struct GroupsSpec {
     void describe(SpecVisitor&);
     bool operator==(const GroupsSpec&) const = default;
 };
+/// A place whose machines reach the common switch through one full-duplex uplink.
+struct SiteSpec {
+    std::string name = {};
+    std::vector<std::int64_t> workers = {};  ///< numbers that the run does not have are ignored
+    double gbitPerS = 0.1;
+    std::optional<double> latencyUs = {};       ///< empty for the latency of the cluster's link
+    std::optional<double> mediumGbitPerS = {};  ///< carries each message with an end in this site once
+    void describe(SpecVisitor&);
+    bool operator==(const SiteSpec&) const = default;
+};
 /// What sets one worker apart from the others.
 struct WorkerOverride {
     std::int64_t worker = 0;
@@ -53,6 +64,7 @@ struct WorkerOverride {
     std::optional<double> downGbitPerS = {};  ///< if it differs from the upload's `gbitPerS`
     bool relayed = false;                     ///< it reaches other workers through the server's link
     bool secondSwitch = false;                ///< it is behind an uplink with the terms of `groups`
+    std::string name = {};                    ///< of its machine
     void describe(SpecVisitor&);
     bool operator==(const WorkerOverride&) const = default;
 };
@@ -145,6 +157,8 @@ struct ClusterSpec {
     double slowMotion = 1;                       ///< see slowMotionOf()
     bool earlierCodecs =
         false;  ///< compression costs as much as in Rondo 0.6, whose stored runs depend on that
+    std::vector<SiteSpec> sites = {};
+    std::string serverSite = {};  ///< the name of the servers' site; empty if they are on the switch
     void describe(SpecVisitor&);
     /// Visits only the settings that apply to a script.
     void describeForScript(SpecVisitor&);

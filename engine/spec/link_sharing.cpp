@@ -1,6 +1,9 @@
 #include "engine/spec/link_sharing.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -40,20 +43,26 @@ bool canShareFairly(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     if (!traits.trains || traits.represented || !hasModelledLinks(spec) || spec.cluster.times.messageMs)
         return false;
-    if (traits.hasClients() && !spec.cluster.clientsOnWorkers) return false;
+    if (traits.hasClients() && !spec.cluster.clientsOnWorkers && spec.cluster.overrides.empty()) return false;
     return !spec.cluster.shaped || !sharesLinksBetweenRanks(spec);
 }
 
 void resolveSharing(RunSpec& spec) {
     LinkSpec& link = spec.cluster.link;
+    // Sites are fair wherever they have an effect, and stay in the settings of runs that cannot be fair.
+    if (!spec.cluster.sites.empty() && !sitesHaveEffect(spec) && link.sharing == LinkSharing::Fair)
+        link.autoSharing = true;
     if (!link.autoSharing) return;
-    const bool needsFair = needsFairSharing(spec.cluster);
+    const bool needsFair = needsFairSharing(spec.cluster) || sitesHaveEffect(spec);
     const bool isFair = needsFair || (canShareFairly(spec) && workerLinksDiffer(spec));
     link.sharing = isFair ? LinkSharing::Fair : LinkSharing::Fifo;
 }
 
 RunSpec settingsForWorkers(RunSpec spec) {
-    spec.cluster.link.autoSharing = false;
+    spec = withoutSiteLinks(std::move(spec));
+    for (WorkerOverride& own : spec.cluster.overrides) own.name.clear();
+    if (clientsOf(spec)) spec.cluster.overrides.clear();
+    spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.cluster.slowMotion = slowMotionOf(spec);
     spec.cluster.earlierCodecs = spec.cluster.earlierCodecs && chargesCompression(spec);
     return spec;

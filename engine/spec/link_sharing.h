@@ -28,7 +28,8 @@ bool sharesLinksBetweenRanks(const RunSpec& spec);
 /// Sets LinkSpec::sharing if the settings say auto.
 void resolveSharing(RunSpec& spec);
 
-/// The settings as workers get them. Released workers know neither auto nor slow motion.
+/// The settings as workers get them. Released workers know neither auto, slow motion, sites nor the
+/// names of machines.
 RunSpec settingsForWorkers(RunSpec spec);
 
 }  // namespace rondo

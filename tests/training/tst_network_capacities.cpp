@@ -186,7 +186,8 @@ class TestNetworkCapacities : public QObject {
         measured.host = {"", 6, 6};
         for (const QString& strategy : {kServer, kFedAvg})
             QCOMPARE(causeOn(measured, strategy),
-                     "bo's 2 Mbit/s link and the host's 6 Mbit/s link limit the step together");
+                     QString("bo's 2 Mbit/s link and the host's 6 Mbit/s link limit the %1 together")
+                         .arg(strategy == kServer ? "step" : "round"));
 
         const auto reportOn = [](const QString& overrides) {
             return train(runWith(kFair + " workers=6 cluster.overrides=" + overrides).spec()).report;

@@ -4,6 +4,7 @@
 #include <QTest>
 #include <boost/json/serialize.hpp>
 
+#include "engine/spec/link_sharing.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "tests/support/every_setting.h"
 #include "tests/support/exhaustive.h"
@@ -105,6 +106,12 @@ std::optional<RunSpec> drawRun(RandomRuns& random, const Focus& focus) {
         RunSpec changed = spec;
         SettingDrawer drawer(random, wanted.path.empty() ? settled : kFixed, wanted);
         changed.describe(drawer);
+        for (int number = 0; SiteSpec & site : changed.cluster.sites)
+            site.name = "site " + std::to_string(number++);
+        if (!changed.cluster.sites.empty()) {
+            changed.cluster.link.autoSharing = true;
+            resolveSharing(changed);
+        }
         changed.stop = clientsOf(changed) ? StopSpec{.rounds = 3} : StopSpec{.steps = 6};
         // Otherwise the length of a cosine schedule would change with that of a run that is interrupted.
         if (changed.rateSchedule.kind == RateSchedule::Cosine && !changed.rateSchedule.decaySteps)
@@ -159,7 +166,8 @@ std::optional<RunSpec> onThreads(RunSpec spec) {
     if (!hasFixedOrder(spec) || spec.batchSplit == BatchSplit::Speed) return std::nullopt;
     if (traitsOf(spec).collective == Collective::Auto) return std::nullopt;
     spec.runOn = RunOn::Threads;
-    spec.cluster = {.groups = {.size = spec.cluster.groups.size}};
+    spec.cluster = {.groups = {.size = spec.cluster.groups.size}, .sites = spec.cluster.sites};
+    spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.faults.clear();
     return spec;
 }
@@ -181,6 +189,13 @@ std::optional<RunSpec> plainEquivalent(const RunSpec& spec) {
     const std::int64_t passes = stages ? stages->microBatches : spec.accumulation;
     const bool hasTinyBatches = spec.batch < 4 * passes || spec.quantitySkew > 0;
     if (hasBatchNorm(spec) && (hasOtherStatistics || hasTinyBatches)) return std::nullopt;
+
+    // A bias before batch normalisation has only rounding errors as its gradient, and Adam scales them up.
+    const auto& layers = std::get<LayersModel>(spec.model).layers;
+    const std::vector<std::string> biasAndNorm{"linear 8", "norm batch"};
+    if (std::holds_alternative<AdamOptimizer>(spec.optimizer) &&
+        !std::ranges::search(layers, biasAndNorm).empty())
+        return std::nullopt;
 
     RunSpec plain = spec;
     plain.faults.clear();

@@ -28,7 +28,9 @@ RunSpec specWith(const QStringList& changes) {
         "optimizer": {"kind": "sgd", "learning_rate": 0.05}, "stop": {"steps": 8},
         "cluster": {"compression_cost": 1}})");
     for (const QString& change : changes) settings = withAssignment(settings, change.toStdString()).value();
-    return runSpecFrom(settings).value();
+    RunSpec spec = runSpecFrom(settings).value();
+    if (clientsOf(spec)) spec.cluster.link.setSharing(LinkSharing::Fair);  // an unlimited server has a notice
+    return spec;
 }
 
 Report reportOf(const RunSpec& spec, const TrainingOptions& options) {

@@ -4,6 +4,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/ids.h"
 #include "engine/serving/serving_parts.h"
+#include "engine/spec/sites.h"
 #include "ui/run/store/data_names.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/run_store.h"
@@ -26,6 +27,7 @@ RankNames RankNames::of(const RunSpec& spec) {
     names.clients = traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual;
     if (clientsOf(spec) && !names.clients) names.hostedClients = static_cast<int>(clientsOf(spec)->clients);
     names.plainRanks = isOutside(spec);
+    names.given = machineNamesOf(spec);
     names.dispatcher = traitsOf(spec).layout == RankLayout::Dispatcher;
     return names;
 }
@@ -74,7 +76,9 @@ QString roleOfRank(int rank, const RankNames& names) {
 }
 
 QString withMachine(const QString& role, int rank, const RankNames& names) {
-    const QString machine = names.machineOf(rank);
+    const QString machine = rank >= 0 && rank < std::ssize(names.given)
+                                ? QString::fromStdString(names.given[static_cast<std::size_t>(rank)])
+                                : names.machineOf(rank);
     if (machine.isEmpty()) return role;
     return names.stages || names.isServer(rank) ? tr("%1 (%2)").arg(role, machine) : machine;
 }
@@ -95,8 +99,16 @@ QString rankWord(int rank, const RankNames& names) {
 }
 
 QString linkName(NetworkLink link, const RunStore& store) {
-    if (link.kind == NetworkLink::Kind::Medium) return tr("Shared medium");
+    const std::vector<SiteSpec>& sites = store.capacities().cluster().sites;
+    const auto nameOfSite = [&](int site) {
+        return QString::fromStdString(sites.at(static_cast<std::size_t>(site)).name);
+    };
+    if (link.kind == NetworkLink::Kind::Medium)
+        return link.index == 0 ? tr("Shared medium")
+                               : tr("%1's shared medium").arg(nameOfSite(link.index - 1));
     const RankNames names = RankNames::of(store);
+    if (link.kind == NetworkLink::Kind::Uplink && link.index < std::ssize(sites))
+        return tr("%1's uplink").arg(nameOfSite(link.index));
     if (link.kind == NetworkLink::Kind::Uplink)
         return tr("%1's uplink")
             .arg(store.capacities().takesTurns() ? rankName(link.index, names)

@@ -36,6 +36,7 @@ struct RankNames {
     const std::vector<MemberChanged>* machines = nullptr;
     const WorkerNumbers* numbers = nullptr;  ///< of a run; they belong to its store
     const RunStore* clientsIn = nullptr;     ///< whose data may name the clients
+    std::vector<std::string> given;          ///< the names that the settings give the workers' machines
     std::optional<double> moment;            ///< in run seconds: name only the machine that had the rank then
 
     /// For a run that doesn't split its model.

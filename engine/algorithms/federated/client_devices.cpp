@@ -1,8 +1,11 @@
 #include "engine/algorithms/federated/client_devices.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "engine/base/random.h"
+#include "engine/comm/cluster_links.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -60,6 +63,32 @@ DeviceProfile profileOf(const ClusterSpec& cluster) {
     profile.latency = cluster.link.latencyUs * 1e-6;
     profile.downPerSecond = profile.upPerSecond = cluster.link.gbitPerS * kBytesPerGbit;
     return profile;
+}
+
+std::vector<DeviceProfile> profilesOfClients(const RunSpec& spec) {
+    const auto clients = static_cast<int>(clientsOf(spec)->clients);
+    ClusterSpec cluster = clusterOfClients(spec);
+    std::vector<DeviceProfile> profiles;
+    for (const std::uint8_t device :
+         dealDevices(spec.cluster, clients, static_cast<std::uint64_t>(spec.seed)))
+        profiles.push_back(profileOf(spec.cluster.devices[device], spec.privacy));
+    profiles.resize(static_cast<std::size_t>(clients), profileOf(cluster));
+    cluster.link.sharing = LinkSharing::Fair;
+    const ClusterLinks links(cluster, clients);
+    for (const WorkerOverride& own : cluster.overrides) {
+        DeviceProfile& profile = profiles[static_cast<std::size_t>(own.worker)];
+        const NetworkLink link{.index = static_cast<int>(own.worker)};
+        profile.gflops *= own.speed;
+        profile.latency = links.terms({link}).latency;
+        profile.upPerSecond = links.terms({link, true}).bytesPerSecond;
+        profile.downPerSecond = links.terms({link, false}).bytesPerSecond;
+    }
+    if (spec.cluster.clientsOnWorkers || !sitesHaveEffect(spec)) return profiles;
+    for (int client = 0; DeviceProfile & profile : profiles)
+        for (const LinkDirection direction : links.path(client++, clients))
+            if (direction.link.kind == NetworkLink::Kind::Uplink)
+                profile.latency = std::max(profile.latency, links.terms(direction).latency);
+    return profiles;
 }
 
 std::vector<std::uint8_t> dealDevices(const ClusterSpec& cluster, std::int64_t clients, std::uint64_t seed) {

@@ -32,6 +32,10 @@ DeviceProfile profileOf(const DeviceSpec& device, const PrivacySpec& privacy);
 /// The device of all clients if the settings name none: like a worker of the cluster.
 DeviceProfile profileOf(const ClusterSpec& cluster);
 
+/// The device of each client of a federated run: one of `cluster.devices`, or a copy of its worker. Its
+/// latency is the highest on its way to the server, apart from that of the server's own link.
+std::vector<DeviceProfile> profilesOfClients(const RunSpec& spec);
+
 /// The index of each client's device, distributed at random by the shares in the settings; empty if they name
 /// no devices.
 std::vector<std::uint8_t> dealDevices(const ClusterSpec& cluster, std::int64_t clients, std::uint64_t seed);

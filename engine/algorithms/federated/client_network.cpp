@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <cmath>
 #include <deque>
+#include <map>
 #include <tuple>
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/virtual_time/shared_links.h"
-#include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -28,6 +29,14 @@ struct ClientTransfer {
     }
 };
 
+/// Racks have no effect on clients, and a second switch only on those that the workers host.
+ClusterLinks linksForClients(const RunSpec& spec) {
+    ClusterSpec cluster = spec.cluster;
+    cluster.groups.size = 0;
+    if (!cluster.clientsOnWorkers) cluster.overrides.clear();
+    return ClusterLinks(cluster, static_cast<int>(spec.workers));
+}
+
 }  // namespace
 
 /// Plays one round, with a fiber for each device.
@@ -38,15 +47,13 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
           faults_(faults),
           tasks_(tasks.begin(), tasks.end()),
           scheduler_(nullptr, tasks.front().task->begin),
-          server_(deviceOfRank(network.server_)) {
-        const double medium = network.links_.terms({{NetworkLink::Kind::Medium}}).bytesPerSecond;
-        if (std::isfinite(medium)) medium_ = links_.addLink(medium);
-    }
+          server_(deviceOfRank(network.server_)) {}
     virtual ~Round() = default;
 
     void playOnOwnDevices() {
-        const auto linkOf = [](const NewTask& own) {
-            return std::tuple(own.device->downPerSecond, own.device->upPerSecond, own.task->answers());
+        const auto linkOf = [this](const NewTask& own) {
+            return std::tuple(network_.sites_[homeOfTask(own).index()], own.device->latency,
+                              own.device->downPerSecond, own.device->upPerSecond, own.task->answers());
         };
         std::ranges::stable_sort(
             tasks_, {}, [&](const NewTask& own) { return std::pair(linkOf(own), trainingOf(*own.task)); });
@@ -61,17 +68,13 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     }
 
     void playOnWorkers() {
-        const auto workers = static_cast<int>(network_.speeds_.size());
-        if (const LinkTerms uplink = network_.links_.terms({{NetworkLink::Kind::Uplink}});
-            network_.hasSecondSwitch_)
-            uplink_ = {links_.addLink(uplink.bytesPerSecond), links_.addLink(uplink.bytesPerSecond),
-                       uplink.latency};
-        std::vector<std::deque<NewTask>> queues(network_.clientsStay_ ? network_.speeds_.size() : 1);
-        for (const NewTask& own : tasks_)
-            queues[static_cast<std::size_t>(homeOf(own.task->client, workers)) % queues.size()].push_back(
-                own);
-        for (Rank worker{0}; worker.value < workers; ++worker.value)
-            scheduler_.spawn([&, worker] { work(worker, queues[worker.index() % queues.size()]); }, "worker");
+        std::map<int, std::deque<NewTask>> queues;
+        const auto queueOf = [&](Rank worker) -> std::deque<NewTask>& {
+            return queues[network_.clientsStay_ ? worker.value : network_.sites_[worker.index()]];
+        };
+        for (const NewTask& own : tasks_) queueOf(homeOfTask(own)).push_back(own);
+        for (Rank worker{0}; worker.value < network_.server_; ++worker.value)
+            scheduler_.spawn([&, worker] { work(worker, queueOf(worker)); }, "worker");
         scheduler_.run();
     }
 
@@ -79,12 +82,22 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     struct Device {
         int out, in;  ///< among links_
         double latency;
-        bool crossesUplink = false;
+        int rank;  ///< whose place in the network it has
     };
+
+    Rank homeOfTask(const NewTask& own) const {
+        return Rank{static_cast<std::int32_t>(homeOf(own.task->client, network_.server_))};
+    }
+    /// The number among links_ of an uplink or a medium.
+    int sharedLink(LinkDirection direction) {
+        const auto [link, isNew] = shared_.try_emplace(direction);
+        if (isNew) link->second = links_.addLink(network_.links_.terms(direction).bytesPerSecond);
+        return link->second;
+    }
 
     Device deviceOfRank(int rank) {
         const LinkTerms out = network_.links_.nic(rank), in = network_.links_.terms({{.index = rank}, false});
-        return {links_.addLink(out.bytesPerSecond), links_.addLink(in.bytesPerSecond), out.latency};
+        return {links_.addLink(out.bytesPerSecond), links_.addLink(in.bytesPerSecond), out.latency, rank};
     }
     Picoseconds trainingOf(const ClientTask& task) const {
         const Picoseconds now = scheduler_.now();
@@ -98,12 +111,16 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     /// Returns the time that it took.
     Picoseconds transfer(std::span<const NewTask> alike, const Device& device, bool upload) {
         const Picoseconds begin = scheduler_.now();
-        const double latency = std::max(device.latency, server_.latency);
+        const Device &sender = upload ? device : server_, &receiver = upload ? server_ : device;
+        double latency = std::max(device.latency, server_.latency);
+        SharedLinks::Path path{sender.out, receiver.in};
+        for (const LinkDirection direction : network_.links_.path(sender.rank, receiver.rank)) {
+            if (direction.link.kind == NetworkLink::Kind::Machine) continue;
+            path.push_back(sharedLink(direction));
+            latency = std::max(latency, network_.links_.terms(direction).latency);
+        }
         double bytes = 0;
         for (const NewTask& own : alike) bytes += ClientTransfer(own, upload, latency).bytes;
-        SharedLinks::Path path{upload ? device.out : server_.out, upload ? server_.in : device.in};
-        if (medium_) path.push_back(*medium_);
-        if (device.crossesUplink) path.push_back(upload ? uplink_->out : uplink_->in);
         links_.start(path, bytes, *this, scheduler_.current());
         suspend();
         sleep(ClientTransfer(alike.front(), upload, latency).delay);
@@ -118,7 +135,8 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
         const DeviceProfile& each = *alike.front().device;
         const auto count = static_cast<double>(alike.size());
         const Device device{links_.addLink(count * each.upPerSecond),
-                            links_.addLink(count * each.downPerSecond), each.latency};
+                            links_.addLink(count * each.downPerSecond), each.latency,
+                            homeOfTask(alike.front()).value};
         const Picoseconds download = transfer(alike, device, false);
         std::vector<Picoseconds> training;
         for (const NewTask& own : alike) training.push_back(trainingOf(*own.task));
@@ -135,10 +153,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     /// Follows RoundServer: a worker hears that the last round is over and asks for work, and the server
     /// reads the updates in the order in which they began.
     void work(Rank worker, std::deque<NewTask>& waiting) {
-        Device device = deviceOfRank(worker.value);
-        device.crossesUplink =
-            uplink_ && network_.links_.rackOf(worker.value) != network_.links_.rackOf(network_.server_);
-        if (device.crossesUplink) device.latency = std::max(device.latency, uplink_->latency);
+        const Device device = deviceOfRank(worker.value);
         double roundTrip = 0;
         for (int rank = 0; rank <= network_.server_; ++rank)
             roundTrip = std::max(roundTrip, 2 * network_.links_.nic(rank).latency);
@@ -171,17 +186,16 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     Scheduler scheduler_;
     SharedLinks links_{scheduler_, LinkSharing::Fair};
     const Device server_;
-    std::optional<int> medium_;
-    std::optional<Device> uplink_;
+    std::map<LinkDirection, int> shared_;
     std::deque<Upload> uploads_;
 };
 
 ClientNetwork::ClientNetwork(const RunSpec& spec)
-    : links_(ClusterLinks::of(spec)),
+    : links_(linksForClients(spec)),
+      sites_(sitesOfWorkers(spec.cluster, spec.workers)),
       server_(static_cast<int>(spec.workers)),
       clientsStay_(clientsRemember(spec) || usesSecureAggregation(spec.privacy)) {
     if (!spec.cluster.clientsOnWorkers) return;
-    hasSecondSwitch_ = hasSecondSwitch(spec.cluster);
     speeds_.assign(static_cast<std::size_t>(spec.workers), 1);
     for (const WorkerOverride& own : spec.cluster.overrides)
         speeds_.at(static_cast<std::size_t>(own.worker)) = own.speed;

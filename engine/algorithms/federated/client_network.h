@@ -11,7 +11,8 @@ class ClientFaults;
 struct ClientLoad;
 struct ClientTask;
 
-/// Lengthens the transfers of simulated clients that compete for their server's link.
+/// Lengthens the transfers of simulated clients that compete for their server's link, and for the uplinks
+/// and media of their sites.
 class ClientNetwork {
   public:
     /// A task that begins now, with the durations that it would have alone.
@@ -20,14 +21,14 @@ class ClientNetwork {
         const DeviceProfile* device;
         const ClientLoad* load;
     };
-    /// In a larger round, similar clients are combined into about this many flows.
+    /// In a larger round, similar clients of the same site are combined into about this many flows.
     static constexpr std::size_t kMaxFlows = 48;
 
     explicit ClientNetwork(const RunSpec& spec);
 
     /// For a round that overlaps with no other: its transfers get max-min fair shares. With
-    /// `cluster.clients_on_workers`, a task also waits for a free worker, and has that worker's speed and
-    /// link.
+    /// `cluster.clients_on_workers`, a task also waits for a free worker of its site, and has that worker's
+    /// speed and link.
     void share(std::span<const NewTask> tasks, const ClientFaults& faults) const;
     /// For overlapping rounds, in which the times of `running` tasks are already fixed: the server's link
     /// carries one message at a time, at its full rate.
@@ -37,7 +38,7 @@ class ClientNetwork {
     class Round;
 
     ClusterLinks links_;
-    bool hasSecondSwitch_ = false;
+    std::vector<int> sites_;  ///< of the workers, by `cluster.sites`
     int server_;
     std::vector<double> speeds_;  ///< of the workers, if they host the clients
     bool clientsStay_;            ///< on one worker, which has their memory

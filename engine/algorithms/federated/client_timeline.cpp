@@ -44,13 +44,9 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       simulated_(spec.runOn == RunOn::Virtual),
       loads_(std::move(loads)) {
     if (simulated_ && limitsFederatedServer(spec.cluster)) network_.emplace(spec);
-    const auto devices = dealDevices(spec.cluster, clients_.clients, seed_);
-    for (std::size_t i = 0; i < static_cast<std::size_t>(clients_.clients); ++i) {
-        const DeviceProfile device = devices.empty()
-                                         ? profileOf(spec.cluster)
-                                         : profileOf(spec.cluster.devices[devices[i]], spec.privacy);
-        all_.push_back({device, ClientAvailability(seed_, i, device.available), device.batteryJoules});
-    }
+    for (const DeviceProfile& device : profilesOfClients(spec))
+        all_.push_back(
+            {device, ClientAvailability(seed_, all_.size(), device.available), device.batteryJoules});
 }
 
 TimelineState ClientTimeline::state() const {

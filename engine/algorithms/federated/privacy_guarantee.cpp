@@ -95,8 +95,10 @@ std::vector<AccountingRule> accountingRules() {
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
         {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
         {"cluster.groups.", "size latency_us gbit_per_s"},
+        {"cluster.", "server_site"},
+        {"cluster.sites.", "name workers gbit_per_s latency_us medium_gbit_per_s"},
         {"cluster.overrides.",
-         "worker speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed second_switch"},
+         "worker name speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed second_switch"},
         {"cluster.devices.",
          "kind fraction gflops down_mbit_per_s up_mbit_per_s joules_per_gflop joules_per_mb available "
          "dropout "

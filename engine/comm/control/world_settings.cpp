@@ -1,6 +1,7 @@
 #include "engine/comm/control/world_settings.h"
 
 #include "engine/comm/control/recovery.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -57,6 +58,9 @@ RunSpec settingsOfNextWorld(const RunSpec& before, const NextPlaces& places, std
             exception.worker = *worker;
             after.cluster.overrides.push_back(exception);
         }
+    renumberSites(after.cluster, [&](std::int64_t worker) {
+        return worker < before.workers ? placeIn(places, worker) : std::nullopt;
+    });
     if (auto* gossip = std::get_if<GossipAlgorithm>(&after.algorithm)) {
         const auto edges = std::exchange(gossip->edges, {});
         for (const auto& [a, b] : edges)

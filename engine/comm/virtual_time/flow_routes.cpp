@@ -11,8 +11,8 @@ namespace rondo {
 
 namespace {
 
-/// Links are numbered in pairs, outgoing and then incoming: those of the ranks, the relay, the racks and the
-/// shared medium.
+/// Links are numbered in pairs, outgoing and then incoming: those of the ranks, the relay, the sites and the
+/// shared media.
 class FairRoutes final : public FlowRoutes {
   public:
     FairRoutes(Scheduler& scheduler, const ClusterSpec& cluster, int ranks, std::uint64_t seed,
@@ -24,8 +24,8 @@ class FairRoutes final : public FlowRoutes {
           jitter_(cluster.link.jitterUs * 1e-6),
           random_(seedFor(seed, "network")) {
         addLinks(NetworkLink::Kind::Machine, ranks + 1);
-        addLinks(NetworkLink::Kind::Uplink, cluster_.racksOf(ranks));
-        addLinks(NetworkLink::Kind::Medium, 1);
+        addLinks(NetworkLink::Kind::Uplink, cluster_.sitesOf(ranks));
+        addLinks(NetworkLink::Kind::Medium, 1 + static_cast<int>(cluster.sites.size()));
     }
 
     SharedLinks& links() override { return links_; }

@@ -16,7 +16,7 @@ namespace rondo {
 /// instant, and only for the flows that are connected to a changed one. Thread: the scheduler's.
 class SharedLinks final : private Scheduler::Target {
   public:
-    using Path = boost::container::static_vector<int, 6>;
+    using Path = boost::container::static_vector<int, 8>;
     using FlowId = std::uint32_t;
 
     /// Its functions are called between events, never on a fiber or from inside start().
@@ -53,8 +53,9 @@ class SharedLinks final : private Scheduler::Target {
     };
     struct Flow {  // NOLINT(bugprone-exception-escape): paths have equal capacities, so moving one fits
         Path path;
-        boost::container::static_vector<std::size_t, 6> slots = {};  ///< its place in each link's flows
-        Sender* sender = nullptr;                                    ///< null once it has ended
+        boost::container::static_vector<std::size_t, Path::static_capacity> slots =
+            {};                    ///< its place in each link's flows
+        Sender* sender = nullptr;  ///< null once it has ended
         std::uint32_t label = 0;
         std::uint64_t order = 0, visit = 0;
         double bytes = 0, rate = 0, newRate = 0;  ///< `bytes` were left at `since`

@@ -5,13 +5,14 @@
 #include <utility>
 
 #include "engine/estimate/dry_run.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
 namespace {
 
 RunSpec specOnDevices(const JobsPlan& plan, int job, const Placement& placement) {
-    RunSpec spec = plan.jobs[job].run->spec();
+    RunSpec spec = withoutSiteLinks(plan.jobs[job].run->spec());
     spec.cluster.link.setSharing(LinkSharing::Fair);  // rings must send messages, whatever the links do
     for (std::size_t worker = 0; worker < placement.size(); ++worker)
         spec.cluster.overrides.push_back(

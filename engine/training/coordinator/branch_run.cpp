@@ -59,6 +59,7 @@ RunSpec settingsToRepeat(const Fork& fork) {
     spec.cluster.shaped = spec.cluster.paced = false;
     spec.cluster.times = {};
     spec.cluster.link.setSharing(LinkSharing::Fifo);
+    spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.stop.seconds.reset();
     return spec;
 }

@@ -22,7 +22,7 @@ std::vector<double> workOfWorkers(const ResolvedRun& run, std::span<const std::i
     }
     spec.runOn = RunOn::Virtual;
     spec.faults.clear();
-    spec.cluster = {.deviceGflops = 1, .groups = spec.cluster.groups};
+    spec.cluster = {.deviceGflops = 1, .groups = spec.cluster.groups, .sites = spec.cluster.sites};
     DryRun dryRun(spec, run.model(), run.data().trainSamples, amounts, steps, 2);
     std::vector<double> work = dryRun.on(spec.cluster).value_or(DryRun::Estimate{}).computing;
     for (double& seconds : work) seconds /= static_cast<double>(dryRun.steps());

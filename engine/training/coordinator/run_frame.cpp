@@ -19,6 +19,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/platform/memory.h"
 #include "engine/base/quantity.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/dataset.h"
 #include "engine/data/image_transforms.h"
@@ -241,11 +242,16 @@ void RunFrame::prepare(const DataSource& source) {
     requireMemory(memoryForUpdates(spec_, result_.model));
     const auto amounts = traits_.hasClients() ? split_.amounts() : own_.amounts();
     prediction_ = predict(spec_, data_->train.size(), data_->train.shape, amounts);
-    prediction_.machines = clientTitles(spec_, data_->schema.clients());
-    prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
-                                     {.names = prediction_.machines, .numbers = numbers_.first()});
-    for (int rank = 0; !numbers_.areIndices() && rank < ranks_; ++rank)
-        prediction_.machines.push_back(numbers_.nameOf(rank));
+    prediction_.machines = rankTitles(spec_, data_->schema.clients());
+    prediction_.delay =
+        predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
+                     {.names = clientTitles(spec_, data_->schema.clients()), .numbers = numbers_.first()});
+    if (!numbers_.areIndices()) {
+        prediction_.machines.resize(std::max(prediction_.machines.size(), static_cast<std::size_t>(ranks_)));
+        for (int rank = 0; rank < ranks_; ++rank)
+            if (std::string& name = prediction_.machines[static_cast<std::size_t>(rank)]; name.empty())
+                name = numbers_.nameOf(rank);
+    }
     prediction_.cores = sharedCores(spec_);
     addRemedies(*prediction_.memory, {spec_, {data_->train.shape, data_->train.size()}});
     result_.report.memory = prediction_.memory;
@@ -594,12 +600,16 @@ void RunFrame::publishStart() {
         described.liars = selectAttackers(spec_);
         sink_.publish(described);
     }
-    if (options_.phones && !isFromFiles(spec_.data)) {
-        const std::string tests =
-            "The test accuracy is measured on generated digits, not on real handwriting.";
-        notice(Notice::Kind::Information, tests);
-        sink_.keep(tests);
-    }
+    const auto inform = [this](const std::string& text) {
+        notice(Notice::Kind::Information, text);
+        sink_.keep(text);
+    };
+    if (options_.phones && !isFromFiles(spec_.data))
+        inform("The test accuracy is measured on generated digits, not on real handwriting.");
+    if (traits_.hasClients() && hasModelledLinks(spec_) && !limitsFederatedServer(spec_.cluster))
+        inform(
+            "The server's link is unlimited in this run. To give the server a link like a worker's, set "
+            "cluster.link.sharing to fair.");
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
     if (std::string fifo = fifoWarningFor(spec_); !fifo.empty())
         notice(Notice::Kind::Warning, std::move(fifo));

@@ -7,6 +7,7 @@
 #include "engine/base/text.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/results/diagnosis.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -23,8 +24,11 @@ Prediction predictionFor(const ResolvedRun& run, const std::vector<std::int32_t>
         prediction.delay = predictDelay(spec, run.model(), run.data().trainSamples.value(), {},
                                         prediction.steps, {.numbers = numbers});
     prediction.cores = sharedCores(spec);
-    for (const std::int32_t number : numbers)
-        prediction.machines.push_back("worker " + std::to_string(number));
+    prediction.machines = machineNamesOf(spec);
+    prediction.machines.resize(numbers.size());
+    for (std::size_t rank = 0; rank < numbers.size(); ++rank)
+        if (prediction.machines[rank].empty())
+            prediction.machines[rank] = "worker " + std::to_string(numbers[rank]);
     return prediction;
 }
 

@@ -203,6 +203,12 @@ std::vector<Section> sections() {
              {"traffic.per_rank[].rank", "integer", "", "The rank."},
              {"traffic.per_rank[].sent", "integer", "bytes", "Payload that the rank sent."},
              {"traffic.per_rank[].received", "integer", "bytes", "Payload that the rank received."},
+             {"traffic.sites", "list of objects", "", "One entry for each of `cluster.sites`.",
+              "absent without sites, for a large model, and for clients on real workers"},
+             {"traffic.sites[].name", "string", "", "The site's name."},
+             {"traffic.sites[].sent", "integer", "bytes", "Payload that left the site over its uplink."},
+             {"traffic.sites[].received", "integer", "bytes",
+              "Payload that entered the site over its uplink."},
              {"traffic.links", "list of objects", "",
               "One entry for each directed link that carried traffic. In a recording, the list is empty if "
               "there are more than 50,000 links."},

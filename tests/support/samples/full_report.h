@@ -71,11 +71,11 @@ inline Report fullReport() {
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, testRmse,
            testR2, exactTestLoss, classes, seconds, wallSeconds, samplesPerSecond, slowestStepSeconds,
-           coreWait, weightsSha256, weightsL2, updateL2, history, links, traffic, rankTraffic, phases,
-           timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory, largeModel, outside,
-           clients, clientScores, worstClientAccuracy, clientScoresAreEstimates, compression, serving, faults,
-           secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut,
-           bottleneck, signs, measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
+           coreWait, weightsSha256, weightsL2, updateL2, history, links, traffic, rankTraffic, siteTraffic,
+           phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory, largeModel,
+           outside, clients, clientScores, worstClientAccuracy, clientScoresAreEstimates, compression,
+           serving, faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars,
+           leftOut, bottleneck, signs, measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -116,6 +116,7 @@ inline Report fullReport() {
     links = {{Rank{0}, Rank{1}, {400, 420, 4}}, {Rank{1}, Rank{0}, {800, 820, 4}}};
     traffic = {1200, 1240, 8};
     rankTraffic = {{400, 800}, {800, 400}};
+    siteTraffic = {{"Berlin", 400, 800}};
     timeSplit = {{0.5, 0.25, 1}, {0.125, 1.5, 0.125}};
     phases.resize(2);
     for (int i = 0; i < kBuiltInPhases; ++i) phases[1][static_cast<Phase>(i)] = 0.125 * (i + 1);

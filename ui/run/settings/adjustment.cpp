@@ -16,6 +16,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/data_paths.h"
+#include "engine/spec/sites.h"
 #include "engine/spec/spec_visitor.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/large_models.h"
@@ -132,6 +133,15 @@ void keepFaultsOnServers(const RunSpec& before, RunSpec& next) {
         if (fault.peer && *fault.peer >= before.workers) *fault.peer += next.workers - before.workers;
 }
 
+/// The servers stay in a site that is renamed, and return to the switch if it is removed.
+void keepServersInSite(const RunSpec& before, RunSpec& next, const std::string& path) {
+    const int site = siteOfServers(before.cluster);
+    ClusterSpec& cluster = next.cluster;
+    if (site == kNone || !isWithin(path, "cluster.sites") || siteOfServers(cluster) != kNone) return;
+    const bool isRenamed = cluster.sites.size() == before.cluster.sites.size();
+    cluster.serverSite = isRenamed ? cluster.sites[static_cast<std::size_t>(site)].name : "";
+}
+
 /// Custom edges start as the previous graph, and each new worker is connected to its predecessor.
 void continueGraph(const RunSpec& before, RunSpec& next) {
     const auto* old = std::get_if<GossipAlgorithm>(&before.algorithm);
@@ -209,9 +219,11 @@ void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string&
     if (editsRacks || speedsLinkUp) cluster.link.setSharing(LinkSharing::Fair);
 }
 
-/// The window does not show the workers of a federated run, so slowed processes follow the clients.
+/// Without sites or overrides, the window does not show the workers of a federated run, so slowed processes
+/// follow the clients.
 void giveClientsTheirProcesses(RunSpec& next, const std::string& path) {
-    if (next.runOn == RunOn::Processes && isSlowed(next) && clientsOf(next) && path != "workers")
+    if (next.runOn == RunOn::Processes && isSlowed(next) && clientsOf(next) && path != "workers" &&
+        !hasOwnMachines(next.cluster))
         next.workers = std::clamp<std::int64_t>(processesForClients(next), 1, RunLimits::workers);
 }
 
@@ -245,6 +257,7 @@ void tieTimesToSamples(const RunSpec& before, RunSpec& next, const std::string& 
 RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     const CheckedSpec old(before);
     keepFaultsOnServers(before, next);
+    keepServersInSite(before, next, path);
     continueGraph(before, next);
     continuePipeline(old, next);
     if (path == "model.kind") switchModelSize(before, next);
@@ -302,6 +315,10 @@ RunSpec withWorkerLast(RunSpec spec, int worker) {
         if (rank >= worker && rank <= last) rank = rank == worker ? last : rank - 1;
     };
     for (WorkerOverride& one : spec.cluster.overrides) renumber(one.worker);
+    renumberSites(spec.cluster, [&](std::int64_t member) {
+        renumber(member);
+        return std::optional(member);
+    });
     for (FaultSpec& fault : spec.faults) {
         renumber(fault.worker);
         if (fault.peer) renumber(*fault.peer);

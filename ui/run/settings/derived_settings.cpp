@@ -55,6 +55,8 @@ RunSpec baselineOf(const ResolvedRun& run) {
     alone.cluster.devices.clear();
     alone.cluster.overrides.clear();
     alone.cluster.groups = {};
+    alone.cluster.sites.clear();
+    alone.cluster.serverSite.clear();
     alone.cluster.memoryGb.reset();
     alone.faults.clear();
     TimesSpec& times = alone.cluster.times;

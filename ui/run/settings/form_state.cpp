@@ -66,8 +66,7 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
         return "Clients need real weights.";
     if ((path == "cluster.devices" || path == "cluster.clients_on_workers") && !clients)
         return "Applies only to federated learning.";
-    if (clients && (path == "faults" || (path == "cluster.overrides" && !spec.cluster.clientsOnWorkers) ||
-                    (path == "cluster.shaped" && spec.runOn == RunOn::Lab) || fixedTimes))
+    if (clients && (path == "faults" || (path == "cluster.shaped" && spec.runOn == RunOn::Lab) || fixedTimes))
         return "Clients get their speeds, links and dropouts from “Client devices” under Cluster.";
     if (path == "cluster.shaped" && spec.runOn != RunOn::Processes && spec.runOn != RunOn::Lab)
         return "Applies only to processes on this PC and to a class.";
@@ -108,6 +107,8 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
                                                      "cluster.paced",
                                                      "cluster.slow_motion",
                                                      "cluster.groups",
+                                                     "cluster.sites",
+                                                     "cluster.server_site",
                                                      "cluster.devices",
                                                      "cluster.times"};
     if (strategyOf(spec) != Strategy::LargeModel)

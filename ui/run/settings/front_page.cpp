@@ -42,8 +42,13 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
     offerQuestion(false);
     connect(question_, &QPushButton::clicked, this, &FrontPage::questionWanted);
     connect(tiles_, &StrategyTiles::chosen, &document, &SettingsDocument::chooseStrategy);
-    connect(&overrides_->resetButton(), &QPushButton::clicked, &document,
-            [&document] { document.change("cluster.overrides", boost::json::array(), false); });
+    connect(&overrides_->resetButton(), &QPushButton::clicked, &document, [&document] {
+        document.modify("cluster.overrides", [](RunSpec& spec) {
+            std::vector<WorkerOverride>& all = spec.cluster.overrides;
+            std::erase_if(all, [](const WorkerOverride& own) { return own.name.empty(); });
+            for (WorkerOverride& own : all) own = {.worker = own.worker, .name = own.name};
+        });
+    });
     connect(&overrides_->speedButton(), &QPushButton::clicked, &document,
             [&document] { document.choosePlace(RunOn::Processes, !isSlowed(document.readable().spec())); });
     connect(&overrides_->splitButton(), &QPushButton::clicked, &document, [&document] {

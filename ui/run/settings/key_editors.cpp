@@ -13,6 +13,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
+#include "engine/spec/sites.h"
 #include "engine/spec/spec_visitor.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"
@@ -396,10 +397,13 @@ std::vector<KeyControl> keyControlsOf(const RunSpec& spec) {
                     {"algorithm.pipeline", "Stages"},
                     {"algorithm.tensor", "Tensor ranks"}};
         case Strategy::Federated:
-        case Strategy::FedSgd:
-            return {{"split.kind", "Split"},
-                    {"algorithm.clients", "Clients"},
-                    {"algorithm.fraction", "Client fraction"}};
+        case Strategy::FedSgd: {
+            std::vector<KeyControl> all{{"split.kind", "Split"},
+                                        {"algorithm.clients", "Clients"},
+                                        {"algorithm.fraction", "Client fraction"}};
+            if (hasOwnMachines(spec.cluster)) all.push_back(workers);
+            return all;
+        }
         case Strategy::Zero:
             return {{"algorithm.stage", "ZeRO stage"},
                     workers,

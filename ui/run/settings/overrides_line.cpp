@@ -4,11 +4,13 @@
 #include <algorithm>
 
 #include "engine/data/batch_shares.h"
+#include "engine/spec/sites.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/value_slider.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/settings/field_text.h"
+#include "ui/run/settings/site_words.h"
 #include "ui/run/settings/summary_row.h"
 #include "ui/tr.h"
 
@@ -26,9 +28,9 @@ QString overrideText(const WorkerOverride& one) {
     if (one.secondSwitch) parts << tr("second switch");
     if (one.latencyUs) parts << Scale::latency().format(*one.latencyUs);
     if (one.memoryGb) parts << gigabytesText(*one.memoryGb);
-    return tr("Worker %1: %2")
-        .arg(one.worker)
-        .arg(parts.isEmpty() ? tr("unchanged") : parts.join(QStringLiteral(", ")));
+    return tr("%1: %2").arg(
+        one.name.empty() ? tr("Worker %1").arg(one.worker) : QString::fromStdString(one.name),
+        parts.isEmpty() ? tr("unchanged") : parts.join(QStringLiteral(", ")));
 }
 
 QStringList overridesWordings(const std::vector<WorkerOverride>& overrides) {
@@ -99,6 +101,7 @@ OverridesLine::OverridesLine(QWidget* parent)
       reset_(styledButton(tr("Reset"), ButtonStyle::Link, this)) {
     reset_->setAccessibleName(tr("Reset the worker overrides"));
     reset_->setToolTip(tr("Give all workers the same speed, link and memory again"));
+    label_->setTextFormat(Qt::PlainText);
     label_->setObjectName(QStringLiteral("overridesText"));
     label_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
     auto* line = new QHBoxLayout(this);
@@ -117,8 +120,13 @@ void OverridesLine::themeChanged() {
 }
 
 void OverridesLine::present(const RunSpec& spec) {
-    const bool any = !spec.cluster.overrides.empty();
-    wordings_ = any ? overridesWordings(spec.cluster.overrides) : QStringList{clusterRemark(spec)};
+    std::vector<WorkerOverride> differing = spec.cluster.overrides;
+    std::erase_if(differing, [](const WorkerOverride& own) {
+        return !own.name.empty() && own == WorkerOverride{.worker = own.worker, .name = own.name};
+    });
+    const bool any = !differing.empty();
+    wordings_ = sitesHaveEffect(spec) ? siteWordings(spec.cluster.sites) : QStringList{clusterRemark(spec)};
+    if (any) wordings_ = overridesWordings(differing);
     const bool bySpeed = spec.batchSplit == BatchSplit::Speed, offered = offersBatchSplit(spec);
     if (offered && !any)
         wordings_ = QStringList{bySpeed ? tr("Batch split by speed") : tr("Equal batch split")};
@@ -136,7 +144,7 @@ void OverridesLine::present(const RunSpec& spec) {
     font_.setWeight(any ? QFont::DemiBold : QFont::Normal);
     restyle(*label_, "problem", any);
     reset_->setVisible(any);
-    label_->setToolTip(wordings_.front());
+    label_->setToolTip(plainTip(wordings_.front()));
     fitText();
 }
 

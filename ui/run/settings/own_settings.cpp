@@ -4,12 +4,16 @@
 #include <algorithm>
 #include <cmath>
 #include <tuple>
+#include <utility>
 
 #include "engine/algorithms/run_size.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/model/language_model.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/load_settings.h"
@@ -66,13 +70,14 @@ void OwnSettings::adoptWorkersAndBatch(const RunSpec& spec, const RunSpec* deriv
     if (!clientsOf(spec)) {
         if (strategyOf(spec) != Strategy::Single) workers_ = spec.workers;
         if (workers_ == 0) workers_ = newExperiment().workers;
-        if (editedWorkers) clientHosts_.reset();
+        if (editedWorkers || hasOwnMachines(spec.cluster)) clientHosts_.reset();
         const std::int64_t globalBatch = globalBatchOf(asTraining(spec));
         if (editedBatch || globalBatch != globalBatchOf(asTraining(*derived))) globalBatch_ = globalBatch;
         return;
     }
     // Slowed processes follow the clients of a round, so their number is no edit.
-    const bool setsWorkers = editedWorkers && !isSlowed(spec);
+    const bool setsWorkers = (editedWorkers && !isSlowed(spec)) ||
+                             (hasOwnMachines(spec.cluster) && (workers_ != spec.workers || clientHosts_));
     if (setsWorkers) {
         workers_ = spec.workers;
         clientHosts_.reset();
@@ -111,6 +116,14 @@ void OwnSettings::adoptEdits(const ResolvedRun& now) {
         split_ = spec.split;
         const bool namesClients = clientsOf(spec) && now.data().clients > 0;
         splitOfClients_ = namesClients ? std::optional(spec.split) : std::nullopt;
+    }
+    const auto sharingOf = [](const RunSpec& run) {
+        return run.cluster.link.autoSharing ? std::nullopt : std::optional(run.cluster.link.sharing);
+    };
+    if (!derived || sharingOf(spec) != sharingOf(*derived)) {
+        linkBeforeClients_.reset();
+        if (clientsOf(spec))
+            keepsServerUnlimited_ = hasModelledLinks(spec) && !limitsFederatedServer(spec.cluster);
     }
     if (!serves(spec) || !derived)
         std::tie(paced_, shaped_) = std::tie(spec.cluster.paced, spec.cluster.shaped);
@@ -170,9 +183,24 @@ void OwnSettings::derivePlace(RunSpec& next) const {
     next.cluster.paced = paced_ && !serves(next);
     next.cluster.shaped = shaped_ && !(paced_ && serves(next));
     if (!clientsOf(next)) return;
-    const bool needsProcesses = next.runOn == RunOn::Processes && isSlowed(next);
+    const bool needsProcesses =
+        next.runOn == RunOn::Processes && isSlowed(next) && !hasOwnMachines(next.cluster);
     next.workers = needsProcesses ? std::clamp<std::int64_t>(processesForClients(next), 1, RunLimits::workers)
                                   : clientHosts_.value_or(workers_);
+}
+
+void OwnSettings::deriveSharing(RunSpec& next) {
+    LinkSpec& link = next.cluster.link;
+    if (const auto before = std::exchange(linkBeforeClients_, std::nullopt)) {
+        link.sharing = before->sharing;
+        link.autoSharing = before->autoSharing;
+    }
+    resolveSharing(next);
+    if (!clientsOf(next) || !hasModelledLinks(next) || next.cluster.times.messageMs ||
+        keepsServerUnlimited_ || limitsFederatedServer(next.cluster))
+        return;
+    linkBeforeClients_ = link;
+    link.setSharing(LinkSharing::Fair);
 }
 
 void OwnSettings::deriveNetwork(const RunSpec& now, RunSpec& next) {
@@ -215,6 +243,7 @@ RunSpec OwnSettings::derive(const ResolvedRun& now, Strategy strategy,
     next = withOptionsFitted(next);
     next.runOn = now.spec().runOn;
     derivePlace(next);
+    deriveSharing(next);
     followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;
@@ -243,6 +272,7 @@ RunSpec OwnSettings::withPlace(const ResolvedRun& now, RunOn place, bool slowed)
     next.runOn = place;
     derivePlace(next);
     deriveNetwork(now.spec(), next);
+    deriveSharing(next);
     followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;

@@ -149,6 +149,7 @@ void partitionsFromData(RunSpec& spec, Facts data) {
     if (clientsOf(spec) && data.clients > 0 && data.clients <= kFewClients) clientsOf(spec)->fraction = 1;
 }
 void racksOfEqualSize(RunSpec& spec, Facts) {
+    if (!spec.cluster.sites.empty()) return;
     std::int64_t racks = 2;
     while (racks < spec.workers && spec.workers % racks != 0) ++racks;
     spec.cluster.groups.size = racks < spec.workers ? spec.workers / racks : spec.workers;
@@ -277,10 +278,6 @@ void dropOverridesOfMissingWorkers(RunSpec& spec, Facts) {
                   [&](const WorkerOverride& one) { return one.worker >= spec.workers; });
 }
 /// Only then do the workers' speeds and links matter to clients.
-void hostClientsOnWorkers(RunSpec& spec, Facts) {
-    if (clientsOf(spec) && spec.runOn == RunOn::Virtual && spec.cluster.devices.empty())
-        spec.cluster.clientsOnWorkers = true;
-}
 void noLayerTimes(RunSpec& spec, Facts) {
     spec.cluster.times.layers.clear();
 }
@@ -400,7 +397,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"defence.fraction", {reset<&RunSpec::assumedAttackers>, trimOneOfThree, median}},
         {"privacy.kind", {noPrivacy}},
         {"privacy.delta", {usualDelta}},
-        {"cluster.groups.size", {racksOfEqualSize, ring}},
+        {"cluster.groups.size", {racksOfEqualSize, ring, clear<cluster, &ClusterSpec::groups>}},
         {"cluster.link.sharing",
          {realLinks, fairLinks, automaticSharing, simulate, clear<cluster, &ClusterSpec::times>}},
         {"cluster.clients_on_workers",
@@ -409,7 +406,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"cluster.gpu", {clear<cluster, &ClusterSpec::gpu>}},
         {"cluster.memory_gb", {clear<cluster, &ClusterSpec::memoryGb>}},
         {"cluster.overrides",
-         {dropOverridesOfMissingWorkers, hostClientsOnWorkers, clear<cluster, &ClusterSpec::overrides>}},
+         {dropOverridesOfMissingWorkers, fullSpeed, simulate, clear<cluster, &ClusterSpec::overrides>}},
         {"cluster.devices", {clear<cluster, &ClusterSpec::devices>, simulate}},
         {"cluster.times", {noLayerTimes, clear<cluster, &ClusterSpec::times>, simulate}},
         {"cluster.server_link", {clear<cluster, &ClusterSpec::serverLink>, simulate}},

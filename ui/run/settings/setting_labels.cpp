@@ -31,6 +31,7 @@ const SettingIndex& settingIndex() {
         spec.faults.resize(1);
         spec.cluster.overrides.resize(1);
         spec.cluster.devices.resize(1);
+        spec.cluster.sites.resize(1);
         // Each pass advances all kinds at once; no setting has more kinds than the strategy or the data.
         for (std::size_t i = 0;
              i < std::max(std::variant_size_v<AlgorithmSpec>, std::variant_size_v<DataSpec>); ++i) {

@@ -40,6 +40,7 @@ constexpr std::pair<std::string_view, const char*> kSettingSynonyms[]{
     {"cluster.link.gbit_per_s", "network speed beta"},
     {"cluster.link.latency_us", "network delay alpha"},
     {"cluster.medium_gbit_per_s", "WiFi WLAN wireless"},
+    {"cluster.sites", "hospitals data centres locations WAN uplink topology"},
     {"cluster.overrides", "straggler slow link heterogeneous"},
     {"batch_split", "straggler heterogeneous unequal load balancing"},
     {"faults", "failure"},

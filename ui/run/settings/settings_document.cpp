@@ -305,6 +305,7 @@ void SettingsDocument::removeWorker(int worker) {
     modify("workers", [worker](RunSpec& spec) {
         spec = withWorkerLast(spec, worker);
         --spec.workers;
+        for (SiteSpec& site : spec.cluster.sites) std::erase(site.workers, spec.workers);
     });
 }
 

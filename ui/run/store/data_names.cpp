@@ -1,5 +1,6 @@
 #include "ui/run/store/data_names.h"
 
+#include "engine/spec/sites.h"
 #include "ui/run/store/run_store.h"
 #include "ui/tr.h"
 
@@ -16,7 +17,8 @@ QString nameAmong(const std::vector<std::string>& names, int index) {
 }  // namespace
 
 QString clientName(const RunStore& store, int client) {
-    if (!std::holds_alternative<ColumnSplit>(store.spec().split)) return {};
+    if (!std::holds_alternative<ColumnSplit>(store.spec().split))
+        return clientsOf(store.spec()) ? nameAmong(machineNamesOf(store.spec()), client) : QString();
     return nameAmong(store.result() ? store.result()->data.clients() : store.resolved().data().clientNames,
                      client);
 }

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/results/simulated_class.h"
+#include "engine/spec/sites.h"
 
 namespace rondo::ui {
 
@@ -27,10 +28,9 @@ LinkCapacities::LinkCapacities(const RunSpec& spec, MeasuredClass measured)
     const bool simulatesClients = traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual;
     if (simulatesClients) {
         const ClusterSpec& given = spec.cluster;
-        cluster_ = {.link = {given.link.latencyUs, given.link.gbitPerS},
-                    .serverLink = given.serverLink,
-                    .mediumGbitPerS = given.mediumGbitPerS};
-        known_ = known_ && given.overrides.empty();  // a client has the link of whichever worker is free
+        cluster_ = clusterOfClients(spec);
+        // Hosted clients have the link of whichever worker is free.
+        known_ = known_ && (given.overrides.empty() || !given.clientsOnWorkers);
         knowsServer_ = limitsFederatedServer(given);
     } else if (known_) {
         cluster_ = shapedClusterOf(spec);
@@ -68,8 +68,9 @@ std::optional<double> LinkCapacities::of(LinkDirection direction) const {
 }
 
 NetworkLink LinkCapacities::behind(LinkId arrow) const {
-    if (std::max(arrow.from, arrow.to) < workers_ && links_.rackOf(arrow.from) != links_.rackOf(arrow.to))
-        return {NetworkLink::Kind::Uplink, takesTurns_ ? arrow.from : links_.rackOf(arrow.from)};
+    const int site = links_.slowerSite(arrow.from, arrow.to);
+    if (std::max(arrow.from, arrow.to) < workers_ && site != kNone)
+        return {NetworkLink::Kind::Uplink, takesTurns_ ? arrow.from : site};
     return {.index = ownerOfLink(machineBehind(arrow, links_, workers_))};
 }
 

@@ -46,7 +46,7 @@ class LinkCapacities {
 
     /// Bytes per second; empty if the link is unlimited, or if no more than a lower bound is known.
     std::optional<double> of(LinkDirection direction) const;
-    /// What a click on an arrow means: a rack's shared uplink, or the link of machineBehind().
+    /// What a click on an arrow means: the shared uplink of a rack or site, or the link of machineBehind().
     NetworkLink behind(LinkId arrow) const;
     /// In a class, all servers share the host's link.
     int ownerOfLink(int rank) const { return machineOf(rank) == &measured_.host ? workers_ : rank; }

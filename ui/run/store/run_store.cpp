@@ -13,6 +13,7 @@
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/origin_traits.h"
+#include "engine/spec/sites.h"
 #include "ui/run/store/client_lanes.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/machine_names.h"
@@ -120,7 +121,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
         run_.prediction = previewPrediction(resolved());
         if (predicted) readPrediction(*predicted, run_.prediction);
     }
-    run_.prediction.machines = clientTitles(spec(), resolved().data().clientNames);
+    run_.prediction.machines = rankTitles(spec(), resolved().data().clientNames);
     if (clientsOf(spec()) && spec().runOn != RunOn::Virtual && !ranksAreClients_)
         run_.clientLanes = std::make_shared<ClientLanes>(event, resolved(), most_);
     changes.reset = changes.state = true;
@@ -206,6 +207,10 @@ void RunStore::nameWorkers() {
     names.clear();
     for (int place = 0; place < workers() + places.servers() + places.joined(); ++place)
         names.push_back(places.isServer(place) ? "" : places.numbers().nameOf(places.indexAt(place)));
+    for (std::size_t place = 0; const std::string& given : machineNamesOf(spec())) {
+        if (!given.empty() && place < names.size()) names[place] = given;
+        ++place;
+    }
 }
 
 void RunStore::take(const WorldChanged& event, Changes&) {

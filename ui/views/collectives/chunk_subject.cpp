@@ -5,6 +5,7 @@
 #include "engine/base/result.h"
 #include "engine/comm/collectives/chunk_history.h"
 #include "engine/comm/collectives/collective_cost.h"
+#include "engine/comm/collectives/collective_plan.h"
 #include "engine/model/bucket_plan.h"
 #include "ui/tr.h"
 
@@ -48,11 +49,10 @@ ChunkSubject chunkSubjectOf(const ResolvedRun& run) {
     } catch (const BadInput&) {
         return subject;
     }
-    Collective collective = *chosen;
-    const int workers = static_cast<int>(spec.workers);
-    if (collective == Collective::Auto)
-        collective = fastestCollective(4.0 * static_cast<double>(subject.elements),
-                                       networkTermsOf(spec.cluster, workers));
+    const CollectivePlan plan(*chosen, spec.cluster, static_cast<int>(spec.workers));
+    const Collective collective = plan.collectiveFor(4.0 * static_cast<double>(subject.elements));
+    if (collective == Collective::Hierarchical && !spec.cluster.sites.empty())
+        return subject;  // the view's groups are racks
     limitRanks(subject, spec.workers);
     const bool lacksGroups = collective == Collective::Hierarchical &&
                              !canRun(collective, networkTermsOf(subject.cluster, subject.ranks));

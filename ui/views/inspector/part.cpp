@@ -19,7 +19,7 @@ bool canShapeLinks(const RunSpec& spec) {
 
 void makeLinksModelled(RunSpec& spec, bool ofServer) {
     spec.cluster.times.messageMs.reset();
-    if (canShapeLinks(spec))
+    if (canShapeLinks(spec) && spec.cluster.sites.empty())
         spec.cluster.shaped = true;
     else if (!spec.cluster.shaped || ofServer)  // only a simulation can limit a federated server's link
         spec = asSimulation(spec);
@@ -116,7 +116,14 @@ Part Part::ofLink(const RunSpec& shown, LinkId link) {
     if (low >= shown.workers) return {Kind::ServerLink, low, link, titleOf(low)};
     if (high >= shown.workers) return {Kind::WorkerLink, low, link, titleOf(low)};
     const ClusterLinks links = ClusterLinks::of(shown);
-    if (links.rackOf(low) != links.rackOf(high)) return {Kind::Uplink, 0, link, tr("Uplink between racks")};
+    if (const int site = links.slowerSite(link.from, link.to); site != kNone) {
+        if (shown.cluster.sites.empty()) return {Kind::Uplink, 0, link, tr("Uplink between racks")};
+        const auto index = static_cast<std::size_t>(site);
+        return {.kind = Kind::Uplink,
+                .link = link,
+                .title = tr("Uplink of %1").arg(QString::fromStdString(shown.cluster.sites[index].name)),
+                .site = index};
+    }
     const int owner = machineBehind(link, links, static_cast<int>(shown.workers));
     return {Kind::WorkerLink, owner, link, titleOf(owner)};
 }
@@ -129,6 +136,9 @@ QString Part::whyFixed(const RunSpec& spec) const {
         return tr("Each client has the speed and link of its device type.");
     if (hasOwner() && worker >= spec.workers)
         return tr("The current settings have no worker %1.").arg(worker);
+    if (site)
+        return *site < spec.cluster.sites.size() ? QString()
+                                                 : tr("The current settings do not have this site.");
     if (kind == Kind::Uplink && !hasUplinks(spec.cluster)) return tr("The current settings have no racks.");
     return {};
 }
@@ -137,6 +147,11 @@ double Part::valueIn(const RunSpec& spec, PartSetting quantity) const {
     if (quantity == PartSetting::Speed) return speedOfWorker(spec, worker);
     if (quantity == PartSetting::Memory)
         return overrideOfWorker(spec, worker).memoryGb.value_or(usualMemoryGb(spec));
+    if (site && *site < spec.cluster.sites.size()) {
+        const SiteSpec& own = spec.cluster.sites[*site];
+        return quantity == PartSetting::Bandwidth ? own.gbitPerS
+                                                  : own.latencyUs.value_or(spec.cluster.link.latencyUs);
+    }
     if (kind == Kind::Uplink) return valueOfLink(spec.cluster.groups, quantity);
     const double standard = valueOfLink(spec.cluster.link, quantity);
     if (kind == Kind::ServerLink) {
@@ -155,7 +170,11 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
     if (quantity == PartSetting::Speed) return setSpeedOfWorker(spec, worker, value);
     if (quantity == PartSetting::Memory) return setMemoryOfWorker(spec, worker, value);
     makeLinksModelled(spec, kind == Kind::ServerLink);
-    if (kind == Kind::Uplink) {
+    if (site && quantity == PartSetting::Bandwidth) {
+        spec.cluster.sites.at(*site).gbitPerS = value;
+    } else if (site) {
+        spec.cluster.sites.at(*site).latencyUs = value;
+    } else if (kind == Kind::Uplink) {
         valueOfLink(spec.cluster.groups, quantity) = value;
     } else if (kind == Kind::ServerLink) {
         if (clientsOf(spec)) spec.cluster.serverLink.gbitPerS = valueIn(spec, PartSetting::Bandwidth);
@@ -175,6 +194,7 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
 std::string Part::pathIn(const RunSpec& spec, PartSetting quantity) const {
     if (quantity == PartSetting::Speed && !hasModelledCompute(spec)) return "faults";
     if (hasOwner()) return "cluster.overrides";
+    if (site) return "cluster.sites." + std::to_string(*site);
     if (kind == Kind::Uplink) return "cluster.groups";
     return std::string(kind == Kind::ServerLink ? "cluster.server_link." : "cluster.link.") +
            (quantity == PartSetting::Bandwidth ? "gbit_per_s" : "latency_us");
@@ -193,8 +213,8 @@ void Part::resetIn(RunSpec& spec) const {
     if (kind == Kind::ServerLink) spec.cluster.serverLink = {};
     if (!hasOwner()) return;
     // A link's reset leaves the device as it is.
-    WorkerOverride own =
-        kind == Kind::Worker ? WorkerOverride{.worker = worker} : overrideOfWorker(spec, worker);
+    WorkerOverride own = overrideOfWorker(spec, worker);
+    if (kind == Kind::Worker) own = {.worker = worker, .name = own.name};
     own.latencyUs = own.gbitPerS = own.downGbitPerS = std::nullopt;
     own.relayed = false;
     storeOverride(spec, own);

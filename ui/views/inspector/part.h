@@ -20,7 +20,7 @@ struct Part {
         Worker,
         WorkerLink,  ///< the settings describe a link by the NIC of one of its workers
         ServerLink,  ///< of every server
-        Uplink,      ///< between racks
+        Uplink,      ///< of a site, or of every rack
         Clients      ///< the settings describe all clients together
     };
     Kind kind = Kind::Worker;
@@ -28,6 +28,7 @@ struct Part {
     std::optional<LinkId> link = {};  ///< as selected
     QString title = {};
     std::optional<MeasuredMachine> measured = {};  ///< in a class
+    std::optional<std::size_t> site = {};          ///< of an Uplink, in `cluster.sites`
 
     /// `shown` has the settings of the picture in which the rank or link was selected.
     static Part ofRank(const RunSpec& shown, int rank);

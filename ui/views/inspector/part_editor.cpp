@@ -58,6 +58,7 @@ QString scopeOfPart(const Part& part, const RunSpec& spec) {
                    ? tr("This link is unlimited until you change it.")
                : serversOf(spec) > 1 ? tr("Applies to the link of each server.")
                                      : tr("All traffic of the server shares this link.");
+    if (part.site) return tr("All traffic into and out of this site shares it.");
     if (part.kind == Part::Kind::Uplink) return tr("Applies to the uplink of every rack.");
     if (part.kind == Part::Kind::Clients) return tr("The link settings apply to all clients.");
     const bool betweenWorkers = part.link && std::max(part.link->from, part.link->to) < spec.workers;

@@ -45,6 +45,22 @@ bool endedInHang(const RunStore& run) {
     return deadlocked || std::ranges::any_of(run.faults(), blocks);
 }
 
+double highestUplinkUtilisation(const DiagramScene& scene) {
+    double highest = 0;
+    for (int site = 0; site < std::ssize(scene.cluster().sites); ++site)
+        highest = std::max(highest, scene.load.uplinkUtilisation(site).value_or(0));
+    return highest;
+}
+
+bool crossesBusiestUplink(const DiagramScene& scene, LinkId link) {
+    constexpr double kAlike = 0.9;
+    const ClusterLinks links = scene.links();
+    const auto utilisation = [&](int rank) {
+        return scene.load.uplinkUtilisation(links.siteOf(rank)).value_or(0);
+    };
+    return std::max(utilisation(link.from), utilisation(link.to)) >= kAlike * highestUplinkUtilisation(scene);
+}
+
 }  // namespace
 
 const RunStore& DiagramScene::run() const {
@@ -185,6 +201,12 @@ bool DiagramScene::isBottleneck(int rank) const {
 
 bool DiagramScene::isLimitedByUplinks() const {
     const ClusterSpec& cluster = spec().cluster;
+    if (!cluster.sites.empty()) {
+        if (bottleneck.kind == BottleneckKind::Link)
+            return highestUplinkUtilisation(*this) > 1.5 * load.sharedUtilisation(0).value_or(1);
+        return std::ranges::any_of(
+            cluster.sites, [&](const SiteSpec& site) { return site.latencyUs > cluster.link.latencyUs; });
+    }
     const bool slower = bottleneck.kind == BottleneckKind::Link
                             ? cluster.groups.gbitPerS < cluster.link.gbitPerS ||
                                   load.uplinkUtilisation(0) > 1.5 * load.sharedUtilisation(0).value_or(1)
@@ -203,7 +225,11 @@ bool DiagramScene::isBottleneck(LinkId link) const {
     if (bottleneck.kind == BottleneckKind::Server)
         return ownLink && load.nicUtilisation(link.from).value_or(0) >= bottleneck.fraction / 2;
     if (bottleneck.kind != BottleneckKind::Link && bottleneck.kind != BottleneckKind::Latency) return false;
-    if (!bottleneck.rank) return isLimitedByUplinks() ? crossesRacks(link) : !ownLink;
+    if (!bottleneck.rank) {
+        if (!isLimitedByUplinks()) return !ownLink;
+        const bool ofAll = cluster().sites.empty() || bottleneck.kind == BottleneckKind::Latency;
+        return crossesRacks(link) && (ofAll || crossesBusiestUplink(*this, link));
+    }
     const int rank = *bottleneck.rank;
     if (link.from != rank && link.to != rank) return false;
     bool hasLinkFault = false;
@@ -217,9 +243,9 @@ bool DiagramScene::isBottleneck(LinkId link) const {
 }
 
 bool DiagramScene::crossesRacks(LinkId link) const {
-    if (!hasUplinks(cluster()) || !hasKnownBandwidth(spec()) || clientsOf(spec())) return false;
-    const ClusterLinks all = links();
-    return all.rackOf(link.from) != all.rackOf(link.to);
+    const bool hasSites = hasUplinks(cluster()) || !cluster().sites.empty();
+    if (!hasSites || !hasKnownBandwidth(spec()) || clientsOf(spec())) return false;
+    return links().slowerSite(link.from, link.to) != kNone;
 }
 
 }  // namespace rondo::ui

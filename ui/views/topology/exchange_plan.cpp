@@ -6,7 +6,7 @@
 #include <limits>
 
 #include "engine/algorithms/compression/gradient_codec.h"
-#include "engine/comm/collectives/collective_cost.h"
+#include "engine/comm/collectives/collective_plan.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/model/bucket_plan.h"
 #include "ui/kit/number_text.h"
@@ -31,8 +31,8 @@ Collective chosenCollective(const ResolvedRun& run, int workers) {
         std::int64_t elements = 0;
         for (const BucketRange& bucket : planBuckets(run.model(), run.spec().algorithm))
             elements = std::max(elements, bucket.elements());
-        return fastestCollective(4.0 * static_cast<double>(elements),
-                                 networkTermsOf(run.spec().cluster, workers));
+        return CollectivePlan(Collective::Auto, run.spec().cluster, workers)
+            .collectiveFor(4.0 * static_cast<double>(elements));
     } catch (const BadInput&) {
         return Collective::Ring;  // the model doesn't fit the data, which the form reports
     }
@@ -64,6 +64,21 @@ int halvingRound(LinkId link, int earlier, int ranks) {
     return extra + (earlier == 0 ? levels - 1 - level : levels + level);
 }
 
+/// Returns false unless the sites give several groups of several workers.
+bool groupBySites(ExchangePlan& plan, const ClusterSpec& cluster) {
+    const CollectivePlan collective(Collective::Hierarchical, cluster, plan.ranks);
+    const int size = collective.network().groupSize;
+    if (size < 2 || size == plan.ranks) return false;
+    plan.groups.resize(static_cast<std::size_t>(plan.ranks));
+    for (Rank position{0}; position.value < plan.ranks; ++position.value) {
+        const Rank rank = collective.order().empty() ? position : collective.order()[position.index()];
+        plan.groups[rank.index()] = position.value / size;
+    }
+    for (const auto& [from, to] : collective.links(Collective::Hierarchical, std::numeric_limits<int>::max()))
+        plan.linksOfGroups.push_back({from.value, to.value});
+    return true;
+}
+
 }  // namespace
 
 ExchangePlan ExchangePlan::of(const ResolvedRun& run, int workers) {
@@ -90,11 +105,21 @@ ExchangePlan ExchangePlan::of(const ResolvedRun& run, int workers) {
     }
     const auto rackSize = static_cast<int>(spec.cluster.groups.size);
     const bool hierarchical = plan.collective == Collective::Hierarchical;
+    if (hierarchical && !spec.cluster.sites.empty() && groupBySites(plan, spec.cluster)) return plan;
     if (rackSize > 0 && rackSize < workers && (hierarchical || hasKnownBandwidth(spec)))
         plan.rackSize = rackSize;
     // Within one rack, the hierarchical all-reduce is a plain ring.
     if (hierarchical && (plan.rackSize == 0 || workers % rackSize != 0)) plan.collective = Collective::Ring;
     return plan;
+}
+
+int ExchangePlan::groupSize() const {
+    return groups.empty() ? rackSize : static_cast<int>(std::ranges::count(groups, 0));
+}
+
+int ExchangePlan::groupOf(int rank) const {
+    if (groups.empty()) return rank / rackSize;
+    return rank < std::ssize(groups) ? groups[static_cast<std::size_t>(rank)] : kNone;
 }
 
 std::vector<ExchangePlan::Stage> ExchangePlan::stages() const {
@@ -111,10 +136,12 @@ std::vector<ExchangePlan::Stage> ExchangePlan::stages() const {
             const int each = floorLog2(ranks) + (Fold(ranks).pairs > 0 ? 1 : 0);
             return {{tr("Reduce-scatter"), each}, {tr("All-gather"), each}};
         }
-        case Collective::Hierarchical:
-            return {{tr("Reduce-scatter in racks"), rackSize - 1},
-                    {tr("All-reduce across racks"), 2 * (ranks / rackSize - 1)},
-                    {tr("All-gather in racks"), rackSize - 1}};
+        case Collective::Hierarchical: {
+            const QString places = groups.empty() ? tr("racks") : tr("sites");
+            return {{tr("Reduce-scatter in %1").arg(places), groupSize() - 1},
+                    {tr("All-reduce across %1").arg(places), 2 * (ranks / groupSize() - 1)},
+                    {tr("All-gather in %1").arg(places), groupSize() - 1}};
+        }
         default:
             return {};
     }
@@ -137,9 +164,11 @@ int ExchangePlan::roundOf(LinkId link, int earlier) const {
         }
         case Collective::HalvingDoubling:
             return halvingRound(link, earlier, ranks);
-        case Collective::Hierarchical:
-            if (link.from / rackSize != link.to / rackSize) return rackSize - 1 + earlier;
-            return earlier < rackSize - 1 ? earlier : earlier + 2 * (ranks / rackSize - 1);
+        case Collective::Hierarchical: {
+            const int size = groupSize();
+            if (groupOf(link.from) != groupOf(link.to)) return size - 1 + earlier;
+            return earlier < size - 1 ? earlier : earlier + 2 * (ranks / size - 1);
+        }
         default:
             return earlier;
     }
@@ -155,6 +184,7 @@ QString ExchangePlan::describe(int round) const {
 }
 
 std::vector<LinkId> ExchangePlan::links() const {
+    if (!groups.empty()) return linksOfGroups;
     std::vector<LinkId> all;
     for (const auto& [from, to] : linksOf(collective, ranks, rackSize, std::numeric_limits<int>::max()))
         all.push_back({from.value, to.value});

@@ -21,6 +21,9 @@ struct ExchangePlan {
     bool compressed = false;
     bool allToAll = false;  ///< compressed chunks go straight to their owners before the ring gathers them
     QString name = {};      ///< "Ring all-reduce"
+    /// The group of each worker in a hierarchical all-reduce over sites, which has no rackSize.
+    std::vector<int> groups = {};
+    std::vector<LinkId> linksOfGroups = {};
 
     /// Strategies without a collective get a ring without stages.
     static ExchangePlan of(const ResolvedRun& run, int workers);
@@ -32,6 +35,10 @@ struct ExchangePlan {
     /// "Reduce-scatter, step 2 of 3" for round 1 of a ring of four.
     QString describe(int round) const;
     std::vector<LinkId> links() const;
+
+  private:
+    int groupSize() const;
+    int groupOf(int rank) const;
 };
 
 }  // namespace rondo::ui

@@ -8,9 +8,11 @@
 #include "engine/algorithms/robustness/attacks.h"
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/spec/sites.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
+#include "ui/run/settings/site_words.h"
 #include "ui/run/store/data_names.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/tr.h"
@@ -345,6 +347,10 @@ class FederatedDiagram final : public Diagram {
             const QString link = host ? QString::fromStdString(host->bandwidthText())
                                       : bandwidthText(scene_.links().nic(scene_.workers()).bytesPerSecond);
             names = QStringList{tr("%1 · %2").arg(names.first(), link), tr("Server · %1").arg(link)} + names;
+        } else if (hasModelledLinks(scene_.spec()) && !limitsFederatedServer(scene_.cluster())) {
+            names = QStringList{tr("%1 · unlimited link").arg(names.first()),
+                                tr("%1 · unlimited link").arg(rule)} +
+                    names;
         }
         labels.paint(painter, scene_.theme, {names, serverLine(0), {LabelSide::Right}, LabelTone::Strong});
         if (round.results.empty()) return;
@@ -384,6 +390,8 @@ class FederatedDiagram final : public Diagram {
         if (const auto rank = scene_.bottleneck.rank;
             rank && *rank < scene_.workers() && scene_.machineOf(*rank))
             notes.push_back({{tr("Slowest: %1").arg(scene_.nameOf(*rank))}, LabelTone::Alert});
+        if (sitesHaveEffect(scene_.spec()))
+            notes.emplace_back(siteWordings(scene_.spec().cluster.sites), LabelTone::Pill);
         if (scene_.cluster().clientsOnWorkers)
             notes.emplace_back(machineLinkWordings(), LabelTone::Pill);
         else if (hasModelledLinks(scene_.spec()))
@@ -417,6 +425,9 @@ class FederatedDiagram final : public Diagram {
         const ClusterSpec& cluster = scene_.spec().cluster;
         std::set<double> uploads;
         for (const DeviceSpec& device : cluster.devices) uploads.insert(profileOf(device).upPerSecond);
+        if (uploads.empty() && !cluster.overrides.empty())
+            for (const DeviceProfile& client : profilesOfClients(scene_.spec()))
+                uploads.insert(client.upPerSecond);
         if (uploads.size() > 1)
             return {tr("Upload: %1 to %2")
                         .arg(bandwidthText(*uploads.begin()), bandwidthText(*uploads.rbegin()))};

@@ -99,7 +99,8 @@ class PipelineDiagram final : public Diagram {
         QRectF area = whole;
         keyRow_ = scene_.theme.sparse && !scene_.onStage ? QRectF() : takeKeyRow(area, scene_);
         const bool labelsAbove = wraps() || placedFreely() || !scene_.theme.sparse ||
-                                 scene_.spec().runOn == RunOn::Lab || scene_.links().rackSize() > 0;
+                                 scene_.spec().runOn == RunOn::Lab ||
+                                 scene_.links().sitesOf(scene_.workers()) > 0;
         area.adjust(0.6 * unit, (labelsAbove ? 1.7 : 0.35) * unit, -0.6 * unit, 0);
         if (formsV()) area.adjust(0, 0, -kTurnUnits * unit, 0);
         DiagramLayout layout;

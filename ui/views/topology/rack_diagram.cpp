@@ -199,7 +199,7 @@ void RackDiagram::paintUplinkLabel(QPainter& painter, LabelPlacer& labels,
     const bool shared = scene_.cluster().link.sharing == LinkSharing::Fair;
     const LinkTerms terms = shared ? links.terms({{NetworkLink::Kind::Uplink}})
                                    : links.between(uplink->link.from, uplink->link.to);
-    const auto utilisation = shared ? scene_.load.uplinkUtilisation(links.rackOf(uplink->link.from))
+    const auto utilisation = shared ? scene_.load.uplinkUtilisation(links.siteOf(uplink->link.from))
                                     : utilisationOf(scene_, *uplink);
     const QStringList wordings =
         scene_.bottleneck.kind == BottleneckKind::Latency && scene_.isBottleneck(uplink->link)

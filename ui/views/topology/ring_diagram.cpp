@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numbers>
+#include <set>
 
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
@@ -51,10 +52,23 @@ bool anyLinkTouches(const DiagramLayout& layout, const std::vector<QRectF>& boxe
     return false;
 }
 
+/// One arrow for each pair of nodes that one of these links joins.
+void connectPairs(DiagramLayout& layout, const std::vector<LinkId>& links) {
+    std::set<std::pair<const DiagramNode*, const DiagramNode*>> joined;
+    for (const LinkId link : links) {
+        const DiagramNode *from = layout.nodeOf(link.from), *to = layout.nodeOf(link.to);
+        if (!from || !to || from == to || !joined.emplace(from, to).second) continue;
+        const QPointF way = to->box.center() - from->box.center();
+        layout.links.push_back(
+            DiagramLink::between(link, *from, *to, false, 0.08 * QPointF(way.y(), -way.x())));
+    }
+}
+
 }  // namespace
 
 int RingDiagram::chunks() const {
-    return plan().rounds() == 0 ? 0 : plan().collective == Collective::Naive ? 1 : plan().ranks;
+    if (plan().rounds() == 0 || plan().collective == Collective::Hierarchical) return 0;
+    return plan().collective == Collective::Naive ? 1 : plan().ranks;
 }
 
 DiagramLayout RingDiagram::arrange(const QRectF& area) {
@@ -94,6 +108,10 @@ DiagramLayout RingDiagram::arrange(const QRectF& area) {
         layout.nodes[i].box = boxAround(centre_ + points[i], size, size);
     bars_.clear();
     if (hasBars && !grouped) placeBars(layout, bars);
+    if (plan().collective == Collective::Hierarchical) {
+        connectPairs(layout, plan().links());
+        return layout;
+    }
     // On a flat ring, full arcs would run through the bars.
     for (const double roundness : {1.0, 0.85, 0.7, 0.55, 0.4, 0.2, 0.0}) {
         layout.links.clear();
@@ -230,6 +248,10 @@ QStringList RingDiagram::legend() const {
     if (plan().collective == Collective::Naive)
         return {tr("The whole gradient goes from worker to worker, so only one link is busy at a time"),
                 tr("Only one link is busy at a time")};
+    if (plan().collective == Collective::Hierarchical)
+        return {
+            tr("Each site sums its own gradients first, so each worker sends only its chunk over the uplink"),
+            tr("Sites sum locally, then exchange chunks")};
     if (plan().allToAll) return {tr("Compressed chunks go straight to their owners, then around the ring")};
     if (plan().compressed) return {tr("Compressed gradients travel around the ring")};
     if (!bars_.empty())

@@ -6,6 +6,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/random.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/estimate/predict.h"
 #include "engine/model/language_model.h"
 #include "engine/settings/run_spec_json.h"
@@ -38,6 +39,14 @@ QString differencesBetween(const QStringList& a, const QStringList& b) {
     for (const QString& line : b)
         if (!a.contains(line)) lines << "+" + line.trimmed();
     return lines.join(' ');
+}
+
+/// The simulated cluster stays as it is, except that fair sharing keeps a federated server's link limited.
+ClusterSpec clusterAfterClick(const RunSpec& before, const RunSpec& after) {
+    ClusterSpec cluster = asSimulation(before).cluster;
+    if (clientsOf(after) && hasModelledLinks(after) && !limitsFederatedServer(cluster))
+        cluster.link.setSharing(LinkSharing::Fair);
+    return cluster;
 }
 
 class TestStrategyChoice final : public QObject {
@@ -94,7 +103,7 @@ class TestStrategyChoice final : public QObject {
             document_->chooseStrategy(static_cast<Strategy>(i));
             QCOMPARE(document_->problemText(), QString());
             QVERIFY(spec().data == ring.data && spec().split == ring.split && spec().model == ring.model);
-            QVERIFY(spec().optimizer == ring.optimizer && spec().cluster == ring.cluster);
+            QVERIFY(spec().optimizer == ring.optimizer && spec().cluster == clusterAfterClick(ring, spec()));
             const std::int64_t batches =
                 clientsOf(spec()) ? chosenPerRound(*clientsOf(spec())) : meshOf(spec()).data;
             QCOMPARE(batches * spec().batch, 128);
@@ -194,7 +203,7 @@ class TestStrategyChoice final : public QObject {
             QVERIFY(spec().data == before.data && spec().model == before.model &&
                     spec().optimizer == before.optimizer);
             QVERIFY(spec().compression == before.compression && spec().faults == before.faults);
-            QVERIFY(asSimulation(spec()).cluster == asSimulation(before).cluster &&
+            QVERIFY(asSimulation(spec()).cluster == clusterAfterClick(before, spec()) &&
                     spec().runOn == before.runOn);
             if (document_->problems().empty()) continue;
             const FormOffer offer = document_->offer();

@@ -149,7 +149,7 @@ class TestStrategyDiagrams final : public QObject {
     void federated_marksAttackers_unlessTheyAreHidden() {
         std::vector<Event> events = test::madeLiars();
         store_->apply(events);
-        QVERIFY(texts().contains("Server · Multi-Krum"));
+        QVERIFY(texts().contains("Server · Multi-Krum · unlimited link"));
         QVERIFY(texts().contains("5 of 10 updates aggregated"));
         QVERIFY(text().contains("4 Byzantine clients"));
         QVERIFY2(
