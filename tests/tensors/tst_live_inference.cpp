@@ -1,6 +1,7 @@
 // Questions to the model of a run, in its middle and at its end, beside plain forward passes.
 #include <QTemporaryDir>
 #include <QTest>
+#include <atomic>
 #include <condition_variable>
 #include <fstream>
 #include <mutex>
@@ -63,6 +64,21 @@ class Answers final : public EventSink {
     std::optional<ModelExamined> examined_;
 };
 
+/// Pauses a run from its own thread after each of its first steps, so that it cannot end before a question.
+class StepPauser final : public EventSink {
+  public:
+    StepPauser(RunControl& control, int steps) : control_(control), left_(steps) {}
+    bool wantsSamples() const override { return false; }
+    void publish(std::span<Event> batch) override {
+        for (const Event& event : batch)
+            if (std::holds_alternative<StepCompleted>(event) && left_-- > 0) control_.pause();
+    }
+
+  private:
+    RunControl& control_;
+    std::atomic<int> left_;
+};
+
 /// A model that can be asked, and a run of it on a thread of its own.
 class Asked {
   public:
@@ -70,13 +86,13 @@ class Asked {
         if (control_) control_->stop();
         if (thread_.joinable()) thread_.join();
     }
-    /// It stands still before its first step.
-    void beginPaused(const RunSpec& spec) {
+    /// It stands still before its first step, and again after each of the first `pauses` steps.
+    void beginPaused(const RunSpec& spec, int pauses = 0) {
         control_.emplace(static_cast<int>(spec.workers), spec.runOn == RunOn::Virtual);
         control_->pause();
-        thread_ = std::thread([this, spec] {
-            NullSink nullSink;
-            result = runTraining(spec, *control_, nullSink, {.source = dataOnce, .live = &live});
+        thread_ = std::thread([this, spec, pauses] {
+            StepPauser sink(*control_, pauses);
+            result = runTraining(spec, *control_, sink, {.source = dataOnce, .live = &live});
         });
     }
     RunControl& control() { return *control_; }
@@ -189,7 +205,7 @@ class TestLiveInference : public QObject {
         spec.stop = {.steps = 12};
         const AskModel question = firstDigit(spec);
         Asked model;
-        model.beginPaused(spec);
+        model.beginPaused(spec, 6);
         model.control().setSpeed(0.25);  // so slow that questions come in its middle
         int between = 0;
         for (std::int32_t step = 0; step < 12;) {
