@@ -148,8 +148,9 @@ class WhatIf {
         considerFixedCosts(longest);
         if (spec_.workers + traits_.servers == 1) return longest.delay();
         if (traits_.mesh.pipeline > 1 && hasModelledCompute(spec_)) considerPipeline(longest);
-        longest.consider(bandwidth());
-        longest.consider(delayBy({Suspected::Latency}, saving(withoutLatency(repairedExcept(nullptr)))));
+        const Delay latency = delayBy({Suspected::Latency}, saving(withoutLatency(repairedExcept(nullptr))));
+        longest.consider(bandwidth(std::max(latency.stepSeconds, longest.delay().stepSeconds)));
+        longest.consider(latency);
         if (traits_.servers > 0)
             longest.consider(
                 delayBy({Suspected::ServerUpdate, firstServer()}, perStep(repaired->computing.back())));
@@ -384,7 +385,8 @@ class WhatIf {
     }
     Delay distantNic() { return delayBy(distantLink(latency_.worst()), -gain(repairedExcept(&latency_))); }
 
-    Delay bandwidth() {
+    /// `longestOther` is what the most costly other cause adds to a step.
+    Delay bandwidth(double longestOther) {
         ClusterSpec cluster = repairedExcept(nullptr);
         const double all = saving(withUnlimitedBandwidth(cluster));
         if (const auto relay = relaying(cluster); relay && relay->stepSeconds > all / 3) return *relay;
@@ -398,7 +400,8 @@ class WhatIf {
             if (const double racks = saving(cluster); racks > all / 2) return delayBy(uplink(), racks);
         }
         const auto savingOn = [this](const ClusterSpec& changed) { return saving(changed); };
-        if (auto sites = siteDelay(spec_, cluster, perStep(actualSeconds_), all / 2, savingOn)) return *sites;
+        if (auto sites = siteDelay(spec_, cluster, {perStep(actualSeconds_), all, longestOther}, savingOn))
+            return *sites;
         const int servers = traits_.servers;
         // A server has N/K times the traffic of a worker.
         const double serverLoad =

@@ -153,7 +153,8 @@ std::optional<Delay> delayWithContention(const RoundPlayer& player, double secon
     fastServer.serverLink = {0, kUnlimitedFactor};
     fastServer.mediumGbitPerS.reset();
     const double ofServer = saving(fastServer);
-    auto sites = siteDelay(spec, spec.cluster, seconds, contention / 2, saving);
+    auto sites = siteDelay(spec, spec.cluster,
+                           {seconds, contention, std::max(ofServer, longest.delay().stepSeconds)}, saving);
     if (sites) {
         sites->cause = describeCause(sites->parts, spec, {});
         longest.consider(*sites);

@@ -72,8 +72,8 @@ ClusterSpec withFasterSiteLinks(ClusterSpec cluster, std::span<const SiteLink> l
     return cluster;
 }
 
-std::optional<Delay> siteDelay(const RunSpec& spec, const ClusterSpec& cluster, double stepSeconds,
-                               double minSeconds, FunctionRef<double(const ClusterSpec&)> saving) {
+std::optional<Delay> siteDelay(const RunSpec& spec, const ClusterSpec& cluster, const OtherDelays& others,
+                               FunctionRef<double(const ClusterSpec&)> saving) {
     constexpr double kEnough = 0.4, kSameLoad = 0.99;
     constexpr std::int64_t kLargeCluster = 64;
     const std::vector<SiteLink> links = busiestSiteLinks(spec);
@@ -84,13 +84,14 @@ std::optional<Delay> siteDelay(const RunSpec& spec, const ClusterSpec& cluster, 
                          saving(withFasterSiteLinks(cluster, first, kUnlimitedFactor)));
     };
     const Delay all = delayOfFirst(links.size());
-    if (all.stepSeconds <= minSeconds) return std::nullopt;
-    const double enough = std::max(kEnough * all.stepSeconds, thresholdOf(all) * stepSeconds);
+    if (all.stepSeconds <= others.network / 2) return std::nullopt;
+    const double enough =
+        std::max({kEnough * all.stepSeconds, thresholdOf(all) * others.step, others.longest});
     // Links with the same load hide each other, so they are tried together.
     int tries = spec.workers > kLargeCluster ? 1 : 3;
     for (std::size_t count = 1; count < links.size() && tries > 0; ++count) {
         if (links[count].load > kSameLoad * links[count - 1].load) continue;
-        if (Delay some = delayOfFirst(count); some.stepSeconds >= enough) return some;
+        if (Delay some = delayOfFirst(count); some.stepSeconds > enough) return some;
         --tries;
     }
     return all;

@@ -26,10 +26,17 @@ ClusterSpec withFasterSiteLinks(ClusterSpec cluster, std::span<const SiteLink> l
 /// A factor after which a link limits nothing.
 inline constexpr double kUnlimitedFactor = 1e12;
 
-/// The fewest busiest links that explain what the sites cost, with the time that a step saves without their
-/// limits. `saving` simulates that for a changed `cluster`. Empty unless all links together cost more than
-/// `minSeconds`.
-std::optional<Delay> siteDelay(const RunSpec& spec, const ClusterSpec& cluster, double stepSeconds,
-                               double minSeconds, FunctionRef<double(const ClusterSpec&)> saving);
+/// What the sites' cost is compared with, in seconds.
+struct OtherDelays {
+    double step = 0;
+    double network = 0;  ///< what all limits of bandwidth cost, including those of the sites
+    double longest = 0;  ///< of the other causes
+};
+
+/// The fewest busiest links that explain what the sites cost and outweigh the other causes, with the time
+/// that a step saves without their limits. `saving` simulates that for a changed `cluster`. Empty unless the
+/// sites cost more than half of what the network does.
+std::optional<Delay> siteDelay(const RunSpec& spec, const ClusterSpec& cluster, const OtherDelays& others,
+                               FunctionRef<double(const ClusterSpec&)> saving);
 
 }  // namespace rondo

@@ -304,6 +304,9 @@ class TestSites : public QObject {
                    "cluster.sites.1.gbit_per_s=0.0009"
             << "uplink of north"
             << " cluster.sites.0.gbit_per_s=1000";
+        QTest::newRow("one uplink costs less than the latency, and both cost more")
+            << kServer + " cluster.sites.1.gbit_per_s=0.0005 cluster.link.latency_us=600000"
+            << "uplink of south and" << fastSouth + " cluster.sites.0.gbit_per_s=1000";
         QTest::newRow("clients") << kFedAvg + slowSouth << "uplink of south" << fastSouth;
         const QString laptop =
             R"( cluster.sites=[] cluster.device_gflops=1 cluster.overrides=[{"worker":3,"name":"laptop","speed":0.1}])";

@@ -111,13 +111,10 @@ void paintRackNames(QPainter& painter, LabelPlacer& labels, const DiagramScene& 
         const auto row = rowAround(nodes);
         const QRectF anchor = row.value_or(nodes[nodes.size() / 2].box).adjusted(-2, 0, 2, 0);
         const LabelSide outwards = anchor.center().x() < all.center().x() + 1 ? Left : Right;
+        std::vector sides = row ? std::vector{Above, Below, outwards} : std::vector{outwards, Above, Below};
+        if (row && !sites.empty()) sides.pop_back();  // between two outlines, a name could mean either
         const auto paint = [&](const QString& text, LabelTone tone) {
-            return labels.paint(
-                painter, scene.theme,
-                {{text},
-                 anchor,
-                 row ? std::vector{Above, Below, outwards} : std::vector{outwards, Above, Below},
-                 tone});
+            return labels.paint(painter, scene.theme, {{text}, anchor, sides, tone});
         };
         if (sites.empty() && paint(tr("%1 · %2").arg(name, uplink), LabelTone::Plain))
             statesRate = true;
