@@ -2,6 +2,7 @@
 #include <set>
 
 #include "engine/base/phrases.h"
+#include "engine/base/plain_words.h"
 #include "engine/base/text.h"
 #include "engine/settings/rules.h"
 #include "engine/spec/sites.h"
@@ -14,15 +15,9 @@ constexpr std::size_t kMaxNameLength = 60;
 
 /// Names appear in sentences, tables and terminals, so each is one short line. Returns true if this one is.
 bool checkName(std::string_view name, const std::string& where, RuleCheck& check) {
+    const bool isPlain = arePlainWords(name);
     std::size_t length = 0;
-    bool isPlain = true;
-    for (; !name.empty(); ++length) {
-        const char32_t character = takeCharacter(name);
-        const bool isControl = character < 0x20 || (character >= 0x7F && character < 0xA0);
-        const bool changesLayout =
-            (character >= 0x2028 && character <= 0x202E) || (character >= 0x2066 && character <= 0x2069);
-        isPlain = isPlain && !isControl && !changesLayout;
-    }
+    for (; !name.empty(); ++length) takeCharacter(name);
     check.require(isPlain, where, "a name cannot contain line breaks or other control characters");
     check.require(length <= kMaxNameLength, where, counted(length, "character"), ", expected at most ",
                   kMaxNameLength);

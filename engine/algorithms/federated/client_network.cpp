@@ -111,7 +111,8 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     /// Returns the time that it took.
     Picoseconds transfer(std::span<const NewTask> alike, const Device& device, bool upload) {
         const Picoseconds begin = scheduler_.now();
-        const Device &sender = upload ? device : server_, &receiver = upload ? server_ : device;
+        const Device& sender = upload ? device : server_;
+        const Device& receiver = upload ? server_ : device;
         double latency = std::max(device.latency, server_.latency);
         SharedLinks::Path path{sender.out, receiver.in};
         for (const LinkDirection direction : network_.links_.path(sender.rank, receiver.rank)) {

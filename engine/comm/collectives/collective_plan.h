@@ -15,7 +15,7 @@ class CollectivePlan {
   public:
     CollectivePlan(Collective chosen, const ClusterSpec& cluster, int workers);
 
-    /// Never Auto, which stands for the collective with the lowest estimated time for so many bytes.
+    /// Resolves Auto to the collective with the lowest estimated time for a message of this size.
     Collective collectiveFor(double bytes) const;
     /// The closed forms' view of the network. With sites it has their group size, but not their links.
     const NetworkTerms& network() const { return network_; }
