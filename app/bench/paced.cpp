@@ -39,6 +39,22 @@ RunSpec pacedPipeline(ScheduleChoice schedule) {
     return spec;
 }
 
+/// Six workers in pairs behind uplinks of 20, 10 and 5 Mbit/s, with a model of 0.2 MB.
+RunSpec pacedSites(const AlgorithmSpec& algorithm, bool dealtInTurn, const char* serverSite = "") {
+    RunSpec spec = pacedRun(algorithm);
+    spec.workers = 6;
+    spec.cluster.deviceGflops = 1;
+    spec.cluster.link.setSharing(LinkSharing::Fair);
+    spec.cluster.sites = {{"north", {0, 1}, 0.02}, {"east", {2, 3}, 0.01}, {"south", {4, 5}, 0.005}};
+    for (std::int64_t first = 0; SiteSpec & site : spec.cluster.sites) {
+        if (dealtInTurn) site.workers = {first, first + 3};
+        ++first;
+    }
+    spec.cluster.serverSite = serverSite;
+    spec.stop = {.steps = isBrief() ? 2 : 6};
+    return spec;
+}
+
 std::vector<PacedCase> pacedCases() {
     RunSpec fixed = pacedPipeline(ScheduleChoice::GPipe);
     fixed.cluster.times = {.forwardMs = 6, .backwardInputMs = 6, .backwardWeightMs = 6, .updateMs = 2};
@@ -47,18 +63,23 @@ std::vector<PacedCase> pacedCases() {
     std::vector<PacedCase> cases{{"ring", pacedRun(AllReduceAlgorithm{})},
                                  {"1F1B", pacedPipeline(ScheduleChoice::OneFOneB)}};
     if (isSmallest()) return cases;
-    cases.insert(cases.end(), {{"GPipe", pacedPipeline(ScheduleChoice::GPipe)},
-                               {"GPipe, fixed times", fixed},
-                               {"parameter server", pacedRun(ParameterServerAlgorithm{})},
-                               {"gossip", pacedRun(GossipAlgorithm{})},
-                               {"ZeRO-3", pacedRun(ZeroAlgorithm{.stage = 3})},
-                               {"FedAvg", federated}});
+    cases.insert(cases.end(),
+                 {{"GPipe", pacedPipeline(ScheduleChoice::GPipe)},
+                  {"GPipe, fixed times", fixed},
+                  {"parameter server", pacedRun(ParameterServerAlgorithm{})},
+                  {"gossip", pacedRun(GossipAlgorithm{})},
+                  {"ZeRO-3", pacedRun(ZeroAlgorithm{.stage = 3})},
+                  {"FedAvg", federated},
+                  {"sites, ring in order", pacedSites(AllReduceAlgorithm{}, false)},
+                  {"sites, ring dealt", pacedSites(AllReduceAlgorithm{}, true)},
+                  {"sites, server", pacedSites(ParameterServerAlgorithm{}, false)},
+                  {"sites, server inside", pacedSites(ParameterServerAlgorithm{}, false, "south")}});
     return cases;
 }
 
 Report reportOfRun(const RunSpec& spec) {
     NullSink sink;
-    RunControl control(kWorkers, spec.runOn == RunOn::Virtual);
+    RunControl control(static_cast<int>(spec.workers), spec.runOn == RunOn::Virtual);
     Report report = trainAsSet(spec, control, sink).report;
     if (report.status != RunState::Finished) throw std::runtime_error(report.error);
     return report;
@@ -98,7 +119,8 @@ static std::string describe(const boost::json::value& r) {
     std::string text = "                     simulated     paced     error simulated bubble  paced bubble\n";
     for (const auto& row : r.at("results").as_array()) text += rowText(row) + '\n';
     return text + formatText(
-                      "Milliseconds per step of %d workers: in simulated time, and on paced and shaped "
+                      "Milliseconds per step of %d workers, or 6 in sites: in simulated time, and on paced "
+                      "and shaped "
                       "processes.",
                       kWorkers);
 }

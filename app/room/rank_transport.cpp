@@ -3,6 +3,7 @@
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/spec_visitor.h"
 #include "net/data/link_monitor.h"
 #include "net/rendezvous/connect_world.h"
@@ -41,6 +42,13 @@ void publishRoutes(const net::WsNetwork& network, const BeginWorld& world, Nanos
     }
 }
 
+/// The same for all ranks of a world, and for no other world, since no two listeners have rank 0's port.
+std::string nameOnThisComputer(const BeginWorld& world, std::uint16_t ownPort) {
+    const auto first = std::ranges::find(world.peers, Rank{0}, &PeerPlace::rank);
+    return std::to_string(first == world.peers.end() ? ownPort : first->port) + '-' +
+           std::to_string(world.runBegan.count()) + '-' + std::to_string(world.generation);
+}
+
 }  // namespace
 
 std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& world,
@@ -66,6 +74,8 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     plan.now = std::move(now);
     plan.seed = static_cast<std::uint64_t>(spec->seed);
     if (spec->cluster.shaped) plan.shaped = shapedClusterOf(*spec);
+    if (plan.shaped && plan.shaped->link.sharing == LinkSharing::Fair && sharesLinksBetweenRanks(*spec))
+        plan.linkTable = nameOnThisComputer(world, place.listener.port());
     plan.slowMotion = slowMotionOf(*spec);
     plan.stop = std::move(stop);
     plan.relay = std::move(place.relay);

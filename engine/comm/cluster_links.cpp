@@ -15,8 +15,10 @@ LinkTerms termsOf(double latencyUs, double gbitPerS) {
 
 }  // namespace
 
-ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
-    : firstServer_(firstServer), sharesUplinks_(cluster.link.sharing == LinkSharing::Fair) {
+ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer, bool sitesAggregate)
+    : firstServer_(firstServer),
+      sharesUplinks_(cluster.link.sharing == LinkSharing::Fair),
+      sitesAggregate_(sitesAggregate) {
     if (cluster.times.messageMs) {
         default_.out.latency = default_.in.latency = *cluster.times.messageMs * 1e-3;
         return;
@@ -39,7 +41,9 @@ ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
 
 ClusterLinks ClusterLinks::ofTraffic(const RunSpec& spec) {
     const ClientsSpec* clients = clientsOf(spec);
-    return clients ? ClusterLinks(clusterOfClients(spec), static_cast<int>(clients->clients)) : of(spec);
+    if (!clients) return of(spec);
+    return ClusterLinks(clusterOfClients(spec), static_cast<int>(clients->clients),
+                        traitsOf(spec).siteRounds > 0);
 }
 
 void ClusterLinks::readSites(const ClusterSpec& cluster) {
@@ -74,7 +78,7 @@ const ClusterLinks::Site& ClusterLinks::site(int index) const {
 }
 
 const ClusterLinks::Machine& ClusterLinks::machine(int rank) const {
-    if (rank >= firstServer_) return server_ ? *server_ : default_;
+    if (rank >= firstServer_) return server_ && !isAggregator(rank) ? *server_ : default_;
     return rank >= 0 && rank < std::ssize(workers_) ? workers_[static_cast<std::size_t>(rank)] : default_;
 }
 
@@ -144,10 +148,10 @@ bool limitsFederatedServer(const ClusterSpec& cluster) {
 ClusterSpec shapedClusterOf(const RunSpec& spec) {
     constexpr double kUnlimitedGbitPerS = 1e6;
     if (!clientsOf(spec)) return spec.cluster;
-    const LinkSpec& link = spec.cluster.link;
-    if (link.sharing == LinkSharing::Fair)
-        return {.link = {.latencyUs = link.latencyUs, .gbitPerS = link.gbitPerS, .sharing = link.sharing}};
-    return {.link = {link.latencyUs, link.gbitPerS}, .serverLink = {0, kUnlimitedGbitPerS}};
+    ClusterSpec cluster = clusterOfClients(spec);
+    if (!clientsAreProcesses(spec)) cluster.overrides.clear();
+    if (cluster.link.sharing != LinkSharing::Fair) cluster.serverLink = {0, kUnlimitedGbitPerS};
+    return cluster;
 }
 
 }  // namespace rondo

@@ -38,8 +38,10 @@ class ClusterLinks {
   public:
     using Path = boost::container::static_vector<LinkDirection, 7>;
 
-    /// The ranks from `firstServer` on are servers.
-    explicit ClusterLinks(const ClusterSpec& cluster, int firstServer = std::numeric_limits<int>::max());
+    /// The ranks from `firstServer` on are servers. If `sitesAggregate`, there is only one, and the sites'
+    /// aggregators follow it. Each has the default link.
+    explicit ClusterLinks(const ClusterSpec& cluster, int firstServer = std::numeric_limits<int>::max(),
+                          bool sitesAggregate = false);
     /// For a run whose servers follow its workers.
     static ClusterLinks of(const RunSpec& spec) {
         return ClusterLinks(spec.cluster, static_cast<int>(spec.workers));
@@ -60,10 +62,12 @@ class ClusterLinks {
     Path path(int from, int to) const;
 
     /// True for a server with `cluster.server_link`, which connects it to the switch between the racks.
-    bool hasServerLink(int rank) const { return server_ && rank >= firstServer_; }
+    bool hasServerLink(int rank) const { return server_ && rank >= firstServer_ && !isAggregator(rank); }
+    bool isAggregator(int rank) const { return sitesAggregate_ && rank > firstServer_; }
     /// kNone on the switch.
     int siteOf(int rank) const {
         if (rackSize_ > 0) return hasServerLink(rank) ? kNone : rank / rackSize_;
+        if (isAggregator(rank)) return rank - firstServer_ - 1;
         return rank >= firstServer_ ? serverSite_ : machine(rank).site;
     }
     /// An upper bound of the number of sites that these ranks are in.
@@ -98,7 +102,7 @@ class ClusterLinks {
     Site rack_;  ///< every site that sites_ does not list
     std::optional<LinkTerms> medium_;
     int firstServer_, serverSite_ = kNone, rackSize_ = 0;
-    bool sharesUplinks_;
+    bool sharesUplinks_, sitesAggregate_;
 };
 
 /// True if a worker or server has another latency or bandwidth than `cluster.link`.

@@ -69,7 +69,7 @@ std::string fifoWarning(const ResolvedRun& run) {
         "A slow link also holds up other workers here, because fifo link sharing sends one message at a "
         "time. "
         "Real TCP connections share a link. ";
-    if (!canShareFairly(spec)) return cause + "With racks, only a simulation can do the same.";
+    if (!canShareFairly(spec)) return cause + "With racks, the machines of a class cannot do the same.";
     return cause + "Set cluster.link.sharing to fair to do the same.";
 }
 

@@ -96,9 +96,11 @@ Delay contentionAtServer(const RunSpec& spec, double seconds) {
     if (const auto medium = spec.cluster.mediumGbitPerS; medium && *medium <= gbitPerS)
         return {BottleneckKind::Link, std::nullopt, seconds,
                 "All clients compete for a shared medium of " + formatBandwidth(*medium)};
-    return {BottleneckKind::Server, static_cast<std::int32_t>(clientsOf(spec)->clients), seconds,
-            "The server's " + formatBandwidth(gbitPerS) + " link is the largest overhead, shared by " +
-                counted(chosenPerRound(*clientsOf(spec)), "client")};
+    const std::string cause = "The server's " + formatBandwidth(gbitPerS) + " link is the largest overhead";
+    const auto rank = static_cast<std::int32_t>(clientsOf(spec)->clients);
+    if (!aggregatingSites(spec).empty()) return {BottleneckKind::Server, rank, seconds, cause};
+    return {BottleneckKind::Server, rank, seconds,
+            cause + ", shared by " + counted(chosenPerRound(*clientsOf(spec)), "client")};
 }
 
 /// Plays the same rounds on changed clusters.
@@ -106,6 +108,7 @@ struct RoundPlayer {
     const RunSpec& spec;
     const std::vector<ClientLoad> loads;
     const std::int64_t rounds;
+    const std::optional<std::int64_t> plannedRounds;
     const std::span<const std::string> titles;
 
     std::optional<RoundsEstimate> on(const ClusterSpec& cluster) const {
@@ -113,11 +116,14 @@ struct RoundPlayer {
         changed.cluster = cluster;
         ClientTimeline timeline(changed, loads);
         RoundDelays delays(changed);
-        Picoseconds end{0};
+        Picoseconds end{0}, ofSites{0};
         try {
             for (std::int64_t round = 0; round < rounds; ++round) {
                 const RoundPlan plan = timeline.next();
-                delays.add(plan, secondsOf(plan.ends - end), traitsOf(spec).updateBuffer == 0);
+                const Picoseconds exchanges =
+                    durationOf(plan.siteTransfers, false) + durationOf(plan.siteTransfers, true);
+                delays.add(plan, secondsOf(plan.ends - end - exchanges), traitsOf(spec).updateBuffer == 0);
+                ofSites += exchanges;
                 end = plan.ends;
                 if (end >= kLongestRun) return std::nullopt;
             }
@@ -125,7 +131,20 @@ struct RoundPlayer {
             return std::nullopt;
         }
         const auto count = static_cast<double>(rounds);
-        return RoundsEstimate{secondsOf(end) / count, delays.longest(secondsOf(end), count, titles)};
+        const double exchanges = secondsOf(ofSites + durationOf(timeline.siteUploads(), true));
+        const double seconds = secondsOf(end - ofSites) + exchanges * exchangeScale();
+        return RoundsEstimate{seconds / count, delays.longest(seconds, count, titles)};
+    }
+
+    /// The global averages per round of the whole run, relative to those of the rounds that are played.
+    double exchangeScale() const {
+        const std::int64_t period = std::max<std::int64_t>(1, traitsOf(spec).siteRounds);
+        const auto averagesPerRound = [period](std::int64_t all) {
+            const std::int64_t averages = (all + period - 1) / period;
+            return static_cast<double>(averages) / static_cast<double>(all);
+        };
+        return averagesPerRound(std::max<std::int64_t>(1, plannedRounds.value_or(period))) /
+               averagesPerRound(rounds);
     }
 };
 
@@ -160,9 +179,16 @@ std::optional<Delay> delayWithContention(const RoundPlayer& player, double secon
         longest.consider(*sites);
     }
     longest.consider(contentionAtServer(spec, ofServer));
-    if (!sites && ofServer <= contention / 2)
-        longest.consider({BottleneckKind::Link, std::nullopt, contention,
-                          "The links of the sites and the server limit the round together"});
+    if (sites || ofServer > contention / 2) return longest.delay();
+    // What is left beside unlimited sites and an unlimited server is the contention at the aggregators.
+    const double together = traitsOf(spec).siteRounds > 0
+                                ? saving(withFasterSiteLinks(fastServer, ofSites, kUnlimitedFactor))
+                                : contention;
+    longest.consider({BottleneckKind::Link, std::nullopt, together,
+                      "The links of the sites and the server limit the round together"});
+    longest.consider({BottleneckKind::Link, std::nullopt, contention - together,
+                      "The clients of a site compete for their aggregator's " +
+                          formatBandwidth(spec.cluster.link.gbitPerS) + " link"});
     return longest.delay();
 }
 
@@ -205,7 +231,7 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
     if (visits > 10 * kMaxClientVisits) return std::nullopt;
     const std::int64_t simulated =
         std::max<std::int64_t>(1, std::min(rounds.value_or(kRoundsIfUnknown), kMaxClientVisits / visits));
-    const RoundPlayer player{spec, clientLoads(spec, model, samples), simulated, titles};
+    const RoundPlayer player{spec, clientLoads(spec, model, samples), simulated, rounds, titles};
     auto estimate = player.on(spec.cluster);
     if (estimate && shares && !spec.cluster.clientsOnWorkers)
         estimate->delay = delayWithContention(player, estimate->roundSeconds).value_or(estimate->delay);

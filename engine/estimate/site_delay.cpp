@@ -23,13 +23,30 @@ std::vector<DirectedLink> pairsOfStrategy(const RunSpec& spec) {
     return pairs;
 }
 
+/// The models of a mean round of hierarchical FedAvg.
+void addSiteRound(const RunSpec& spec, LinkLoads& loads) {
+    const auto exchange = [&](int one, int other, double models) {
+        loads.add(one, other, models);
+        loads.add(other, one, models);
+    };
+    const ClientsSpec& clients = *clientsOf(spec);
+    for (int client = 0; const Rank server : serversOfClients(spec))
+        exchange(client++, server.value, clients.fraction);
+    const auto server = static_cast<int>(clients.clients);
+    for (const int site : aggregatingSites(spec))
+        exchange(aggregatorOf(site, server), server, 1 / static_cast<double>(traitsOf(spec).siteRounds));
+}
+
 }  // namespace
 
 std::vector<SiteLink> busiestSiteLinks(const RunSpec& spec) {
     if (!sitesHaveEffect(spec)) return {};
     const ClusterLinks links = ClusterLinks::ofTraffic(spec);
     LinkLoads loads(links);
-    for (const auto& [from, to] : pairsOfStrategy(spec)) loads.add(from.value, to.value, 1);
+    if (traitsOf(spec).siteRounds > 0)
+        addSiteRound(spec, loads);
+    else
+        for (const auto& [from, to] : pairsOfStrategy(spec)) loads.add(from.value, to.value, 1);
     std::vector<SiteLink> all;
     for (std::int32_t index = 0; const SiteSpec& site : spec.cluster.sites) {
         const NetworkLink uplink{NetworkLink::Kind::Uplink, index},

@@ -14,6 +14,7 @@
 #include "engine/comm/collectives/collective_plan.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/zero_cost.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -142,6 +143,12 @@ struct StepCostBuilder {
             cost.bytesSent.push_back(up * (updates / n + (rank < updates % n ? 1 : 0)));
         cost.bytesSent.push_back(updates *
                                  (elements * 4 * messagesEachWay(spec) + before.bytesDown + after.bytesDown));
+        // The aggregators' bytes count as the server's. Each site is assumed to have an update to send.
+        if (const std::int64_t period = traitsOf(spec).siteRounds; period > 0) {
+            const std::int64_t models = 2 * std::ssize(aggregatingSites(spec));
+            cost.bytesSent.back() += models * elements * 4 / period;
+            cost.messages += (models + period / 2) / period;
+        }
         return cost;
     }
 
@@ -216,7 +223,11 @@ struct FormulaBuilder {
 
     std::string operator()(const ZeroAlgorithm&) const { return zeroFormula(spec); }
 
-    std::string operator()(const FederatedAlgorithm&) const { return round(); }
+    std::string operator()(const FederatedAlgorithm&) const {
+        if (aggregatingSites(spec).empty()) return round();
+        return round() +
+               "; in addition, each site exchanges one model with the server after every site_rounds rounds";
+    }
     std::string operator()(const LargeBatchAlgorithm&) const { return round(); }
     std::string round() const {
         const std::string letters =

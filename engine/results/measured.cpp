@@ -11,6 +11,7 @@
 #include "engine/comm/control/recovery.h"
 #include "engine/results/site_traffic.h"
 #include "engine/results/time_split.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -70,22 +71,22 @@ void measurePhases(Report& report, const FiguresOfRanks& ranks) {
 
 /// In a federated run traffic is that between clients and server, whichever worker trained the client.
 void measureClients(Report& report, const FiguresOfRanks& ranks, std::size_t workers) {
-    report.clients =
-        ranks.size() > workers && ranks[workers] ? ranks[workers]->clients : std::vector<ClientFigures>();
-    const Rank server{static_cast<std::int32_t>(report.clients.size())};
+    const RankFigures none, &ofServer = ranks.size() > workers && ranks[workers] ? *ranks[workers] : none;
+    report.clients = ofServer.clients;
     report.links.clear();
-    const auto add = [&](Rank from, Rank to, std::int64_t bytes, std::int64_t messages) {
-        if (messages > 0) report.links.push_back({from, to, {bytes, bytes, messages}});
+    const auto add = [&](Rank rank, Rank server, const ClientFigures& own) {
+        if (const std::int64_t up = own.messages - own.messagesDown; up > 0)
+            report.links.push_back({rank, server, {own.bytesUp, own.bytesUp, up}});
+        if (own.messagesDown > 0)
+            report.links.push_back({server, rank, {own.bytesDown, own.bytesDown, own.messagesDown}});
     };
-    for (std::size_t i = 0; i < report.clients.size(); ++i) {
-        const ClientFigures& client = report.clients[i];
-        add(Rank{static_cast<std::int32_t>(i)}, server, client.bytesUp,
-            client.messages - client.messagesDown);
-    }
-    for (std::size_t i = 0; i < report.clients.size(); ++i) {
-        const ClientFigures& client = report.clients[i];
-        add(server, Rank{static_cast<std::int32_t>(i)}, client.bytesDown, client.messagesDown);
-    }
+    const std::vector<Rank> servers = serversOfClients(report.spec);
+    const Rank server{static_cast<std::int32_t>(report.clients.size())};
+    for (Rank client{0}; client < server; ++client.value)
+        add(client, servers.at(client.index()), report.clients[client.index()]);
+    for (int site = 0; const ClientFigures& aggregator : ofServer.aggregators)
+        add(Rank{aggregatorOf(site++, server.value)}, server, aggregator);
+    std::ranges::sort(report.links, {}, [](const LinkReport& link) { return std::pair(link.from, link.to); });
 }
 
 void measureTraffic(Report& report, const FiguresOfRanks& ranks) {
@@ -101,7 +102,10 @@ void measureTraffic(Report& report, const FiguresOfRanks& ranks) {
 
 void sumTraffic(Report& report) {
     report.traffic = {};
-    report.rankTraffic.assign(report.clients.empty() ? report.phases.size() : report.clients.size() + 1, {});
+    const std::size_t aggregators =
+        traitsOf(report.spec).siteRounds > 0 ? report.spec.cluster.sites.size() : 0;
+    report.rankTraffic.assign(
+        report.clients.empty() ? report.phases.size() : report.clients.size() + 1 + aggregators, {});
     for (const LinkReport& link : report.links) {
         report.traffic += link.traffic;
         report.rankTraffic[link.from.index()].sent += link.traffic.payloadBytes;
@@ -214,6 +218,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
         // The server of a federated run reports these for the whole run.
         sum.clients = more.clients;
         sum.judged = more.judged;
+        sum.aggregators = more.aggregators;
         sum.faults = more.faults;
         sum.epsilon = more.epsilon;
         sum.secureRounds = more.secureRounds;

@@ -50,7 +50,10 @@ struct RankFigures {
     std::int64_t clockSpread = 0;
     std::vector<ClientFigures> clients;  ///< of a federated run, by client
     std::vector<JudgedUpdates> judged;   ///< by client or worker; empty without a defence
-    std::optional<double> epsilon;       ///< that was spent
+    /// By site, if sites aggregate: the traffic with the server. They are only simulated, so it is never
+    /// sent.
+    std::vector<ClientFigures> aggregators;
+    std::optional<double> epsilon;  ///< that was spent
     /// Rounds with secure noise. Only the host's own server counts them, so they are never sent.
     std::int64_t secureRounds = 0;
     std::optional<MachinePrivacy> machinePrivacy;  ///< never sent either

@@ -7,13 +7,15 @@ namespace rondo {
 
 std::vector<SiteTraffic> trafficOfSites(const RunSpec& spec, std::span<const LinkReport> links) {
     const ClientsSpec* clients = clientsOf(spec);
-    if (spec.cluster.sites.empty() || traitsOf(spec).represented || (clients && spec.runOn != RunOn::Virtual))
-        return {};
+    const bool clientsMove = clients && spec.runOn != RunOn::Virtual && !clientsAreProcesses(spec);
+    if (spec.cluster.sites.empty() || traitsOf(spec).represented || clientsMove) return {};
     // Workers that joined during the run come after the servers, and are on the switch.
     std::vector<int> sites = clients ? sitesOfWorkers(clusterOfClients(spec), clients->clients)
                                      : sitesOfWorkers(spec.cluster, spec.workers);
     const int serverSite = siteOfServers(spec.cluster);
     sites.insert(sites.end(), static_cast<std::size_t>(serversOf(spec)), serverSite);
+    for (int site = 0; traitsOf(spec).siteRounds > 0 && site < std::ssize(spec.cluster.sites); ++site)
+        sites.push_back(site);
     const auto siteOf = [&](Rank rank) { return rank.index() < sites.size() ? sites[rank.index()] : kNone; };
 
     std::vector<SiteTraffic> traffic;

@@ -130,7 +130,8 @@ void previewRounds(RunPreview& preview, const ResolvedRun& run) {
     constexpr std::int64_t kMaxClientVisits = 100'000;
     const std::int64_t visits =
         (clientsOf(spec)->clients + 50) * std::max<std::int64_t>(1, traitsOf(spec).updateBuffer);
-    const std::int64_t affordable = std::max<std::int64_t>(1, kMaxClientVisits / visits);
+    const std::int64_t period = std::max<std::int64_t>(1, traitsOf(spec).siteRounds),
+                       affordable = std::max(period, kMaxClientVisits / visits / period * period);
     const auto rounds = predictRounds(spec, run.model(), *run.data().trainSamples, {},
                                       std::min(preview.prediction.steps.value_or(100), affordable),
                                       clientTitles(spec, run.data().clientNames));

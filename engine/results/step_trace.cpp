@@ -115,7 +115,12 @@ std::optional<StepTrace> traceRound(const ResolvedRun& run) {
     const std::vector<ClientLoad> loads = clientLoads(spec, run.model(), samples);
     RoundPlan plan;
     try {
-        plan = ClientTimeline(spec, loads).next();
+        ClientTimeline timeline(spec, loads);
+        plan = timeline.next();
+        // The round shows both exchanges of the sites, as if it were the only one.
+        const std::vector<SiteTransfer> uploads = timeline.siteUploads();
+        plan.siteTransfers.insert(plan.siteTransfers.end(), uploads.begin(), uploads.end());
+        plan.ends += durationOf(uploads, true);
     } catch (const NoClientsLeft&) {
         return std::nullopt;
     }
@@ -138,6 +143,7 @@ std::optional<StepTrace> traceRound(const ResolvedRun& run) {
             nanosecondsOf(plan.ends));
         sink.publish(events);
     }
+    for (const SiteTransfer& transfer : plan.siteTransfers) sink.publish(activity.messageOf(transfer, 0));
     return StepTrace{.events = sink.take(), .seconds = secondsOf(plan.ends)};
 }
 

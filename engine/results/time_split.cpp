@@ -7,6 +7,7 @@
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/federated.h"
 #include "engine/results/time_shares.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -81,12 +82,18 @@ std::vector<TimeSplit> splitClientTime(const Report& report, const ModelPlan& mo
     double serverTransfer = 0;
     ClientTimeline timeline(report.spec, clientLoads(report.spec, model, samples));
     for (const FaultSpec& fault : report.spec.faults) timeline.faults().add(fault, {});
+    const std::vector<Rank> servers = serversOfClients(report.spec);
     std::vector<ClientTask> running;
     Picoseconds end{0};
     try {
         for (std::int64_t round = 0; round < report.rounds; ++round) {
-            const RoundPlan plan = timeline.next();
+            RoundPlan plan = timeline.next();
+            std::erase_if(plan.begins, [&](const ClientTask& task) {
+                return servers[static_cast<std::size_t>(task.client)].index() != servers.size();
+            });
             serverTransfer += anyTransfer(plan, running, std::exchange(end, plan.ends));
+            serverTransfer +=
+                secondsOf(durationOf(plan.siteTransfers, false) + durationOf(plan.siteTransfers, true));
             for (const ClientTask& task : plan.returns) {
                 clients[static_cast<std::size_t>(task.client)].add(task);
                 all.add(task);
@@ -94,6 +101,9 @@ std::vector<TimeSplit> splitClientTime(const Report& report, const ModelPlan& mo
         }
     } catch (const NoClientsLeft&) {  // only if the run sampled other clients; see below
     }
+    const Picoseconds finalAverage = durationOf(timeline.siteUploads(), true);
+    serverTransfer += secondsOf(finalAverage);
+    end += finalAverage;
 
     // Secure sampling, injected faults and changed settings can't be replayed, so the replay gives only the
     // proportions of the measured times.

@@ -57,9 +57,10 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
         return;
     }
     check.require(hasModelledLinks(spec), where, "fair needs run_on simulated or cluster.shaped");
-    check.require(!spec.cluster.shaped || !sharesLinksBetweenRanks(spec), where,
-                  "traffic shaping cannot share a rack's uplink, a medium or a relay; fair then needs run_on "
-                  "simulated");
+    const std::string_view whyNot = whyShapingCannotShare(spec);
+    // The rules for sites name the setting to change.
+    check.require(whyNot.empty() || sitesHaveEffect(spec), where, whyNot,
+                  "; fair then needs run_on simulated");
     check.require(traitsOf(spec).trains, where, "fair does not apply to serving; use fifo");
     check.require(
         !times.messageMs, where,

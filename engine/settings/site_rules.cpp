@@ -5,6 +5,7 @@
 #include "engine/base/plain_words.h"
 #include "engine/base/text.h"
 #include "engine/settings/rules.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -84,8 +85,8 @@ void checkSites(const RunSpec& spec, RuleCheck& check) {
                   "algorithm.collective", "hierarchical all-reduce needs equally many workers in each site; ",
                   groups.whyNot);
     if (!sitesHaveEffect(spec)) return;
-    check.require(!cluster.shaped, "cluster.shaped",
-                  "traffic shaping cannot share a site's uplink; use run_on simulated, or turn shaping off");
+    const std::string_view whyNot = whyShapingCannotShare(spec);
+    check.require(whyNot.empty(), "cluster.shaped", whyNot, "; use run_on simulated, or turn shaping off");
     const ClientsSpec* clients = clientsOf(spec);
     if (!clients) return;
     const char* const why = " lets rounds overlap, which is not supported with cluster.sites; use ";

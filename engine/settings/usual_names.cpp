@@ -64,6 +64,7 @@ constexpr SuggestedName kSuggestedNames[]{
      ", and choose algorithm.staleness"},
     {kAlgorithmStem, "FedProx", "algorithm.kind=federated", ", and choose algorithm.proximal_mu"},
     {kAlgorithmStem, "FedBuff", "algorithm.kind=federated", ", and choose algorithm.buffer"},
+    {kAlgorithmStem, "HierFAVG", "algorithm.kind=federated", ", and choose algorithm.site_rounds"},
     {kAlgorithmStem, "FedAvgM", "algorithm.kind=federated algorithm.server.kind=momentum"},
     {kAlgorithmStem, "FedAdagrad", "algorithm.kind=federated algorithm.server.kind=adagrad"},
     {kAlgorithmStem, "FedAdam", "algorithm.kind=federated algorithm.server.kind=adam"},

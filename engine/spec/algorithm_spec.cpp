@@ -420,6 +420,14 @@ void FederatedAlgorithm::describe(SpecVisitor& v) {
                "any round; 0 waits for the whole round",
                "updates"},
               buffer, {0, RunLimits::clients});
+    v.integer(
+        {.key = "site_rounds",
+         .label = "Site rounds",
+         .help = "Hierarchical FedAvg: each site averages its own clients after every round, and exchanges "
+                 "one model with the server after this many rounds; 0 turns it off",
+         .unit = "rounds",
+         .unset = siteRounds == 0},
+        siteRounds, {0, 10'000});
     v.boolean({.key = "baselines",
                .label = "Baseline comparison",
                .help = "After the run, train each client alone and one model on all data pooled, with as "

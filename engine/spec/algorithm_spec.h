@@ -291,6 +291,8 @@ struct FederatedAlgorithm {
     std::int64_t buffer = 0;  ///< updates the server waits for, from any client; 0: all of a round
     ServerRuleSpec server;
     bool baselines = false;  ///< also trains each client alone, and on the pooled data
+    /// Hierarchical FedAvg (Liu et al. 2020): the rounds within the sites for each global average.
+    std::int64_t siteRounds = 0;
     void describe(SpecVisitor&);
     bool operator==(const FederatedAlgorithm&) const = default;
 };

@@ -154,6 +154,7 @@ AlgorithmTraits declaredTraits(const FederatedAlgorithm& a) {
     traits.localEpochs = a.localEpochs;
     traits.updateBuffer = a.buffer;
     traits.correction = a.correction;
+    traits.siteRounds = a.siteRounds;
     return traits;
 }
 

@@ -92,6 +92,8 @@ struct AlgorithmTraits {
     std::int64_t updateBuffer =
         0;  ///< updates from any round that make a server step; 0 if there is no buffer
     ClientCorrection correction = ClientCorrection::None;
+    /// Rounds in which each site averages its own clients before a global average; 0 if sites only forward.
+    std::int64_t siteRounds = 0;
 
     // Capabilities. The rules in engine/settings refuse settings that need a missing one.
     CompressionSupport compression = CompressionSupport::None;

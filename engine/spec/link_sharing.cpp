@@ -36,7 +36,16 @@ bool workerLinksDiffer(const RunSpec& spec) {
 bool sharesLinksBetweenRanks(const RunSpec& spec) {
     const std::int64_t rackSize = spec.cluster.groups.size;
     const bool hasRacks = rackSize > 0 && rackSize < spec.workers + serversOf(spec) && !clientsOf(spec);
-    return hasRacks || needsFairSharing(spec.cluster);
+    return hasRacks || needsFairSharing(spec.cluster) || sitesHaveEffect(spec);
+}
+
+std::string_view whyShapingCannotShare(const RunSpec& spec) {
+    if (!spec.cluster.shaped) return {};
+    if (std::ranges::any_of(spec.cluster.overrides, &WorkerOverride::relayed))
+        return "traffic shaping cannot relay a worker's messages";
+    if (spec.runOn == RunOn::Lab && sharesLinksBetweenRanks(spec))
+        return "traffic shaping cannot share an uplink or a medium between the machines of a class";
+    return {};
 }
 
 bool canShareFairly(const RunSpec& spec) {
@@ -44,7 +53,7 @@ bool canShareFairly(const RunSpec& spec) {
     if (!traits.trains || traits.represented || !hasModelledLinks(spec) || spec.cluster.times.messageMs)
         return false;
     if (traits.hasClients() && !spec.cluster.clientsOnWorkers && spec.cluster.overrides.empty()) return false;
-    return !spec.cluster.shaped || !sharesLinksBetweenRanks(spec);
+    return whyShapingCannotShare(spec).empty();
 }
 
 void resolveSharing(RunSpec& spec) {
@@ -59,9 +68,9 @@ void resolveSharing(RunSpec& spec) {
 }
 
 RunSpec settingsForWorkers(RunSpec spec) {
-    spec = withoutSiteLinks(std::move(spec));
+    if (!sitesHaveEffect(spec) || !spec.cluster.shaped) spec = withoutSiteLinks(std::move(spec));
     for (WorkerOverride& own : spec.cluster.overrides) own.name.clear();
-    if (clientsOf(spec)) spec.cluster.overrides.clear();
+    if (clientsOf(spec) && !clientsAreProcesses(spec)) spec.cluster.overrides.clear();
     spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.cluster.slowMotion = slowMotionOf(spec);
     spec.cluster.earlierCodecs = spec.cluster.earlierCodecs && chargesCompression(spec);

@@ -21,15 +21,16 @@ bool workerLinksDiffer(const RunSpec& spec);
 /// True if fair sharing works for this run, and its links are those of its workers.
 bool canShareFairly(const RunSpec& spec);
 
-/// True if the transfers of different ranks compete for a rack's uplink, a shared medium or a relay. Traffic
-/// shaping cannot share these, because each rank shapes only its own NIC.
+/// True if the transfers of different ranks compete for an uplink, a shared medium or a relay.
 bool sharesLinksBetweenRanks(const RunSpec& spec);
+/// Why traffic shaping cannot share the links of this run fairly; empty if it can, or if it is off.
+std::string_view whyShapingCannotShare(const RunSpec& spec);
 
 /// Sets LinkSpec::sharing if the settings say auto.
 void resolveSharing(RunSpec& spec);
 
 /// The settings as workers get them. Released workers know neither auto, slow motion, sites nor the
-/// names of machines.
+/// names of machines. Processes of this computer keep what their shaping and pacing need.
 RunSpec settingsForWorkers(RunSpec spec);
 
 }  // namespace rondo

@@ -137,6 +137,53 @@ ClusterSpec clusterOfClients(const RunSpec& spec) {
     return cluster;
 }
 
+bool clientsAreProcesses(const RunSpec& spec) {
+    if (!clientsOf(spec) || spec.runOn != RunOn::Processes || !isSlowed(spec)) return false;
+    const auto differs = [](const WorkerOverride& own) {
+        return own != WorkerOverride{.worker = own.worker, .name = own.name};
+    };
+    return sitesHaveEffect(spec) || std::ranges::any_of(spec.cluster.overrides, differs);
+}
+
+RunSpec withWorkerForEachClient(RunSpec spec) {
+    ClusterSpec ofClients = clusterOfClients(spec);
+    for (WorkerOverride& copy : ofClients.overrides)
+        if (const auto own = std::ranges::find(spec.cluster.overrides, copy.worker, &WorkerOverride::worker);
+            own != spec.cluster.overrides.end())
+            copy.name = own->name;
+    std::erase_if(ofClients.overrides,
+                  [](const WorkerOverride& own) { return own == WorkerOverride{.worker = own.worker}; });
+    std::ranges::sort(ofClients.overrides, {}, &WorkerOverride::worker);
+    spec.cluster.sites = std::move(ofClients.sites);
+    spec.cluster.overrides = std::move(ofClients.overrides);
+    spec.workers = clientsOf(spec)->clients;
+    return spec;
+}
+
+std::vector<int> aggregatingSites(const RunSpec& spec) {
+    if (traitsOf(spec).siteRounds == 0) return {};
+    std::vector<int> sites = sitesOfWorkers(spec.cluster, std::min(spec.workers, clientsOf(spec)->clients));
+    std::erase(sites, kNone);
+    std::ranges::sort(sites);
+    sites.erase(std::unique(sites.begin(), sites.end()), sites.end());
+    return sites;
+}
+
+std::vector<Rank> serversOfClients(const RunSpec& spec) {
+    const auto clients = static_cast<int>(clientsOf(spec)->clients);
+    std::vector<Rank> servers(static_cast<std::size_t>(clients), Rank{clients});
+    if (traitsOf(spec).siteRounds == 0) return servers;
+    const std::vector<int> sites = sitesOfWorkers(spec.cluster, spec.workers);
+    for (std::size_t client = 0; client < servers.size(); ++client)
+        servers[client] = Rank{aggregatorOf(sites[client % sites.size()], clients)};
+    return servers;
+}
+
+std::int64_t evaluationPeriod(const RunSpec& spec) {
+    const std::int64_t period = std::max<std::int64_t>(1, traitsOf(spec).siteRounds);
+    return (spec.evaluateEvery + period - 1) / period * period;
+}
+
 std::vector<std::string> machineNamesOf(const RunSpec& spec) {
     if (spec.runOn == RunOn::Lab) return {};
     if (const ClientsSpec* clients = clientsOf(spec)) {

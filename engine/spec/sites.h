@@ -46,6 +46,23 @@ bool hasOwnMachines(const ClusterSpec& cluster);
 /// It has that worker's speed and link as well, unless devices or the worker that hosts it set these.
 ClusterSpec clusterOfClients(const RunSpec& spec);
 
+/// True if slowed processes differ by their sites or overrides, so that client c must train in process c.
+bool clientsAreProcesses(const RunSpec& spec);
+/// The same clients in the same sites, with a worker for each.
+RunSpec withWorkerForEachClient(RunSpec spec);
+
+/// With `algorithm.site_rounds`, each site has an aggregator. In events and reports, the aggregators are the
+/// ranks after the server, in the order of the sites. The server itself averages the clients on the switch.
+constexpr int aggregatorOf(int site, int server) {
+    return site == kNone ? server : server + 1 + site;
+}
+/// The sites that have an aggregator and at least one client.
+std::vector<int> aggregatingSites(const RunSpec& spec);
+/// For each client, the rank that sends it the model and receives its update.
+std::vector<Rank> serversOfClients(const RunSpec& spec);
+/// `evaluate_every`, rounded up to a whole number of global averages if the sites aggregate.
+std::int64_t evaluationPeriod(const RunSpec& spec);
+
 /// The names that overrides give the workers, with an empty text for each of the others. Empty if there is
 /// none, and in a class, whose machines have their own. Clients have them only if each has a worker to itself
 /// and the data does not name them.

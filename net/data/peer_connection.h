@@ -27,7 +27,7 @@ struct PendingSend {
     Rank to;
     Nanoseconds freed{0};  ///< when the sender's network card is free again, by the model
     /// With fair sharing: its times, which `freed` follows, and its number among the messages to `to`.
-    std::shared_ptr<const TransferTimes> shared;
+    std::shared_ptr<TransferTimes> shared;
     std::uint32_t number = 0;
     bool abandoned =
         false;  ///< its sender has given up: can be reused as soon as it isn't being written any more

@@ -20,9 +20,10 @@ ClusterSpec withoutLimits() {
 }  // namespace
 
 Shaper::Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64_t seed, Rank self,
-               int servers)
+               int servers, std::shared_ptr<LinkTable> table)
     : self_(self),
       shapes_(cluster.has_value()),
+      table_(std::move(table)),
       sending_(cluster.value_or(withoutLimits()), ranks, seed, &faults_, servers),
       // Each rank needs a sequence of random jitter of its own.
       receiving_(cluster.value_or(withoutLimits()), ranks,
@@ -43,8 +44,9 @@ Shaper::Departure Shaper::departFairly(FairCard& card, Rank to, std::int64_t byt
     const double rate =
         card.links.between(self_.value, to.value).bytesPerSecond / faults_.slowness(self_, to, open);
     const Nanoseconds begin = nanosecondsOf(open);
-    return {begin, nanosecondsOf(open + picosecondsOf(size / rate)), false,
-            card.out.add(to, size, rate, begin)};
+    auto times = table_ ? table_->add(self_, to, size, rate, begin) : nullptr;
+    if (!times) times = card.out.add(to, size, rate, begin);
+    return {begin, nanosecondsOf(open + picosecondsOf(size / rate)), false, std::move(times)};
 }
 
 Shaper::Reception Shaper::receiveFairly(Rank from, std::int64_t bytes, Nanoseconds begin) {
@@ -54,9 +56,12 @@ Shaper::Reception Shaper::receiveFairly(Rank from, std::int64_t bytes, Nanosecon
     const double slowness = faults_.slowness(from, self_, open);
     const LinkTerms path = fair_->links.between(from.value, self_.value);
     const double latency = path.latency * slowness + fair_->jitterSeconds * fair_->random.uniform();
-    return {
-        fair_->in.add(from, static_cast<double>(bytes), path.bytesPerSecond / slowness, nanosecondsOf(open)),
-        nanosecondsOf(picosecondsOf(latency))};
+    auto times = table_ ? table_->claim(from, self_, begin) : nullptr;
+    // The sender may not have known that the link was cut, and then its times do not hold.
+    if (!times || nanosecondsOf(open) > begin)
+        times = fair_->in.add(from, static_cast<double>(bytes), path.bytesPerSecond / slowness,
+                              nanosecondsOf(open));
+    return {std::move(times), nanosecondsOf(picosecondsOf(latency))};
 }
 
 Shaper::Departure Shaper::depart(Rank to, std::int64_t bytes, Nanoseconds now) {
@@ -130,6 +135,7 @@ void ShapedArrivals::release(Nanoseconds now, FunctionRef<void(ReceivedMessage)>
         const auto queue = shared_.find(nextSender());
         Shared& first = queue->second.front();
         if (first.arrival() > now) break;
+        if (first.reception.times->update(now)) continue;
         ReceivedMessage message = std::move(first.message);
         message.header.begin = first.reception.times->begin.load().count();
         message.at = std::max(first.arrival(), message.at);

@@ -11,6 +11,7 @@
 #include "engine/comm/virtual_time/network_model.h"
 #include "net/data/fair_nic.h"
 #include "net/data/inbox.h"
+#include "net/data/link_table.h"
 
 namespace rondo::net {
 
@@ -18,14 +19,14 @@ namespace rondo::net {
 /// the same model as virtual time. Each rank models its own network card only. The sender's card is busy
 /// while it sends, the receiver's, which learns from the header when the message left, while it receives.
 /// Both consider faults of the link that they know of. With fair sharing, a message arrives once both cards
-/// have had the bandwidth for it.
+/// have had the bandwidth for it. Ranks that share uplinks or media leave all of this to their LinkTable.
 ///
 /// Any thread; both lanes of a rank share the card. Times are run time.
 class Shaper {
   public:
     /// Without a cluster only faults slow the links down.
     Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64_t seed, Rank self,
-           int servers = 0);
+           int servers = 0, std::shared_ptr<LinkTable> table = {});
     /// The faults of the links; must exist as long as this object. To be set before the first message.
     void feel(const LinkState& links) { faults_.links = &links; }
 
@@ -46,7 +47,7 @@ class Shaper {
         Nanoseconds freed;  ///< the last byte has left
         bool lost = false;  ///< the link is cut for good
         /// With fair sharing, `freed` assumes an idle card, and this has the times among the other messages.
-        std::shared_ptr<const TransferTimes> shared = {};
+        std::shared_ptr<TransferTimes> shared = {};
     };
     Departure depart(Rank to, std::int64_t bytes, Nanoseconds now);
 
@@ -65,7 +66,7 @@ class Shaper {
     /// With fair sharing, this replaces approach() and arrive(). The message arrives `latency` after its
     /// transfer has ended. `times` is null if the link is cut for good.
     struct Reception {
-        std::shared_ptr<const TransferTimes> times;
+        std::shared_ptr<TransferTimes> times;
         Nanoseconds latency{0};
     };
     Reception receiveFairly(Rank from, std::int64_t bytes, Nanoseconds begin);
@@ -93,6 +94,7 @@ class Shaper {
 
     const Rank self_;
     const bool shapes_;
+    const std::shared_ptr<LinkTable> table_;
     KnownFaults faults_;
     std::mutex mutex_;
     NetworkModel sending_, receiving_;

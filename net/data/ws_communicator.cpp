@@ -135,6 +135,7 @@ void WsCommunicator::takeModelled(std::optional<Nanoseconds> alsoAt) {
     };
     if (alsoAt) wakeAt(*alsoAt);
     if (sharesFairly()) {
+        for (PendingSend* message : sends_) hasLeft(*message);
         announceDelays();
         for (const PendingSend* message : sends_) wakeAt(message->freed);
     }
@@ -249,7 +250,7 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
         throw std::invalid_argument("there is no rank " + std::to_string(to.value));
     FrameHeader header = headerFor(to, parcel);
     Nanoseconds freed{0};
-    std::shared_ptr<const TransferTimes> shared;
+    std::shared_ptr<TransferTimes> shared;
     bool lost = false;
     if (modelsLinks() && parcel.traffic == Traffic::Data && to != options_.rank) {
         const auto departure = options_.shaper->depart(to, static_cast<std::int64_t>(header.payloadBytes),
@@ -287,6 +288,13 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
     }
     if (message.shared) announceDelays();
     return {message.id};
+}
+
+bool WsCommunicator::hasLeft(PendingSend& message) const {
+    if (message.freed.count() == 0) return true;
+    const Nanoseconds now = options_.now();
+    if (message.shared && message.shared->update(now)) message.freed = message.shared->end;
+    return now >= message.freed;
 }
 
 void WsCommunicator::announceDelays() {
@@ -353,9 +361,7 @@ void WsCommunicator::finishSend(SendTicket ticket) {
     PendingSend& message = **place;
     using State = PendingSend::State;
     const auto over = [&] {
-        return message.state == State::Failed ||
-               (message.state == State::Done &&
-                (message.freed.count() == 0 || options_.now() >= message.freed));
+        return message.state == State::Failed || (message.state == State::Done && hasLeft(message));
     };
     if (!over())
         runUntil([&] { return over() || cancelled() || peer(message.to).settled; }, deadlineOfCall(),
@@ -378,10 +384,10 @@ void WsCommunicator::sendBuffered(Rank to, const Parcel& parcel) {
     constexpr std::size_t kMaxBufferedBytes = std::size_t{256} << 20;
     std::size_t bytes = parcel.bytes.size();
     for (std::size_t i = buffered_.size(); i-- > 0;) {
-        const PendingSend& earlier = *buffered_[i].message;
-        const bool hasLeft =
-            earlier.state == PendingSend::State::Done && (!earlier.shared || earlier.freed <= options_.now());
-        if (hasLeft || earlier.state == PendingSend::State::Failed)
+        PendingSend& earlier = *buffered_[i].message;
+        const bool isOver =
+            earlier.state == PendingSend::State::Done && (!earlier.shared || hasLeft(earlier));
+        if (isOver || earlier.state == PendingSend::State::Failed)
             finishBuffered(i);
         else
             bytes += earlier.body.size();

@@ -133,6 +133,8 @@ class WsCommunicator final : public Communicator,
     PendingSend& postNote(Rank to, std::uint8_t carries, std::uint32_t tag = 0, Nanoseconds time = {});
     /// With fair sharing, tells the receivers of messages that newer ones have slowed down.
     void announceDelays();
+    /// True once the shaped links have carried its last byte. It takes over delays by other processes.
+    bool hasLeft(PendingSend& message) const;
     void awaitSpareBandwidth();
     bool mustWaitForLink(Rank to, Nanoseconds begin) const;
     void sendToSelf(const FrameHeader& header, ReceivedBytes body);

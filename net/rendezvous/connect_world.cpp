@@ -34,11 +34,17 @@ std::vector<Rendezvous::Connected> connectAll(PeerListener& listener, const Worl
 }  // namespace
 
 std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan& plan) {
+    std::shared_ptr<LinkTable> table;
+    if (plan.shaped && !plan.linkTable.empty())
+        table = std::make_shared<LinkTable>(
+            plan.linkTable, ClusterLinks(*plan.shaped, plan.worldSize - plan.servers), plan.worldSize);
     std::vector<Rendezvous::Connected> connections = connectAll(listener, plan);
+    if (table) table->removeName();  // every other rank has opened it before connecting to this one
     auto impl = std::make_unique<WsNetwork::Impl>();
     impl->rank = plan.rank;
     impl->worldSize = plan.worldSize;
-    impl->shaper = std::make_shared<Shaper>(plan.shaped, plan.worldSize, plan.seed, plan.rank, plan.servers);
+    impl->shaper =
+        std::make_shared<Shaper>(plan.shaped, plan.worldSize, plan.seed, plan.rank, plan.servers, table);
     impl->monitor = std::make_shared<LinkMonitor>(plan.rank, plan.worldSize);
     for (const Lane lane : plan.lanes)
         impl->lanes[static_cast<std::size_t>(lane)] = std::make_unique<WsCommunicator>(

@@ -31,6 +31,8 @@ struct WorldPlan {
     DataLimits limits;
     /// Slows the links down to this cluster's, with `seed` for their jitter; none: full speed.
     std::optional<ClusterSpec> shaped;
+    /// Names the LinkTable of ranks on one computer that share uplinks or media; empty if they share none.
+    std::string linkTable;
     std::uint64_t seed = 0;
     int servers = 0;       ///< they are the last ranks
     bool fullMesh = true;  ///< false: `peers` has only the ranks that this one exchanges messages with

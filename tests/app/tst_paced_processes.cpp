@@ -29,6 +29,8 @@ QStringList run(const QStringList& settings) {
 
 const QStringList kSlowed{"run_on=processes", "cluster.paced=true", "cluster.shaped=true"};
 const QString kFedAvg = R"(algorithm={"kind":"federated","clients":6,"fraction":0.5})";
+const QString kSites =
+    R"(cluster.sites=[{"name":"a","workers":[0,2],"gbit_per_s":0.02},{"name":"b","workers":[1]}])";
 
 }  // namespace
 
@@ -83,6 +85,32 @@ class TestPacedProcesses : public QObject {
         QCOMPARE(paced.json()["predicted"].toObject()["seconds"].toDouble(),
                  simulated.json()["predicted"].toObject()["seconds"].toDouble(-1));
         // No load can make it faster than its sleeps.
+        QVERIFY(paced.json()["seconds"].toDouble() > 0.8 * simulated.json()["seconds"].toDouble());
+    }
+
+    void processes_shareUplinksAndMedia_data() {
+        QTest::addColumn<QStringList>("settings");
+        const QString server = R"(algorithm={"kind":"parameter_server"})", fair = "cluster.link.sharing=fair";
+        const QStringList racks{fair, "workers=4", R"(cluster.groups={"size":2,"gbit_per_s":0.02})"};
+        QTest::newRow("server") << QStringList{server, kSites};
+        QTest::newRow("clients") << QStringList{kFedAvg, kSites, "workers=6", "algorithm.fraction=1",
+                                                R"(cluster.overrides=[{"worker":4,"speed":0.5}])"};
+        QTest::newRow("medium") << QStringList{kSites, "cluster.sites.0.medium_gbit_per_s=0.02"};
+        QTest::newRow("server in a site")
+            << QStringList{server, kSites, "cluster.server_site=b", "cluster.sites.1.gbit_per_s=0.01"};
+        QTest::newRow("racks") << racks + QStringList{R"(algorithm={"kind":"gossip","graph":"full"})"};
+    }
+    void processes_shareUplinksAndMedia() {
+        SKIP_UNLESS_SAMPLED(2);
+        QFETCH(QStringList, settings);
+        settings << "cluster.device_gflops=1";
+        const Outcome simulated = call(run(settings + QStringList{"run_on=simulated"}));
+        const Outcome paced = call(run(settings + kSlowed));
+        QVERIFY2(simulated.code == 0 && paced.code == 0, qPrintable(simulated.err + paced.err));
+        QCOMPARE(paced.json()["weights_sha256"], simulated.json()["weights_sha256"]);
+        QCOMPARE(paced.json()["traffic"].toObject()["sites"],
+                 simulated.json()["traffic"].toObject()["sites"]);
+        // No load can make it faster than its links. If each message had them to itself, it would be.
         QVERIFY(paced.json()["seconds"].toDouble() > 0.8 * simulated.json()["seconds"].toDouble());
     }
 
@@ -144,9 +172,12 @@ class TestPacedProcesses : public QObject {
             << kSlowed + QStringList{kFedAvg, "algorithm.correction=scaffold"}
             << "workers: 3, expected at least 6";
         QTest::newRow("no motion") << kSlowed + QStringList{"cluster.slow_motion=0"} << "cluster.slow_motion";
-        QTest::newRow("fair racks") << kSlowed +
-                                           QStringList{"cluster.link.sharing=fair", "cluster.groups.size=2"}
-                                    << "cannot share a rack's uplink";
+        QTest::newRow("a relay") << kSlowed +
+                                        QStringList{"cluster.link.sharing=fair",
+                                                    R"(cluster.overrides=[{"worker":1,"relayed":true}])"}
+                                 << "cannot relay a worker's messages";
+        QTest::newRow("clients in sites")
+            << kSlowed + QStringList{kFedAvg, kSites} << "workers: 3, expected at least 6";
         QTest::newRow("message time without shaping")
             << QStringList{"run_on=processes", "cluster.paced=true", "cluster.times.message_ms=1"}
             << "needs cluster.shaped";

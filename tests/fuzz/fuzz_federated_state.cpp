@@ -15,9 +15,19 @@ constexpr std::int64_t kClients = 4, kRounds = 2;
 static void check(Input input) {
     std::vector<float> floats((input.size() + 3) / 4);
     if (!input.empty()) std::memcpy(floats.data(), input.data(), input.size());
-    const RankState state{kRounds, {{std::string(kFederatedState), floats}}, {}};
+    const RankState state{
+        kRounds, {{std::string(kFederatedState), floats}, {std::string(kSitesState), floats}}, {}};
     try {
         readMemories(state, kFederatedState, kClients);
+    } catch (const BadInput& problem) {
+        require(!problem.problems().empty());
+    }
+    try {
+        SitesState sites = *readSitesState(state, 2);
+        SiteModels models({}, sites.models);
+        models.beginRound(std::vector<float>(2));
+        models.add(0, std::vector<float>(2), 1);
+        require(models.endRound().size() == 2);
     } catch (const BadInput& problem) {
         require(!problem.problems().empty());
     }
@@ -47,8 +57,10 @@ static std::vector<std::string> seeds() {
     RankState saved;
     saveFederatedState(state, saved);
     saveMemories({"top_k", {{1, {{1, 2}, {0, {{"error", {3}}}, {{"random", 4}}}}}}}, kSavedMemories, saved);
-    return {seedOf(std::as_bytes(std::span(saved.floats[0].second))),
-            seedOf(std::as_bytes(std::span(saved.floats[1].second)))};
+    saveSitesState({{"north"}, {{}}, {true, {0}}, {{1, 2}, {{kNone, {3, {1, 1}}}, {0, {4, {0, 1}}}}}}, saved);
+    std::vector<std::string> all;
+    for (const auto& entry : saved.floats) all.push_back(seedOf(std::as_bytes(std::span(entry.second))));
+    return all;
 }
 
 RONDO_FUZZ_TARGET

@@ -172,6 +172,41 @@ class TestShaper : public CommunicatorConformance {
         QVERIFY(isNear(all[0].second, 1.5) && isNear(all[1].second, 2) && isNear(all[2].second, 9));
     }
 
+    void linkTable_sharesUplinksAndMediaBetweenRanks() {
+        ClusterSpec spec = fairCluster();
+        spec.sites = {{"a", {0, 1, 2}, 4}, {"b", {3, 4}, 80, {}, 8}};
+        const auto name = std::to_string(::getpid());
+        std::vector<std::unique_ptr<Shaper>> ranks;
+        for (Rank rank{0}; rank.value < 6; ++rank.value)
+            ranks.push_back(std::make_unique<Shaper>(
+                spec, 6, 1, rank, 0, std::make_shared<net::LinkTable>(name, ClusterLinks(spec), 6)));
+        const auto send = [&](int from, int to, std::int64_t bytes, Nanoseconds at) {
+            ranks[Rank{from}.index()]->depart(Rank{to}, bytes, at);
+            return ranks[Rank{to}.index()]->receiveFairly(Rank{from}, bytes, at).times;
+        };
+        const auto endsAt = [](net::TransferTimes& times, double ms) {
+            while (times.update(times.end)) {
+            }
+            return isNear(times.end, ms);
+        };
+        // Worker 1 can use 0.1 of the uplink's 0.5 GB/s, which leaves 0.2 for each of the others.
+        const auto slow = send(1, 5, 1'000'000, {}), first = send(0, 5, 400'000, {}),
+                   second = send(2, 5, 800'000, {});
+        QVERIFY(endsAt(*first, 2) && endsAt(*second, 3) && endsAt(*slow, 10));
+        // The medium carries both directions, and a message within the site once.
+        const auto out = send(3, 5, 1'000'000, 20 * kMs), inside = send(4, 3, 1'000'000, 20 * kMs),
+                   in = send(5, 4, 1'000'000, 20 * kMs);
+        QVERIFY(endsAt(*out, 23) && endsAt(*inside, 23) && endsAt(*in, 23));
+        // Slots are used again, and an uplink never exceeds its bandwidth.
+        for (int i = 0; i < 20'000; i += 2) {
+            const auto a = send(0, 5, 250'000, (30 + i / 2) * kMs),
+                       b = send(2, 4, 250'000, (30 + i / 2) * kMs);
+            QVERIFY(endsAt(*a, 31 + 0.5 * i) && endsAt(*b, 31 + 0.5 * i));
+        }
+        ranks.clear();
+        QVERIFY(!QFile::exists("/dev/shm/rondo-links-" + QString::fromStdString(name)));
+    }
+
     void fairBroadcast_arrivesWhenTheSendersCardHasServedAll() {
         ClusterSpec spec = cluster(0, 0.008);  // 100 kB take 100 ms
         spec.link.sharing = LinkSharing::Fair;

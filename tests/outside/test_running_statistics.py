@@ -36,6 +36,7 @@ RUNS = {
     "clipped zero": ({"algorithm": {"kind": "zero", "stage": 3}, "optimizer": {**CLIP, **DECAY}}, 1),
     "fedsgd": ({"algorithm": {"kind": "large_batch", "clients": 4, "fraction": 1}, "optimizer": {**CLIP, **DECAY}}, 1),
     "server rate": ({"algorithm": {**CLIENTS, "server": {"kind": "average", "learning_rate": 1.5}}, "optimizer": {"kind": "nesterov"}}, 2),
+    "site rounds": ({"algorithm": {**CLIENTS, "site_rounds": 3, "server": {"kind": "adam"}}}, 2),
     "scaffold": ({"algorithm": {**CLIENTS, "correction": "scaffold"}, "attack": FLIP}, 2),
     "fednova": ({"algorithm": {**CLIENTS, "correction": "fednova"}}, 2),
     "masked fednova": ({"algorithm": {**CLIENTS, "correction": "fednova"}, "privacy": {"kind": "secure_aggregation"}}, 2),

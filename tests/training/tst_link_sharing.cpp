@@ -78,7 +78,9 @@ class TestLinkSharing final : public QObject {
         QTest::newRow("a medium") << R"("medium_gbit_per_s": 0.1})" << true;
         QTest::newRow("shaped") << slow + R"(, "shaped": true}, "run_on": "processes")" << true;
         QTest::newRow("shaped racks")
-            << slow + R"(, "shaped": true, "groups": {"size": 2}}, "run_on": "processes")" << false;
+            << slow + R"(, "shaped": true, "groups": {"size": 2}}, "run_on": "processes")" << true;
+        QTest::newRow("shaped racks of a class")
+            << slow + R"(, "shaped": true, "groups": {"size": 2}}, "run_on": "class")" << false;
         QTest::newRow("real links") << slow + R"(}, "run_on": "class")" << false;
         QTest::newRow("serving") << slow + R"(}, "task": "serve")" << false;
         QTest::newRow("fixed delay") << slow + R"(, "times": {"message_ms": 1}})" << false;

@@ -47,7 +47,7 @@ double stepSeconds(const Report& report) {
     return report.seconds / static_cast<double>(report.steps);
 }
 
-constexpr int kStrategies = RandomRuns::kAlgorithms + 6;
+constexpr int kStrategies = RandomRuns::kAlgorithms + 7;
 
 /// The strategies of RandomRuns, and those that it does not draw.
 RunSpec drawRun(RandomRuns& random, int strategy) {
@@ -62,6 +62,7 @@ RunSpec drawRun(RandomRuns& random, int strategy) {
     spec.algorithm = FederatedAlgorithm{
         .clients = {.clients = random.oneOf({5, 12, 70}), .fraction = random.oneOf({0.5, 1.0})}};
     spec.cluster.clientsOnWorkers = other == 3;
+    if (other == 6) std::get<FederatedAlgorithm>(spec.algorithm).siteRounds = random.oneOf({1, 2, 3});
     if (other == 4) spec.cluster.devices = {{}, {DeviceKind::Laptop}};
     return spec;
 }
@@ -94,6 +95,9 @@ struct SiteBytes {
         const RunSpec& spec = report.spec;
         const std::int64_t firstServer = clientsOf(spec) ? clientsOf(spec)->clients : spec.workers;
         const auto isInside = [&](Rank rank) {
+            if (clientsOf(spec) && rank.value > firstServer)
+                return spec.cluster.sites.at(static_cast<std::size_t>(rank.value - firstServer - 1)).name ==
+                       site.name;
             if (rank.value >= firstServer) return spec.cluster.serverSite == site.name;
             return std::ranges::count(site.workers, rank.value % spec.workers) > 0;
         };
@@ -228,9 +232,9 @@ class TestSites : public QObject {
         QTest::newRow("unequal sites") << kHierarchical + " cluster.sites.0.workers=[0]"
                                        << "algorithm.collective"
                                        << "south has 2 workers, but north has 1";
-        QTest::newRow("shaping") << "run_on=processes cluster.shaped=true"
+        QTest::newRow("shaping") << "run_on=class cluster.shaped=true"
                                  << "cluster.shaped"
-                                 << "site's uplink";
+                                 << "between the machines of a class";
         QTest::newRow("a buffer") << kFedAvg + " algorithm.buffer=2"
                                   << "algorithm.buffer"
                                   << "rounds overlap";
@@ -423,9 +427,9 @@ class TestSites : public QObject {
             QVERIFY2(fits(bytes.onMedium, site.mediumGbitPerS.value_or(1e9)), settings.c_str());
         }
         const AlgorithmTraits traits = traitsOf(spec);
-        const bool dependsOnSites = traits.collective == Collective::Hierarchical ||
-                                    traits.collective == Collective::Auto ||
-                                    traits.synchrony != Synchrony::Synchronous || traits.backupWorkers > 0;
+        const bool dependsOnSites =
+            traits.collective == Collective::Hierarchical || traits.collective == Collective::Auto ||
+            traits.synchrony != Synchrony::Synchronous || traits.backupWorkers > 0 || traits.siteRounds > 0;
         if (!dependsOnSites)
             QVERIFY2(report.weightsSha256 == train(plain).report.weightsSha256, settings.c_str());
     }

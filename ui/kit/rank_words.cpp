@@ -28,6 +28,8 @@ RankNames RankNames::of(const RunSpec& spec) {
     if (clientsOf(spec) && !names.clients) names.hostedClients = static_cast<int>(clientsOf(spec)->clients);
     names.plainRanks = isOutside(spec);
     names.given = machineNamesOf(spec);
+    if (traitsOf(spec).siteRounds > 0)
+        for (const SiteSpec& site : spec.cluster.sites) names.aggregators.push_back(site.name);
     names.dispatcher = traitsOf(spec).layout == RankLayout::Dispatcher;
     return names;
 }
@@ -76,6 +78,9 @@ QString roleOfRank(int rank, const RankNames& names) {
 }
 
 QString withMachine(const QString& role, int rank, const RankNames& names) {
+    if (const int site = rank - names.workers - 1; site >= 0 && site < std::ssize(names.aggregators))
+        return tr("%1's aggregator")
+            .arg(QString::fromStdString(names.aggregators[static_cast<std::size_t>(site)]));
     const QString machine = rank >= 0 && rank < std::ssize(names.given)
                                 ? QString::fromStdString(names.given[static_cast<std::size_t>(rank)])
                                 : names.machineOf(rank);

@@ -37,6 +37,7 @@ struct RankNames {
     const WorkerNumbers* numbers = nullptr;  ///< of a run; they belong to its store
     const RunStore* clientsIn = nullptr;     ///< whose data may name the clients
     std::vector<std::string> given;          ///< the names that the settings give the workers' machines
+    std::vector<std::string> aggregators;    ///< the names of the sites whose aggregators follow the server
     std::optional<double> moment;            ///< in run seconds: name only the machine that had the rank then
 
     /// For a run that doesn't split its model.

@@ -5,12 +5,15 @@
 
 #include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
 ClientActivity::ClientActivity(const RunSpec& spec, const ModelPlan& model)
     : server_{static_cast<std::int32_t>(clientsOf(spec)->clients)},
-      controlBytes_(messagesEachWay(spec) == 1 ? 0 : model.trainedParameters() * 4),
+      serversOfClients_(serversOfClients(spec)),
+      modelBytes_(model.trainedParameters() * 4),
+      controlBytes_(messagesEachWay(spec) == 1 ? 0 : modelBytes_),
       trainsLocally_(traitsOf(spec).trainsLocally()) {
     double backward = 0;
     for (const LayerPlan& layer : model.layers)
@@ -33,9 +36,20 @@ void ClientActivity::addMessages(std::vector<Event>& events, Message whole) cons
     events.emplace_back(whole);
 }
 
+Message ClientActivity::messageOf(const SiteTransfer& transfer, std::int64_t round) const {
+    const Rank site{aggregatorOf(transfer.site, server_.value)}, to = transfer.upload ? server_ : site;
+    return {.stamp = {.rank = to, .at = nanosecondsOf(transfer.end)},
+            .from = transfer.upload ? site : server_,
+            .to = to,
+            .payloadBytes = modelBytes_,
+            .wireBytes = modelBytes_,
+            .step = static_cast<std::int32_t>(round),
+            .begin = nanosecondsOf(transfer.begin)};
+}
+
 std::vector<Event> ClientActivity::eventsOf(const ClientReturned& task, Nanoseconds roundEnd) const {
     using Outcome = ClientReturned::Outcome;
-    const Rank client{task.client};
+    const Rank client{task.client}, server = serversOfClients_[client.index()];
     std::vector<Event> events;
     const auto span = [&](Phase phase, Nanoseconds begin, Nanoseconds end) {
         if (phase != Phase::Wait) end = std::min(end, task.stamp.at);  // a deadline cuts the task short
@@ -61,13 +75,13 @@ std::vector<Event> ClientActivity::eventsOf(const ClientReturned& task, Nanoseco
         trainsLocally_ ? task.trained
                        : task.received + Nanoseconds{static_cast<std::int64_t>(forwardFraction_ * training)};
 
-    message(server_, client, task.bytesDown, task.begin, task.received);
+    message(server, client, task.bytesDown, task.begin, task.received);
     span(Phase::Synchronise, task.begin, task.received);
     span(Phase::Forward, task.received, forwardEnd);
     span(Phase::BackwardInput, forwardEnd, task.trained);
     // The upload of a client that drops out or misses the deadline takes time, but never arrives.
     const bool arrives = task.outcome != Outcome::Late && task.outcome != Outcome::Dropped;
-    if (arrives) message(client, server_, task.bytesUp, task.trained, task.stamp.at);
+    if (arrives) message(client, server, task.bytesUp, task.trained, task.stamp.at);
     span(Phase::Synchronise, task.trained, task.stamp.at);
     if (arrives) span(Phase::Wait, task.stamp.at, roundEnd);
     return events;

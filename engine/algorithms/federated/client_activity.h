@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "engine/algorithms/federated/client_network.h"
 #include "engine/events/event.h"
 #include "engine/model/model_plan.h"
 
@@ -18,11 +19,14 @@ class ClientActivity {
     /// fused Forward span, and a single gradient is a forward and a backward pass. Stamps have only their
     /// rank and time.
     std::vector<Event> eventsOf(const ClientReturned& task, Nanoseconds roundEnd) const;
+    Message messageOf(const SiteTransfer& transfer, std::int64_t round) const;
 
   private:
     void addMessages(std::vector<Event>& events, Message whole) const;
 
     const Rank server_;
+    const std::vector<Rank> serversOfClients_;
+    const std::int64_t modelBytes_;
     const std::int64_t controlBytes_;  ///< of SCAFFOLD's control variate; 0 without it
     const bool trainsLocally_;
     double forwardFraction_ = 0;  ///< of the training time

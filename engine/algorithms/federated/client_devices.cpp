@@ -74,7 +74,7 @@ std::vector<DeviceProfile> profilesOfClients(const RunSpec& spec) {
         profiles.push_back(profileOf(spec.cluster.devices[device], spec.privacy));
     profiles.resize(static_cast<std::size_t>(clients), profileOf(cluster));
     cluster.link.sharing = LinkSharing::Fair;
-    const ClusterLinks links(cluster, clients);
+    const ClusterLinks links(cluster, clients, traitsOf(spec).siteRounds > 0);
     for (const WorkerOverride& own : cluster.overrides) {
         DeviceProfile& profile = profiles[static_cast<std::size_t>(own.worker)];
         const NetworkLink link{.index = static_cast<int>(own.worker)};
@@ -84,10 +84,13 @@ std::vector<DeviceProfile> profilesOfClients(const RunSpec& spec) {
         profile.downPerSecond = links.terms({link, false}).bytesPerSecond;
     }
     if (spec.cluster.clientsOnWorkers || !sitesHaveEffect(spec)) return profiles;
-    for (int client = 0; DeviceProfile & profile : profiles)
-        for (const LinkDirection direction : links.path(client++, clients))
+    const std::vector<Rank> servers = serversOfClients(spec);
+    for (Rank client{0}; DeviceProfile & profile : profiles) {
+        for (const LinkDirection direction : links.path(client.value, servers[client.index()].value))
             if (direction.link.kind == NetworkLink::Kind::Uplink)
                 profile.latency = std::max(profile.latency, links.terms(direction).latency);
+        ++client.value;
+    }
     return profiles;
 }
 

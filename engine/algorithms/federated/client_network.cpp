@@ -34,7 +34,7 @@ ClusterLinks linksForClients(const RunSpec& spec) {
     ClusterSpec cluster = spec.cluster;
     cluster.groups.size = 0;
     if (!cluster.clientsOnWorkers) cluster.overrides.clear();
-    return ClusterLinks(cluster, static_cast<int>(spec.workers));
+    return ClusterLinks(cluster, static_cast<int>(spec.workers), traitsOf(spec).siteRounds > 0);
 }
 
 }  // namespace
@@ -42,11 +42,12 @@ ClusterLinks linksForClients(const RunSpec& spec) {
 /// Plays one round, with a fiber for each device.
 class ClientNetwork::Round final : private SharedLinks::Sender {
   public:
-    Round(const ClientNetwork& network, std::span<const NewTask> tasks, const ClientFaults& faults)
+    Round(const ClientNetwork& network, Picoseconds begin, std::span<const NewTask> tasks,
+          const ClientFaults& faults)
         : network_(network),
           faults_(faults),
           tasks_(tasks.begin(), tasks.end()),
-          scheduler_(nullptr, tasks.front().task->begin),
+          scheduler_(nullptr, begin),
           server_(deviceOfRank(network.server_)) {}
     virtual ~Round() = default;
 
@@ -75,6 +76,19 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
         for (const NewTask& own : tasks_) queueOf(homeOfTask(own)).push_back(own);
         for (Rank worker{0}; worker.value < network_.server_; ++worker.value)
             scheduler_.spawn([&, worker] { work(worker, queueOf(worker)); }, "worker");
+        scheduler_.run();
+    }
+
+    void playExchange(std::span<SiteTransfer> transfers, double bytes) {
+        for (SiteTransfer& transfer : transfers)
+            scheduler_.spawn(
+                [&] {
+                    const Device& site = serverOfSite(transfer.site);
+                    const Route route = transfer.upload ? routeOf(site, server_) : routeOf(server_, site);
+                    carry(route, bytes);
+                    transfer.end = std::min(scheduler_.now() + picosecondsOf(route.latency), kLongestRun);
+                },
+                "aggregator");
         scheduler_.run();
     }
 
@@ -108,23 +122,41 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
         scheduler_.suspend([] { return std::string("the server"); });
     }
 
+    /// The site's aggregator, if it has one.
+    const Device& serverOfSite(int site) {
+        const int rank = aggregatorOf(site, network_.server_);
+        if (!network_.links_.isAggregator(rank)) return server_;
+        const auto known = aggregators_.find(site);
+        return known != aggregators_.end() ? known->second
+                                           : aggregators_.emplace(site, deviceOfRank(rank)).first->second;
+    }
+    struct Route {
+        SharedLinks::Path path;
+        double latency;
+    };
+    Route routeOf(const Device& sender, const Device& receiver) {
+        Route route{{sender.out, receiver.in}, std::max(sender.latency, receiver.latency)};
+        for (const LinkDirection direction : network_.links_.path(sender.rank, receiver.rank)) {
+            if (direction.link.kind == NetworkLink::Kind::Machine) continue;
+            route.path.push_back(sharedLink(direction));
+            route.latency = std::max(route.latency, network_.links_.terms(direction).latency);
+        }
+        return route;
+    }
+    void carry(const Route& route, double bytes) {
+        links_.start(route.path, bytes, *this, scheduler_.current());
+        suspend();
+    }
+
     /// Returns the time that it took.
     Picoseconds transfer(std::span<const NewTask> alike, const Device& device, bool upload) {
         const Picoseconds begin = scheduler_.now();
-        const Device& sender = upload ? device : server_;
-        const Device& receiver = upload ? server_ : device;
-        double latency = std::max(device.latency, server_.latency);
-        SharedLinks::Path path{sender.out, receiver.in};
-        for (const LinkDirection direction : network_.links_.path(sender.rank, receiver.rank)) {
-            if (direction.link.kind == NetworkLink::Kind::Machine) continue;
-            path.push_back(sharedLink(direction));
-            latency = std::max(latency, network_.links_.terms(direction).latency);
-        }
+        const Device& server = serverOfSite(network_.sites_[static_cast<std::size_t>(device.rank)]);
+        const Route route = upload ? routeOf(device, server) : routeOf(server, device);
         double bytes = 0;
-        for (const NewTask& own : alike) bytes += ClientTransfer(own, upload, latency).bytes;
-        links_.start(path, bytes, *this, scheduler_.current());
-        suspend();
-        sleep(ClientTransfer(alike.front(), upload, latency).delay);
+        for (const NewTask& own : alike) bytes += ClientTransfer(own, upload, route.latency).bytes;
+        carry(route, bytes);
+        sleep(ClientTransfer(alike.front(), upload, route.latency).delay);
         return scheduler_.now() - begin;
     }
     void flowEnded(std::uint32_t fiber, Picoseconds /*begin*/) override {
@@ -187,6 +219,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     Scheduler scheduler_;
     SharedLinks links_{scheduler_, LinkSharing::Fair};
     const Device server_;
+    std::map<int, Device> aggregators_;  ///< by site
     std::map<LinkDirection, int> shared_;
     std::deque<Upload> uploads_;
 };
@@ -204,8 +237,14 @@ ClientNetwork::ClientNetwork(const RunSpec& spec)
 
 void ClientNetwork::share(std::span<const NewTask> tasks, const ClientFaults& faults) const {
     if (tasks.empty()) return;
-    Round round(*this, tasks, faults);
+    Round round(*this, tasks.front().task->begin, tasks, faults);
     speeds_.empty() ? round.playOnOwnDevices() : round.playOnWorkers();
+}
+
+void ClientNetwork::exchange(std::span<SiteTransfer> transfers, double bytes) const {
+    if (transfers.empty()) return;
+    const ClientFaults noFaults;
+    Round(*this, transfers.front().begin, {}, noFaults).playExchange(transfers, bytes);
 }
 
 // A message holds the server's link during the last S/β of its transfer, so the tasks' own times say when the

@@ -11,6 +11,13 @@ class ClientFaults;
 struct ClientLoad;
 struct ClientTask;
 
+/// A model on its way between a site's aggregator and the server.
+struct SiteTransfer {
+    int site = 0;
+    bool upload = false;
+    Picoseconds begin{0}, end{0};
+};
+
 /// Lengthens the transfers of simulated clients that compete for their server's link, and for the uplinks
 /// and media of their sites.
 class ClientNetwork {
@@ -33,6 +40,8 @@ class ClientNetwork {
     /// For overlapping rounds, in which the times of `running` tasks are already fixed: the server's link
     /// carries one message at a time, at its full rate.
     void queue(std::span<const NewTask> tasks, std::span<const ClientTask> running) const;
+    /// Sets the ends of transfers that begin together, and have the network to themselves.
+    void exchange(std::span<SiteTransfer> transfers, double bytes) const;
 
   private:
     class Round;

@@ -7,6 +7,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -32,17 +33,27 @@ bool byReturn(const ClientTask& a, const ClientTask& b) {
 
 }  // namespace
 
+Picoseconds durationOf(std::span<const SiteTransfer> transfers, bool uploads) {
+    Picoseconds longest{0};
+    for (const SiteTransfer& transfer : transfers)
+        if (transfer.upload == uploads) longest = std::max(longest, transfer.end - transfer.begin);
+    return longest;
+}
+
 ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> loads, bool secure)
     : clients_(*clientsOf(spec)),
       buffer_(traitsOf(spec).updateBuffer),
       chosen_(chosenPerRound(clients_)),
+      siteRounds_(traitsOf(spec).siteRounds),
       seed_(static_cast<std::uint64_t>(spec.seed)),
       hasRoundLimit_(hasRoundLimit(spec)),
       independently_(std::holds_alternative<DifferentialPrivacySpec>(spec.privacy)),
       secure_(secure),
       masks_(usesSecureAggregation(spec.privacy)),
       simulated_(spec.runOn == RunOn::Virtual),
-      loads_(std::move(loads)) {
+      loads_(std::move(loads)),
+      sitesOfWorkers_(sitesOfWorkers(spec.cluster, spec.workers)),
+      aggregatingSites_(aggregatingSites(spec)) {
     if (simulated_ && limitsFederatedServer(spec.cluster)) network_.emplace(spec);
     for (const DeviceProfile& device : profilesOfClients(spec))
         all_.push_back(
@@ -50,7 +61,7 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
 }
 
 TimelineState ClientTimeline::state() const {
-    TimelineState state{now_, round_, draws_, {}, away_, {}};
+    TimelineState state{now_, round_, draws_, {}, away_, {}, period_};
     for (std::int64_t number = 0; const Client& client : all_) {
         if (client.left < client.device.batteryJoules) state.batteries[number] = client.left;
         if (client.busy) state.busy.push_back(number);
@@ -64,6 +75,7 @@ void ClientTimeline::restore(const TimelineState& state) {
     round_ = state.round;
     draws_ = state.draws;
     away_ = state.away;
+    period_ = state.sites;
     // The devices may have changed.
     for (const auto& [number, joules] : state.batteries)
         if (Client& client = all_[static_cast<std::size_t>(number)]; std::isfinite(client.left))
@@ -283,6 +295,39 @@ RoundPlan ClientTimeline::nextBuffer() {
     return plan;
 }
 
+std::vector<SiteTransfer> ClientTimeline::exchange(std::span<const int> sites, bool upload) const {
+    std::vector<SiteTransfer> transfers;
+    for (const int site : sites) transfers.push_back({site, upload, now_, now_});
+    if (network_) network_->exchange(transfers, loads_.front().bytesDown);
+    return transfers;
+}
+
+RoundPlan ClientTimeline::nextSiteRound() {
+    std::vector<SiteTransfer> transfers;
+    if (!period_.haveModel) {
+        awaitReady();
+        transfers = exchange(aggregatingSites_, false);
+        now_ += durationOf(transfers, false);
+        period_.haveModel = true;
+    }
+    RoundPlan plan = nextRound();
+    std::vector<int>& trained = period_.trained;
+    for (const ClientTask& task : plan.returns) {
+        const int site = sitesOfWorkers_[static_cast<std::size_t>(task.client) % sitesOfWorkers_.size()];
+        if (site != kNone && task.answers() && !task.broken && !std::ranges::binary_search(trained, site))
+            trained.insert(std::ranges::upper_bound(trained, site), site);
+    }
+    plan.averagesSites = (round_ + 1) % siteRounds_ == 0;
+    if (plan.averagesSites) {
+        now_ = plan.ends;
+        std::ranges::copy(siteUploads(), std::back_inserter(transfers));
+        plan.ends += durationOf(transfers, true);
+        period_ = {};
+    }
+    plan.siteTransfers = std::move(transfers);
+    return plan;
+}
+
 RoundPlan ClientTimeline::next() {
     faults_.startRound(round_, now_);
     for (ClientTask& task : away_) schedule(task);
@@ -291,7 +336,11 @@ RoundPlan ClientTimeline::next() {
         throw NoClientsLeft("faults have left " + std::to_string(clients_.clients - lost) + " of " +
                             counted(clients_.clients, "client") + " after " + counted(round_, "round") +
                             ", but secure aggregation needs at least 3");
-    RoundPlan plan = buffer_ > 0 ? nextBuffer() : nextRound();
+    RoundPlan plan;
+    if (siteRounds_ > 0)
+        plan = nextSiteRound();
+    else
+        plan = buffer_ > 0 ? nextBuffer() : nextRound();
     now_ = plan.ends;
     ++round_;
     return plan;

@@ -51,6 +51,19 @@ struct RoundPlan {
     Picoseconds starts{0};  ///< later than the end of the last round if it had to wait for a client
     Picoseconds ends{0};
     std::int64_t sampled = 0;  ///< under differential privacy: the clients drawn, available or not
+    /// If the sites aggregate: true if the round ends with a global average.
+    bool averagesSites = false;
+    /// The global model on its way to the sites before `starts`, and theirs to the server before `ends`.
+    std::vector<SiteTransfer> siteTransfers;
+};
+
+/// The time from the first of these transfers in this direction until the last has ended.
+Picoseconds durationOf(std::span<const SiteTransfer> transfers, bool uploads);
+
+/// How far the sites have come since the last global average.
+struct SitePeriod {
+    bool haveModel = false;
+    std::vector<int> trained;  ///< the sites that have received an update, in order
 };
 
 /// A ClientTimeline between two rounds, without its faults. Availability and sampling follow from the seed.
@@ -60,6 +73,7 @@ struct TimelineState {
     std::map<std::int64_t, double> batteries;  ///< the joules left, for clients that have used any
     std::vector<ClientTask> away;              ///< tasks in progress
     std::vector<std::int64_t> busy;            ///< clients that cannot be sampled because of them
+    SitePeriod sites = {};
 };
 
 /// Thrown if no client can be chosen any more.
@@ -78,6 +92,9 @@ struct NoClientsLeft final : std::runtime_error {
 /// has changed. If no other client is left, a round ends with fewer answers. If no client is available, a
 /// round waits for the first one. With noise for privacy (private_round.h) each available client takes part
 /// by a draw of its own, so a round may also have none.
+///
+/// If the sites aggregate, all of them download the global model before the first of their k rounds. After
+/// the last one, those that have received an update upload their model. All sites wait for both exchanges.
 class ClientTimeline {
   public:
     /// `loads`: one for each client, or one for all. `secure`: clients are sampled by OpenSSL, not by the
@@ -94,6 +111,9 @@ class ClientTimeline {
     void setTime(Picoseconds now) { now_ = std::max(now_, now); }
     /// The next round. Throws NoClientsLeft.
     RoundPlan next();
+    /// The uploads of a global average that begins now. A run that stops between two averages ends with
+    /// these.
+    std::vector<SiteTransfer> siteUploads() const { return exchange(period_.trained, true); }
 
   private:
     struct Client {
@@ -121,14 +141,18 @@ class ClientTimeline {
     RoundPlan nextRound();
     RoundPlan nextBuffer();
     void fill(RoundPlan& plan);
+    RoundPlan nextSiteRound();
+    std::vector<SiteTransfer> exchange(std::span<const int> sites, bool upload) const;
 
     const ClientsSpec clients_;
-    const std::int64_t buffer_, chosen_;
+    const std::int64_t buffer_, chosen_, siteRounds_;
     const std::uint64_t seed_;
     const bool hasRoundLimit_;
     const bool independently_;  ///< each client is drawn for itself
     const bool secure_, masks_, simulated_;
     const std::vector<ClientLoad> loads_;
+    const std::vector<int> sitesOfWorkers_, aggregatingSites_;
+    SitePeriod period_;
     std::vector<Client> all_;
     ClientFaults faults_;
     std::optional<ClientNetwork> network_;

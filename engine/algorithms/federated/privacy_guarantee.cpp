@@ -135,6 +135,7 @@ std::vector<AccountingRule> accountingRules() {
         {"algorithm.", "late_updates", [](Use use) { return use.choice == "drop"; }, kNotAnalysed},
         {"algorithm.", "correction", [](Use use) { return use.choice == "none"; }, kNotAnalysed},
         {"algorithm.", "buffer", [](Use use) { return use.number == 0; }, kNotAnalysed},
+        {"algorithm.", "site_rounds", [](Use use) { return use.number == 0; }, kNotAnalysed},
     };
 }
 

@@ -13,6 +13,7 @@
 #include "engine/algorithms/updates/aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/gradient_clipping.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -43,12 +44,14 @@ RoundServer::RoundServer(Server& server, ClientRoster& roster, const RunSpec& sp
       masks_(usesSecureAggregation(spec.privacy)),
       chosen_(chosenPerRound(*clientsOf(spec))),
       workers_(server.workers()),
-      apart_(ranksAreProcesses(spec) && (scaffold_ || methodOf(spec.compression).copiesKept > 0)),
+      apart_(ranksAreProcesses(spec) &&
+             (scaffold_ || methodOf(spec.compression).copiesKept > 0 || clientsAreProcesses(spec))),
       hasOwnData_(static_cast<std::size_t>(workers_)),
       refused_(hasOwnData_.size()),
       training_(hasOwnData_.size(), kNone),
       present_(workers_),
       round_(server.firstStep().value) {
+    if (traitsOf(spec).siteRounds > 0) sites_.emplace(spec, roster_.siteModels());
     if (!scaffold_) return;
     control_.emplace(roster_.samples());
     // If the membership changes, clients move to other workers and start without memory.
@@ -115,6 +118,7 @@ void RoundServer::run(ClientTimeline& timeline) {
         ++round_;
         endRound();
     }
+    if (sites_) roster_.tellFinalAverage(timeline.siteUploads());
 }
 
 void RoundServer::askRemoteClients(RoundPlan& plan) {
@@ -234,7 +238,8 @@ void RoundServer::give(Rank worker, const ClientTask& task) {
     order.setTerms(terms_);
     server_.answer([&](Communicator& comm) {
         sendNote(comm, worker, kOrder, order);
-        comm.sendBuffered(worker, parcelFrom(server_.weights(), kModel));
+        comm.sendBuffered(worker, sites_ ? parcelOf(sites_->modelOf(task.client), kModel)
+                                         : parcelFrom(server_.weights(), kModel));
         if (scaffold_) comm.sendBuffered(worker, parcelOf(roster_.remembered("control"), kControl));
     });
 }
@@ -248,6 +253,7 @@ bool RoundServer::carryOut(const RoundPlan& plan, const ClientFaults& faults) {
     gradients_ = 0;
     all_ = {};
     counted_.clear();
+    if (sites_) sites_->beginRound(server_.weights().floats());
     if (masks_) formCohort(plan);
     terms_ = {.number = round_, .cohort = masks_ ? std::ssize(plan.begins) : plan.sampled, .secure = secure_};
     aggregator_ = makeAggregator(
@@ -268,9 +274,10 @@ bool RoundServer::carryOut(const RoundPlan& plan, const ClientFaults& faults) {
     if (pipeline_.attackersCollude()) agreeOnLies(plan);
     addReady(plan);
     if (!inVirtualTime_) awaitDelayed(plan, faults);
-    changeModel();
+    changeModel(plan);
     if (inVirtualTime_) roster_.awaitTime(plan.ends);
     tellReturns(plan);
+    roster_.tell(plan.siteTransfers, round_);
     return true;
 }
 
@@ -379,6 +386,7 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     gradients_ += weight * gradients;
     pipeline_.statistics().scale(gradients, answer.update.values);  // FedNova normalises only the parameters
     aggregator_->add({task.client, answer.update.values, answer.update.masked, answer.done.own, scale});
+    if (sites_) sites_->add(task.client, answer.update.values, answer.done.own);
     weights_ += weight;
     // An update from before a checkpoint has no control variate if SCAFFOLD was off then.
     if (control_ && !answer.control.empty()) control_->add(task.client, answer.done.own, answer.control);
@@ -391,18 +399,19 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     counted_.push_back(std::move(counted));
 }
 
-void RoundServer::changeModel() {
+void RoundServer::changeModel(const RoundPlan& plan) {
     Aggregator::Result combined = aggregate();
     if (control_) control_->change(roster_.remembered("control"));
     std::vector<float>& mean = combined.mean;
-    if (mean.empty()) return roster_.change([](std::span<float>) {});
+    if (mean.empty() && !sites_) return roster_.change([](std::span<float>) {});
     auto out = combined.rejected.begin();
     for (Counted& one : counted_) {
         if (one.told.outcome == ClientReturned::Outcome::Refused) continue;
-        if (!one.change.empty()) one.told.cosine = cosineOf(one.change, mean);
+        if (!one.change.empty() && !mean.empty()) one.told.cosine = cosineOf(one.change, mean);
         if (out != combined.rejected.end() && *out++ != 0)
             one.told.outcome = ClientReturned::Outcome::LeftOut;
     }
+    if (sites_) return averageSites(plan.averagesSites);
     const RunningStatistics& statistics = pipeline_.statistics();
     const std::vector<float> change = statistics.extract(mean);
     // An update that is still on its way must lead from the new statistics to its client's.
@@ -422,6 +431,24 @@ void RoundServer::changeModel() {
                         });
         statistics.scatter(next, weights);
     });
+}
+
+void RoundServer::averageSites(bool isGlobal) {
+    std::vector<float> mean = sites_->endRound();
+    std::map<std::string, std::vector<float>> copies;
+    const auto memory = [&](const std::string& name, float first) -> std::vector<float>& {
+        std::vector<float>& kept = roster_.remembered(name, first);
+        return isGlobal ? kept : copies.try_emplace(name, kept).first->second;
+    };
+    roster_.change([&](std::span<float> weights) {
+        std::ranges::copy(sites_->globalModel(), weights.begin());
+        if (mean.empty()) return;
+        const RunningStatistics& statistics = pipeline_.statistics();
+        const std::vector<float> change = statistics.extract(mean);
+        statistics.setAside(weights, [&] { applyServerRule(averaging_->server, weights, mean, memory); });
+        statistics.add(change, 1, weights);
+    });
+    if (isGlobal) sites_->reset();
 }
 
 double RoundServer::lossAfter(std::span<const float> change) {

@@ -10,6 +10,7 @@
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/masked_round.h"
 #include "engine/algorithms/federated/rounds_state.h"
+#include "engine/algorithms/federated/site_models.h"
 #include "engine/algorithms/ports/clients.h"
 #include "engine/algorithms/ports/server.h"
 #include "engine/algorithms/updates/aggregation.h"
@@ -136,7 +137,11 @@ class RoundServer {
     /// Replaces the answers of liars that send the same (AlieAttack). All answers of the round are there.
     void agreeOnLies(const RoundPlan& plan);
     void add(const ClientTask& task, Answer answer);
-    void changeModel();
+    void changeModel(const RoundPlan& plan);
+    /// Ends a round of hierarchical FedAvg. The server's weights become the global average in every round, so
+    /// that the run can stop at any time, but only if `isGlobal` do the sites and the optimiser continue from
+    /// it.
+    void averageSites(bool isGlobal);
     double lossAfter(std::span<const float> change);
     void tellReturns(const RoundPlan& plan);
     void endRound();
@@ -149,7 +154,7 @@ class RoundServer {
     const bool scaffold_, nova_, inVirtualTime_, masks_;
     const std::int64_t chosen_;
     const int workers_;
-    const bool apart_;                   ///< a client's memory is in one worker's process
+    const bool apart_;                   ///< a client's memory or links are those of one worker's process
     std::vector<bool> hasOwnData_;       ///< by worker
     std::vector<std::int64_t> refused_;  ///< by worker: 1 if its last answer was not accepted
     std::vector<std::int64_t>
@@ -159,6 +164,7 @@ class RoundServer {
     std::map<TaskId, Answer> answers_;  ///< that have arrived before their turn
     Tasks begun_;                       ///< in progress
     std::optional<ServerControl> control_;
+    std::optional<SiteModels> sites_;
     bool olderWorker_ = false;  ///< some worker cannot draw secure noise
     bool secure_ = false;
 

@@ -66,6 +66,8 @@ class ClientHost : public virtual Worker {
 
 struct ClientFault;
 struct RoundsState;
+struct SiteModelsState;
+struct SiteTransfer;
 
 /// What the server of a federated run needs in addition to Server. Thread: the server's lane.
 class ClientRoster {
@@ -86,6 +88,11 @@ class ClientRoster {
     /// Reports the outcome of a client's task: counts it for the report and sends the event. Fills in the
     /// stamp.
     virtual void tell(ClientReturned returned, ClientMessages messages) = 0;
+    /// Counts and publishes what the sites have exchanged with the server in a round.
+    virtual void tell(std::span<const SiteTransfer> transfers, std::int64_t round) = 0;
+    /// The same for a global average after the last round. A checkpoint leaves it out, because a resumed run
+    /// continues from the sites' models.
+    virtual void tellFinalAverage(std::span<const SiteTransfer> uploads) = 0;
     /// Something the user should know.
     virtual void notice(Notice::Kind kind, std::string text) = 0;
 
@@ -98,6 +105,7 @@ class ClientRoster {
 
     /// The state after the last completed round, which may be that of a checkpoint.
     virtual RoundsState& rounds() = 0;
+    virtual SiteModelsState& siteModels() = 0;
     /// Keeps the state after a round, and accounts for the round's privacy. `secure`: its noise and its
     /// client sampling came from OpenSSL.
     virtual void completeRound(RoundsState state, bool secure) = 0;

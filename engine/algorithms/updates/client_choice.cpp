@@ -6,6 +6,7 @@
 #include "engine/algorithms/compression/residual.h"
 #include "engine/algorithms/privacy/privacy_random.h"
 #include "engine/base/random.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -30,8 +31,9 @@ bool clientsRemember(const RunSpec& spec) {
 
 std::int64_t processesForClients(const RunSpec& spec) {
     // A client with a memory always trains in the same process, and Poisson sampling may draw all clients.
-    const bool needsAll =
-        clientsRemember(spec) || std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
+    const bool needsAll = clientsRemember(spec) ||
+                          std::holds_alternative<DifferentialPrivacySpec>(spec.privacy) ||
+                          clientsAreProcesses(spec);
     return needsAll ? clientsOf(spec)->clients : chosenPerRound(*clientsOf(spec));
 }
 

@@ -99,7 +99,9 @@ class ReplicatedMemory final : public StrategyMemory {
         const std::int64_t copy = level[MemoryKind::Gradients];
         if (const auto* federated = std::get_if<FederatedAlgorithm>(&spec_.algorithm))
             level[MemoryKind::Optimizer] = copy * serverRuleTensors(federated->server);
-        level[MemoryKind::Buffers] = cappedBytes(copy, waitingUpdates() + (usesScaffold() ? 1 : 0));
+        // The server keeps the last global model, and the model of the clients on the switch.
+        const std::int64_t ofSites = traits_.siteRounds > 0 ? 2 : 0;
+        level[MemoryKind::Buffers] = cappedBytes(copy, waitingUpdates() + (usesScaffold() ? 1 : 0) + ofSites);
         return level;
     }
 

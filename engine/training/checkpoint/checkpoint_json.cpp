@@ -144,8 +144,8 @@ struct CheckpointFormat : PlainJson {
     static void fields(auto& io, MaybeConst<RankFigures> auto& figures) {
         auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sentTo, faults, compression,
                errorSum, errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness,
-               clockSpread, clients, judged, epsilon, secureRounds, machinePrivacy, privateWorkers,
-               trainedSamples, slowestStep] = figures;
+               clockSpread, clients, judged, aggregators, epsilon, secureRounds, machinePrivacy,
+               privateWorkers, trainedSamples, slowestStep] = figures;
         io("first_step_began_ps", firstStepBegan);
         io("last_step_ended_ps", lastStepEnded);
         io("phase_seconds", phaseSeconds);

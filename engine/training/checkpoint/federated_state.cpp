@@ -76,8 +76,9 @@ class FederatedFields {
         (*this)(client, round, outcome, broken, begin, received, trained, returned, joules, download,
                 training, upload, plannedJoules);
     }
+    /// The sites' period is part of SitesState.
     void fields(In<Io, TimelineState>& timeline) {
-        auto& [now, round, draws, batteries, away, busy] = timeline;
+        auto& [now, round, draws, batteries, away, busy, sites] = timeline;
         (*this)(now, round, draws, batteries, away, busy);
     }
     /// Masked updates are never in flight, and measured times mean nothing in another run.
@@ -87,10 +88,23 @@ class FederatedFields {
         auto& [samples, steps, lossSum, own] = done;
         (*this)(samples, steps, lossSum, own, refused, diverged, update.values, control, norm, bytesUp);
     }
+    void fields(In<Io, ClientFigures>& figures) {
+        auto& [rounds, counted, bytesDown, bytesUp, messages, messagesDown, seconds, joules] = figures;
+        (*this)(rounds, counted, bytesDown, bytesUp, messages, messagesDown, seconds, joules);
+    }
     void fields(In<Io, FederatedState::ClientTotals>& totals) {
-        auto& [rounds, counted, bytesDown, bytesUp, messages, messagesDown, seconds, joules] = totals.figures;
         auto& [all, leftOut] = totals.judged;
-        (*this)(rounds, counted, bytesDown, bytesUp, messages, messagesDown, seconds, joules, all, leftOut);
+        (*this)(totals.figures, all, leftOut);
+    }
+    void fields(In<Io, SiteModelsState::Group>& group) {
+        auto& [samples, change] = group;
+        (*this)(samples, change);
+    }
+    void fields(In<Io, SitesState>& state) {
+        auto& [names, traffic, period, models] = state;
+        auto& [haveModel, trained] = period;
+        auto& [global, groups] = models;
+        (*this)(names, traffic, haveModel, trained, global, groups);
     }
     void fields(In<Io, ClientFault>& fault) {
         auto& [spec, begin, round] = fault;
@@ -165,14 +179,21 @@ class FederatedStateCheck {
                 "a privacy history that does not cover all rounds");
     }
 
+    /// Small enough to be summed over all clients.
+    static bool isCount(std::int64_t count) { return count >= 0 && count <= std::int64_t{1} << 46; }
+    static bool arePossible(const ClientFigures& f) {
+        return std::ranges::all_of(
+                   std::array{f.rounds, f.counted, f.bytesDown, f.bytesUp, f.messages, f.messagesDown},
+                   isCount) &&
+               f.messagesDown <= f.messages && isAmount(f.seconds) && isAmount(f.joules);
+    }
+
   private:
     static void require(bool valid, const char* what) {
         if (!valid) refuseEntry(kFederatedState, std::string("contains ") + what);
     }
     static bool isAmount(double value) { return std::isfinite(value) && value >= 0; }
     static bool isTime(Picoseconds time) { return time.count() >= 0 && time <= kLongestRun; }
-    /// Small enough to be summed over all clients.
-    static bool isCount(std::int64_t count) { return count >= 0 && count <= std::int64_t{1} << 46; }
     void requireClient(std::int64_t client) const {
         require(client >= 0 && client < clients_, "a client that does not exist");
     }
@@ -214,11 +235,7 @@ class FederatedStateCheck {
     }
     void check(std::int64_t client, const FederatedState::ClientTotals& totals) const {
         requireClient(client);
-        const ClientFigures& f = totals.figures;
-        require(std::ranges::all_of(std::array{f.rounds, f.counted, f.bytesDown, f.bytesUp, f.messages,
-                                               f.messagesDown, totals.judged.all, totals.judged.leftOut},
-                                    isCount) &&
-                    f.messagesDown <= f.messages && isAmount(f.seconds) && isAmount(f.joules),
+        require(arePossible(totals.figures) && isCount(totals.judged.all) && isCount(totals.judged.leftOut),
                 "invalid metrics of a client");
     }
     void check(const ClientFault& fault) const {
@@ -242,6 +259,34 @@ void saveFederatedState(const FederatedState& state, RankState& into) {
 std::optional<FederatedState> readFederatedState(const RankState& from, std::int64_t clients) {
     auto state = unpackEntry<FederatedState>(from, kFederatedState);
     if (state) FederatedStateCheck(clients, from.stepsDone)(*state);
+    return state;
+}
+
+void saveSitesState(const SitesState& state, RankState& into) {
+    packEntry(state, kSitesState, into);
+}
+
+std::optional<SitesState> readSitesState(const RankState& from, std::size_t parameters) {
+    auto state = unpackEntry<SitesState>(from, kSitesState);
+    if (!state) return state;
+    const auto require = [](bool valid, const std::string& what) {
+        if (!valid) refuseEntry(kSitesState, "contains " + what);
+    };
+    const auto isSite = [&](std::int64_t site) { return site >= 0 && site < std::ssize(state->names); };
+    require(state->traffic.size() == state->names.size() &&
+                std::ranges::all_of(state->traffic, FederatedStateCheck::arePossible),
+            "invalid metrics of a site");
+    const std::vector<int>& trained = state->period.trained;
+    require(std::ranges::all_of(trained, isSite) && std::ranges::is_sorted(trained),
+            "a site that does not exist");
+    const auto& [global, groups] = state->models;
+    require(global.size() == parameters || (global.empty() && groups.empty()), "a model of another size");
+    for (const auto& [site, group] : groups) {
+        require(site == kNone || isSite(site), "a site that does not exist");
+        require(group.samples > 0 && FederatedStateCheck::isCount(group.samples),
+                "an invalid number of samples");
+        require(group.change.size() == parameters, "a model of another size");
+    }
     return state;
 }
 

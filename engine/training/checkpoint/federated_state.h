@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/algorithms/federated/rounds_state.h"
+#include "engine/algorithms/federated/site_models.h"
 #include "engine/algorithms/updates/privacy_history.h"
 #include "engine/base/rank_state.h"
 #include "engine/results/rank_figures.h"
@@ -15,7 +16,7 @@
 namespace rondo {
 
 // The state of a federated run has lists with an item for each of up to 20,000 clients, which are too long
-// for named entries. Each of the two structs below is therefore one entry of a RankState: a version number
+// for named entries. Each of the structs below is therefore one entry of a RankState: a version number
 // and the fields in the encoding of base/byte_fields.h, padded with zeros and stored as the bytes of a float
 // tensor.
 
@@ -39,6 +40,18 @@ void saveFederatedState(const FederatedState& state, RankState& into);
 /// Empty if there is no such entry. Throws BadInput unless it is possible after `from.stepsDone` rounds of a
 /// run with `clients` clients.
 std::optional<FederatedState> readFederatedState(const RankState& from, std::int64_t clients);
+
+/// What hierarchical FedAvg keeps between rounds. Runs without it have no such entry.
+struct SitesState {
+    std::vector<std::string> names;      ///< of the sites that the numbers below refer to
+    std::vector<ClientFigures> traffic;  ///< with the server, by site
+    SitePeriod period;
+    SiteModelsState models;
+};
+inline constexpr std::string_view kSitesState = "sites";
+void saveSitesState(const SitesState& state, RankState& into);
+/// Empty if there is no such entry. Throws BadInput if it is malformed, or has models of another size.
+std::optional<SitesState> readSitesState(const RankState& from, std::size_t parameters);
 
 /// What the clients keep between rounds. A client without any memory has no item.
 struct ClientMemories {

@@ -224,11 +224,18 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
     checkpoints_.reset();
 
     result_.report.steps = totals_->stepsCompleted();
+    const auto finalAverage = clients_ ? clients_->finalAverage : ClientData{}.finalAverage;
+    if (finalAverage.bytes > 0) {
+        deviceClock_.startAt(deviceClock_.now() + finalAverage.duration);
+        for (const auto& worker : localRanks_.workers) worker->extendLastStep(finalAverage.duration);
+    }
     if (!failure) finish();
     if (failure && !shared.replaying()) keepLastModel();
     if (options_.phones) options_.phones->finish(result_.weights);
     report();
     conclude(plannedSteps, failure);
+    if (std::vector<HistoryEntry>& history = result_.report.history; !history.empty())
+        history.back().payloadBytes += finalAverage.bytes;
     return true;
 }
 

@@ -28,7 +28,7 @@ std::optional<std::vector<float>> WeightsAssembler::add(std::int64_t step,
 
 std::unique_ptr<StepTotals> makeTotals(const RunSpec& spec, const StepTotals::Before& before) {
     auto totals = std::make_unique<StepTotals>(
-        static_cast<int>(spec.workers), spec.evaluateEvery,
+        static_cast<int>(spec.workers), evaluationPeriod(spec),
         traitsOf(spec).lockStep() ? StepTotals::Grouping::ByStep : StepTotals::Grouping::ByFurthest, before);
     if (spec.batchSplit == BatchSplit::Speed) totals->watchBatchSizes(meshOf(spec).data);
     return totals;

@@ -104,8 +104,8 @@ template <class Io>
 void fields(Io& io, In<Io, RankFigures>& f) {
     auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sent, struck, compression, errorSum,
            errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness, clockSpread,
-           clients, judged, epsilon, secureRounds, machinePrivacy, privateWorkers, trainedSamples,
-           slowestStep] = f;
+           clients, judged, aggregators, epsilon, secureRounds, machinePrivacy, privateWorkers,
+           trainedSamples, slowestStep] = f;
     all(io, firstStepBegan, lastStepEnded);
     for (auto& seconds : phaseSeconds) io.value(seconds);
     sentTo(io, sent);

@@ -59,6 +59,10 @@ ClientRegistry::ClientRegistry(const SharedRun& shared, EventSequence& sequence,
       activity_(shared.spec, shared.model),
       eventCounts_(static_cast<std::size_t>(data_.split.clients())) {
     shared.faults.leaveToClients();
+    if (traitsOf(shared.spec).siteRounds == 0) return;
+    for (const SiteSpec& site : shared.spec.cluster.sites) sites_.names.push_back(site.name);
+    sites_.traffic.resize(sites_.names.size());
+    eventCounts_.resize(eventCounts_.size() + 1 + sites_.names.size());
 }
 
 std::vector<float>& ClientRegistry::remembered(const std::string& name, float first) {
@@ -167,9 +171,39 @@ void ClientRegistry::tell(ClientReturned returned, ClientMessages messages) {
     client.seconds += secondsOf(returned.stamp.at - returned.begin);
     client.joules += returned.joules;
     if (!shared_.sink.wantsSamples()) return;
-    if (data_.clock) publishActivity(returned);
+    if (data_.clock) publishActivity(activity_.eventsOf(returned, nanosecondsOf(now())));
     returned.stamp = sequence_.stamp(returned.stamp.at);
     shared_.sink.publish(returned);
+}
+
+void ClientRegistry::count(std::span<const SiteTransfer> transfers,
+                           std::vector<ClientFigures>& traffic) const {
+    for (const SiteTransfer& transfer : transfers) {
+        ClientFigures& site = traffic[static_cast<std::size_t>(transfer.site)];
+        (transfer.upload ? site.bytesUp : site.bytesDown) += modelBytes();
+        ++site.messages;
+        site.messagesDown += transfer.upload ? 0 : 1;
+    }
+}
+
+void ClientRegistry::tell(std::span<const SiteTransfer> transfers, std::int64_t round) {
+    if (transfers.empty()) return;
+    count(transfers, sites_.traffic);
+    data_.siteBytes += std::ssize(transfers) * modelBytes();
+    publish(transfers, round);
+}
+
+void ClientRegistry::tellFinalAverage(std::span<const SiteTransfer> uploads) {
+    finalUploads_.assign(uploads.begin(), uploads.end());
+    data_.finalAverage = {durationOf(uploads, true), std::ssize(uploads) * modelBytes()};
+    publish(uploads, state_.rounds.timeline.round - 1);
+}
+
+void ClientRegistry::publish(std::span<const SiteTransfer> transfers, std::int64_t round) {
+    if (transfers.empty() || !shared_.sink.wantsSamples()) return;
+    std::vector<Event> events;
+    for (const SiteTransfer& transfer : transfers) events.emplace_back(activity_.messageOf(transfer, round));
+    publishActivity(std::move(events));
 }
 
 void ClientRegistry::notice(Notice::Kind kind, std::string text) {
@@ -180,13 +214,12 @@ void ClientRegistry::notice(Notice::Kind kind, std::string text) {
     shared_.sink.publish(event);
 }
 
-void ClientRegistry::publishActivity(const ClientReturned& returned) {
-    std::vector<Event> events = activity_.eventsOf(returned, nanosecondsOf(now()));
+void ClientRegistry::publishActivity(std::vector<Event> events) {
     for (Event& event : events) {
         Stamp& stamp = stampOf(event);
         stamp.run = sequence_.run;
-        stamp.sequence = stamp.rank.value == returned.client ? eventCounts_[stamp.rank.index()]++
-                                                             : sequence_.stamp(stamp.at).sequence;
+        stamp.sequence = stamp.rank.value == data_.split.clients() ? sequence_.stamp(stamp.at).sequence
+                                                                   : eventCounts_[stamp.rank.index()]++;
     }
     shared_.sink.publish(events);
 }
@@ -231,8 +264,10 @@ void ClientRegistry::completeRound(RoundsState state, bool secure) {
 }
 
 void ClientRegistry::describe(RankFigures& figures) const {
-    figures.clients.assign(eventCounts_.size(), {});
-    figures.judged.assign(rejectsUpdates(shared_.spec.defence) ? eventCounts_.size() : 0, {});
+    figures.clients.assign(static_cast<std::size_t>(data_.split.clients()), {});
+    figures.judged.assign(rejectsUpdates(shared_.spec.defence) ? figures.clients.size() : 0, {});
+    figures.aggregators = sites_.traffic;
+    count(finalUploads_, figures.aggregators);
     for (const auto& [client, totals] : state_.clients) {
         figures.clients[static_cast<std::size_t>(client)] = totals.figures;
         if (!figures.judged.empty()) figures.judged[static_cast<std::size_t>(client)] = totals.judged;
@@ -253,6 +288,8 @@ void ClientRegistry::describe(RankFigures& figures) const {
 void ClientRegistry::save(RankState& into) const {
     for (const auto& [name, floats] : remembered_) into.floats.emplace_back(kRemembered + name, floats);
     saveFederatedState(state_, into);
+    if (traitsOf(shared_.spec).siteRounds > 0)
+        saveSitesState({sites_.names, sites_.traffic, state_.rounds.timeline.sites, sites_.models}, into);
     if (const std::lock_guard lock(mutex_); machineClients_ > 0)
         into.counts.emplace_back(kMachineClients, machineClients_);
     if (!ranksAreProcesses(shared_.spec)) saveMemories(memoriesIn(data_, shared_.spec), kSavedMemories, into);
@@ -283,6 +320,21 @@ void ClientRegistry::restore(const RankState& from) {
     state_ = *std::move(state);
     accountant_ = accountantOf(shared_.spec, state_.privacy);
     if (data_.clock) data_.clock->startAt(state_.rounds.timeline.now);
+    if (auto sites = readSitesState(from, parameters_)) restoreSites(*std::move(sites));
+}
+
+void ClientRegistry::restoreSites(SitesState saved) {
+    for (std::size_t site = 0; site < saved.names.size(); ++site)
+        if (const auto same = std::ranges::find(sites_.names, saved.names[site]); same != sites_.names.end())
+            sites_.traffic[static_cast<std::size_t>(same - sites_.names.begin())] = saved.traffic[site];
+    if (traitsOf(shared_.spec).siteRounds > 0 && saved.names == sites_.names) {
+        sites_.models = std::move(saved.models);
+        state_.rounds.timeline.sites = std::move(saved.period);
+    } else if (!saved.models.groups.empty()) {
+        notice(Notice::Kind::Information,
+               "The sites or their rounds have changed, so all clients continue from the checkpoint's global "
+               "average instead of their sites' models.");
+    }
 }
 
 }  // namespace rondo

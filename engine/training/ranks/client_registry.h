@@ -45,11 +45,14 @@ class ClientRegistry final : public ClientRoster {
     Picoseconds now() const override;
     void awaitTime(Picoseconds time) override;
     void tell(ClientReturned returned, ClientMessages messages) override;
+    void tell(std::span<const SiteTransfer> transfers, std::int64_t round) override;
+    void tellFinalAverage(std::span<const SiteTransfer> uploads) override;
     void notice(Notice::Kind kind, std::string text) override;
     std::vector<FaultSpec> takeInjectedFaults() override;
     void tellFaults(const std::vector<ClientFault>& begun) override;
     std::span<const ClientFault> faults() const override { return state_.faults; }
     RoundsState& rounds() override { return state_.rounds; }
+    SiteModelsState& siteModels() override { return sites_.models; }
     void completeRound(RoundsState state, bool secure) override;
     bool clientsResumed() const override { return clientsResumed_; }
     void announce(std::span<const std::int64_t> clients) override {
@@ -65,8 +68,13 @@ class ClientRegistry final : public ClientRoster {
     void restore(const RankState& from);
 
   private:
+    std::int64_t modelBytes() const { return static_cast<std::int64_t>(parameters_ * sizeof(float)); }
     void describeSeats(const std::vector<RemoteSeat>& before, const std::vector<RemoteSeat>& seats);
-    void publishActivity(const ClientReturned& returned);
+    void publishActivity(std::vector<Event> events);
+    void publish(std::span<const SiteTransfer> transfers, std::int64_t round);
+    void count(std::span<const SiteTransfer> transfers, std::vector<ClientFigures>& traffic) const;
+    /// The sites continue with their models only if they are still the same sites.
+    void restoreSites(SitesState saved);
     FaultHappened eventOf(const ClientFault& fault) const;
     const SharedRun& shared_;
     ClientData& data_;
@@ -75,6 +83,8 @@ class ClientRegistry final : public ClientRoster {
     const Change change_;
     std::map<std::string, std::vector<float>> remembered_;
     FederatedState state_;
+    SitesState sites_;  ///< its period is in `state_`
+    std::vector<SiteTransfer> finalUploads_;
     std::optional<RdpAccountant> accountant_;  ///< empty without differential privacy
     bool clientsResumed_ = false;
     bool toldOfSimulatedSeats_ = false;
@@ -82,7 +92,7 @@ class ClientRegistry final : public ClientRoster {
     std::vector<Rank> privateWorkers_;
     std::int64_t machineClients_ = 0;  ///< the most clients with private data that one machine has had
     const ClientActivity activity_;
-    std::vector<std::uint64_t> eventCounts_;  ///< by client
+    std::vector<std::uint64_t> eventCounts_;  ///< by client, and after the server by aggregator
 };
 
 }  // namespace rondo

@@ -7,6 +7,7 @@
 #include "engine/base/functions.h"
 #include "engine/base/ids.h"
 #include "engine/spec/run_spec.h"
+#include "engine/spec/sites.h"
 #include "engine/training/tensors/replica.h"
 
 namespace rondo {
@@ -52,7 +53,7 @@ class MonitoredWorker {
 class EvaluationSchedule {
   public:
     explicit EvaluationSchedule(const RunSpec& spec)
-        : every_(spec.evaluateEvery), held_(traitsOf(spec).lockStep() && !traitsOf(spec).skipsSteps()) {}
+        : every_(evaluationPeriod(spec)), held_(traitsOf(spec).lockStep() && !traitsOf(spec).skipsSteps()) {}
 
     /// Steps between two evaluations for which all ranks wait; 0: they never wait.
     std::int64_t meetEvery() const { return held_ ? every_ : 0; }

@@ -61,7 +61,11 @@ TorchClients::TorchClients(const RunSpec& spec, const LearningRates& rates, cons
 
 void TorchClients::timed(Phase phase, double gflop, FunctionRef<void()> work) {
     if (data_.clock) return work();
-    const auto paced = [&] { pace_(picosecondsOf(gflop / spec_.cluster.deviceGflops), work); };
+    // A process with an override trains only the client that has its number.
+    const auto own = std::ranges::find(spec_.cluster.overrides, client_, &WorkerOverride::worker);
+    const double gflops =
+        spec_.cluster.deviceGflops * (own == spec_.cluster.overrides.end() ? 1 : own->speed);
+    const auto paced = [&] { pace_(picosecondsOf(gflop / gflops), work); };
     lane_.span(phase, paced, phase == Phase::BackwardInput);
 }
 

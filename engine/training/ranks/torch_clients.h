@@ -46,6 +46,13 @@ struct ClientData {
     std::stop_token stop = {};        ///< ends a wait for them
     /// The server sets it before it gives out the round's tasks.
     RemoteRound remoteRound = {};
+    /// The payload between the sites and the server, which no worker carries. It changes only within a round.
+    std::int64_t siteBytes = 0;
+    /// The sites' uploads after the last round. The server sets them when the workers have left.
+    struct {
+        Picoseconds duration{0};
+        std::int64_t bytes = 0;
+    } finalAverage = {};
     /// The round's clients that nobody has begun to train, and those trained ahead of their task.
     struct Ahead {
         std::mutex mutex;

@@ -5,6 +5,7 @@
 
 #include "engine/base/platform/cores.h"
 #include "engine/base/shared_work.h"
+#include "engine/spec/sites.h"
 #include "engine/training/ranks/torch_clients.h"
 #include "engine/training/tensors/machine.h"
 
@@ -42,7 +43,12 @@ std::optional<TrainedClient> TorchClients::trainedAhead() {
     const std::lock_guard lock(mutex);
     if (const auto own = std::ranges::find(upcoming, client_); own != upcoming.end()) {
         std::rotate(upcoming.begin(), own, own + 1);
-        const auto end = upcoming.begin() + std::min(room, std::ssize(upcoming));
+        // Clients of other sites may start from other models.
+        const std::vector<Rank> servers = serversOfClients(spec_);
+        const auto others = std::stable_partition(upcoming.begin(), upcoming.end(), [&](std::int64_t client) {
+            return servers[static_cast<std::size_t>(client)] == servers[static_cast<std::size_t>(client_)];
+        });
+        const auto end = upcoming.begin() + std::min(room, others - upcoming.begin());
         trainAhead({upcoming.begin(), end});
         upcoming.erase(upcoming.begin(), end);
     }

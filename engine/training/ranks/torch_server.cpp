@@ -334,6 +334,7 @@ std::pair<RankState, RankFigures> TorchServer::stateAt(Step border) {
     if (clients_) {
         // A federated server waits at the border for all workers, and its state has these totals.
         figures.clients.clear();
+        figures.aggregators.clear();
         figures.judged.clear();
         figures.faults.clear();
         return {std::move(state), std::move(figures)};

@@ -10,6 +10,7 @@
 #include "engine/results/time_split.h"
 #include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/tensor_floats.h"
+#include "engine/training/ranks/torch_clients.h"
 #include "engine/training/tensors/machine.h"
 
 namespace rondo {
@@ -214,7 +215,8 @@ void TorchWorker::reportStep(Step step) {
     const Picoseconds began = std::max(firstStepBegan_, lastStepEnded_);
     lastStepEnded_ = shared_.runtime.now();
     if (slowestStep_) slowestStep_ = std::max(*slowestStep_, lastStepEnded_ - began);
-    const std::int64_t sent = shared_.runtime.meter(rank_, Lane::Compute).payloadBytes() +
+    const std::int64_t ofSites = rank_.value == 0 && shared_.clients ? shared_.clients->siteBytes : 0;
+    const std::int64_t sent = ofSites + shared_.runtime.meter(rank_, Lane::Compute).payloadBytes() +
                               shared_.runtime.meter(rank_, Lane::Communication).payloadBytes() +
                               compute_.receivedBytes() + communication_.receivedBytes();
     compute_.flush();

@@ -53,6 +53,8 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     void evaluating(FunctionRef<void()> work) override;
     Picoseconds firstStepBegan() const override { return firstStepBegan_; }
     Picoseconds lastStepEnded() const override { return lastStepEnded_; }
+    /// For simulated work that follows the last step.
+    void extendLastStep(Picoseconds by) { lastStepEnded_ += by; }
     /// The weights of its replica that are not frozen; only their number if it has no replica.
     Values trainedWeights();
     /// How many steps its weights reflect. The update may precede the end of the step.

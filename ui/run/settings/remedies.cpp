@@ -12,6 +12,7 @@
 #include "engine/model/language_model.h"
 #include "engine/model/large/plan_rules.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/sites.h"
 #include "engine/spec/spec_visitor.h"
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/json_paths.h"
@@ -134,6 +135,10 @@ void workersFromStrategy(RunSpec& spec, Facts) {
     const std::int64_t needed =
         strategyOf(spec) == Strategy::Single ? 1 : std::int64_t{mesh.data} * mesh.pipeline * mesh.tensor;
     if (needed <= RunLimits::workers) spec.workers = needed;
+}
+void workersFromClients(RunSpec& spec, Facts) {
+    if (clientsAreProcesses(spec) && clientsOf(spec)->clients <= RunLimits::workers)
+        spec = withWorkerForEachClient(spec);
 }
 void meshFromWorkers(RunSpec& spec, Facts) {
     spec = withMeshForWorkers(spec);
@@ -321,9 +326,9 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
     constexpr auto weights = &RunSpec::weights;
     static const std::map<std::string_view, std::vector<Remedy>> all{
         {"workers",
-         {workersFromStrategy, meshFromWorkers, shardGroupFromWorkers, workersFromShardGroup,
-          partitionsFromData, deeperModel, fewerStages, plainSchedule, simulate, fewerWorkers,
-          choose<&GossipAlgorithm::graph, GraphKind::Ring>, dataParallel}},
+         {workersFromClients, workersFromStrategy, meshFromWorkers, shardGroupFromWorkers,
+          workersFromShardGroup, partitionsFromData, deeperModel, fewerStages, plainSchedule, simulate,
+          fewerWorkers, choose<&GossipAlgorithm::graph, GraphKind::Ring>, dataParallel}},
         {"run_on", {runOn<RunOn::Processes>, servePipeline, simulate, smallModel}},
         {"task", {smallModel}},
         {"requests", {noServing}},
@@ -356,6 +361,8 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"algorithm.correction",
          {choose<&FederatedAlgorithm::correction, ClientCorrection::None>, sgd, noDefence, noPrivacy}},
         {"algorithm.buffer", {noBuffer, simulate, noPrivacy}},
+        {"algorithm.site_rounds",
+         {simulate, choose<&FederatedAlgorithm::siteRounds, 0>, noPrivacy, noDefence}},
         {"batch_split", {reset<&RunSpec::batchSplit>, iid, noAttack, noDefence, dataParallel}},
         {"algorithm.baselines", {choose<&FederatedAlgorithm::baselines, false>, noPrivacy}},
         {"data.normalise", {clear<&RunSpec::images, &ImageTransforms::normalise>}},

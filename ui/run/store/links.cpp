@@ -44,7 +44,7 @@ LinkCapacities::LinkCapacities(const RunSpec& spec, MeasuredClass measured)
         };
         known_ = std::ranges::all_of(measured_.machines, isExact);
     }
-    links_ = ClusterLinks(cluster_, workers_);
+    links_ = ClusterLinks(cluster_, workers_, traitsOf(spec).siteRounds > 0);
 }
 
 const MeasuredMachine* LinkCapacities::machineOf(int rank) const {

@@ -19,7 +19,7 @@ bool canShapeLinks(const RunSpec& spec) {
 
 void makeLinksModelled(RunSpec& spec, bool ofServer) {
     spec.cluster.times.messageMs.reset();
-    if (canShapeLinks(spec) && spec.cluster.sites.empty())
+    if (canShapeLinks(spec) && (spec.cluster.sites.empty() || spec.runOn == RunOn::Processes))
         spec.cluster.shaped = true;
     else if (!spec.cluster.shaped || ofServer)  // only a simulation can limit a federated server's link
         spec = asSimulation(spec);

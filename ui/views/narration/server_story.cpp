@@ -1,6 +1,7 @@
 // The narration of parameter servers and of federated rounds.
 #include <algorithm>
 
+#include "engine/spec/sites.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/rank_words.h"
 #include "ui/tr.h"
@@ -29,6 +30,11 @@ QString resultOfRound(const FederatedRound& round, const RunSpec& spec) {
                                     ? tr("The server has aggregated %1 into a new global model")
                                     : tr("The server has aggregated %1, and takes one step"))
                                    .arg(countedText(used, tr("1 update"), tr("%1 updates")));
+    if (const std::int64_t period = traitsOf(spec).siteRounds; period > 0 && used > 0)
+        text = ((round.results.front().round + 1) % period == 0
+                    ? tr("The sites have aggregated %1, and the server has averaged their models")
+                    : tr("The sites have aggregated %1 into their own models"))
+                   .arg(countedText(used, tr("1 update"), tr("%1 updates")));
     QStringList others;
     for (const auto& [fate, words] : {std::pair(UpdateFate::Rejected, tr("%1 rejected")),
                                       {UpdateFate::Late, tr("%1 too late")},
@@ -161,17 +167,20 @@ bool narrateRound(StepStory& story) {
                  std::min<std::int64_t>(std::invoke(to, client).count(), story.end - 1)});
         story.addDuring(intervals, text);
     };
+    const bool bySite = !aggregatingSites(spec).empty();
     addPhase(&ClientReturned::begin, &ClientReturned::received,
-             tr("Broadcast: the selected clients download the global model"));
+             bySite ? tr("Broadcast: the selected clients download their site's model")
+                    : tr("Broadcast: the selected clients download the global model"));
     addPhase(&ClientReturned::received, &ClientReturned::trained,
              story.traits.trainsLocally() ? tr("Local training: each selected client trains on its own data")
                                           : tr("Each selected client computes one gradient on its own data"));
     story.markComputed();
+    QString upload = bySite ? tr("Upload: the clients send their updates to their site's aggregator")
+                            : tr("Upload: the clients send their updates to the server");
+    if (usesSecureAggregation(spec.privacy))
+        upload = tr("Upload: the clients send masked updates, whose masks cancel in the sum");
     addPhase(
-        &ClientReturned::trained, [](const ClientReturned& client) { return client.stamp.at; },
-        usesSecureAggregation(spec.privacy)
-            ? tr("Upload: the clients send masked updates, whose masks cancel in the sum")
-            : tr("Upload: the clients send their updates to the server"));
+        &ClientReturned::trained, [](const ClientReturned& client) { return client.stamp.at; }, upload);
     story.conclude(story.end, resultOfRound(round, spec));
     return true;
 }

@@ -29,8 +29,13 @@ std::map<LinkId, double> bytesPerStepByLink(const RunStore& store) {
     }
     // A prediction without step events covers a single step.
     const auto steps = static_cast<double>(std::max<std::size_t>(1, store.steps().size()));
-    for (const auto& [link, counter] : store.links())
-        links[link] = static_cast<double>(counter.payloadBytes) / steps;
+    const std::int64_t period = store.steps().empty() ? traitsOf(store.spec()).siteRounds : 0;
+    for (const auto& [link, counter] : store.links()) {
+        // It has one exchange between the sites and the server, which serves several rounds.
+        const bool isOfSites = period > 0 && std::min(link.from, link.to) >= store.workers();
+        links[link] =
+            static_cast<double>(counter.payloadBytes) / (isOfSites ? static_cast<double>(period) : steps);
+    }
     return links;
 }
 
