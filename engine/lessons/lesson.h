@@ -93,7 +93,7 @@ inline constexpr std::string_view kPanelNames[]{
     "results",      "timeline",   "compare",   "chunks",    "compression", "staleness",  "consensus",
     "schedules",    "class",      "clients",   "ask",       "mistakes",    "serving",    "updates",
     "curious",      "memory",     "stepParts", "sweep",     "output",      "operations", "updateVectors",
-    "workerModels", "sentValues", "trigger",   "stepPair",  "predictions"};
+    "workerModels", "sentValues", "trigger",   "stepPair",  "predictions", "map"};
 
 /// Reads the text alone. `file` gives the lesson its name, and problems name the file and the line.
 Result<Lesson> parseLesson(std::string_view text, const std::string& file);

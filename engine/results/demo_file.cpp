@@ -107,7 +107,8 @@ void checkDemoShape(json::value demo, Problems& problems) {
 std::optional<FormRow> controlRowIn(const RunSpec& spec, const std::string& path) {
     using enum FormRow::Editor;
     for (FormRow& row : allFormRows(spec))
-        if (row.path == path && row.editor != Heading && row.editor != List && row.editor != Item)
+        if (row.path == path && row.editor != Heading && row.editor != Item &&
+            (row.editor != List || path == "cluster.sites"))
             return std::move(row);
     return std::nullopt;
 }
@@ -160,6 +161,8 @@ std::optional<Problem> completeControl(const ExampleQuestion& question, ExampleC
     const bool isFirst = &control == &question.controls.front();
     const std::size_t count = control.values.size();
     if (count == 1 || (count == 0 && isFirst)) return Problem{"values", "give at least two alternatives"};
+    if (row.editor == FormRow::Editor::List && (!isFirst || control.names.empty() || control.phrases.empty()))
+        return Problem{"path", "a list of sites must be the first control, and needs names and phrases"};
     if (!control.names.empty() && control.names.size() != count)
         return Problem{"names", "expected one name for each value"};
     if (control.phrases.size() > 1 && control.phrases.size() != count)

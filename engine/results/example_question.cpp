@@ -96,8 +96,13 @@ bool ExampleControl::isSlider() const {
 }
 
 boost::json::value ExampleControl::valueIn(const RunSpec& spec) const {
-    for (FormRow& row : allFormRows(spec))
-        if (row.path == path) return std::move(row.value);
+    for (FormRow& row : allFormRows(spec)) {
+        if (row.path != path) continue;
+        if (row.editor != FormRow::Editor::List) return std::move(row.value);
+        boost::json::value settings = toStandardJson(spec);
+        const boost::json::value* items = findSetting(settings, path);
+        return items ? *items : boost::json::array();
+    }
     return {};
 }
 

@@ -339,6 +339,13 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      [](const Report& r) -> Value { return perStep(r, traffic<&LinkTraffic::payloadBytes>(r)); },
      [](const Prediction& p) -> Value { return p.sentPerStep.empty() ? Value() : Value(p.payloadPerStep()); },
      0},
+    {Metric::UplinkTraffic, "site_bytes", "Uplink traffic", Unit::Bytes, Better::Lower,
+     [](const Report& r) -> Value {
+         std::int64_t bytes = 0;
+         for (const SiteTraffic& site : r.siteTraffic) bytes += site.sent + site.received;
+         return r.siteTraffic.empty() ? Value() : Value(bytes);
+     },
+     nullptr, kInResults, "The payload on the uplinks of all sites, in both directions."},
     {Metric::Messages, "traffic.messages", "Messages", Unit::Count, Better::Lower,
      traffic<&LinkTraffic::messages>, nullptr, kInCompare, "", "messages"},
     {Metric::ClientDownload, "bytes_received_per_client", "Download", Unit::Bytes, Better::Lower,

@@ -71,6 +71,7 @@ enum class Metric {
     Parameters,
     Traffic,
     StepTraffic,
+    UplinkTraffic,
     Messages,
     ClientDownload,
     ClientUpload,

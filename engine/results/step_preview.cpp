@@ -224,6 +224,30 @@ std::vector<Event> previewStep(const ResolvedRun& run) {
     return events;
 }
 
+std::optional<double> previewStepSeconds(const ResolvedRun& run) try {
+    const RunSpec& spec = run.spec();
+    const AlgorithmTraits traits = traitsOf(spec);
+    if (!hasModelledTimes(spec) || !traits.trains || !run.data().shapeKnown || !run.data().trainSamples)
+        return std::nullopt;
+    if (traits.hasClients()) {
+        constexpr std::int64_t kRounds = 8;
+        const std::int64_t period = std::max<std::int64_t>(1, traits.siteRounds);
+        const auto rounds = predictRounds(spec, run.model(), *run.data().trainSamples, {},
+                                          (kRounds + period - 1) / period * period, {});
+        return rounds ? std::optional(rounds->roundSeconds) : std::nullopt;
+    }
+    // The difference leaves out the start, in which a server staggers its workers or a pipeline fills.
+    const bool startsSlowly = traits.servers > 0 || !traits.flushes || hasStaggeredStages(spec);
+    const std::int64_t first = startsSlowly ? 2 + 2 * drainingSteps(spec) : 0,
+                       more = startsSlowly ? 2 : traits.stepsPerRound;
+    const auto shorter = startsSlowly ? traceSteps(run, first, false) : StepTrace{};
+    const auto longer = traceSteps(run, first + more, false);
+    if (!shorter || !longer) return std::nullopt;
+    return (longer->seconds - shorter->seconds) / static_cast<double>(more);
+} catch (const std::runtime_error&) {  // as in previewIfPossible()
+    return std::nullopt;
+}
+
 SpeedVerdict previewVerdict(const ResolvedRun& run) {
     const auto preview = previewIfPossible(run);
     return preview ? preview->verdict : SpeedVerdict{};

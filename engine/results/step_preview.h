@@ -37,6 +37,10 @@ SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction
 /// Throws like predict().
 Prediction previewPrediction(const ResolvedRun& run);
 
+/// Only the seconds of a step or round once the run is under way, which takes a fraction of the time of a
+/// preview. It is not cached. Empty where previewStep() is, and for rounds whose shards depend on the data.
+std::optional<double> previewStepSeconds(const ResolvedRun& run);
+
 /// How many steps at the end of a run drain a pipeline without flushes; as many fill it. 0 for other runs.
 std::int64_t drainingSteps(const RunSpec& spec);
 

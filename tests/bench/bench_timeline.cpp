@@ -14,6 +14,8 @@
 #include <functional>
 #include <vector>
 
+#include "engine/data/data_files.h"
+#include "engine/results/step_preview.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -141,6 +143,34 @@ void measurePipeline(double millions, ScheduleChoice schedule, const char* name)
     measure("following: a step more and a frame", view, 200, [&](int) { store.apply(run.step(next++)); });
 }
 
+/// Frames of the Map with a moving playhead, and the prediction for a dragged machine.
+void measureMap(int workers, const AlgorithmSpec& algorithm, const char* name) {
+    RunSpec spec;
+    spec.runOn = RunOn::Virtual;
+    spec.workers = workers;
+    spec.data = DigitsData{.train = 32'768};
+    spec.algorithm = algorithm;
+    spec.cluster.link.setSharing(LinkSharing::Fair);
+    spec.cluster.sites = {{"a"}, {"b"}, {"c"}, {"d"}};
+    for (int worker = 0; worker < workers; ++worker)
+        spec.cluster.sites[static_cast<std::size_t>(worker % 4)].workers.push_back(worker);
+    const ResolvedRun run = resolveRun(spec);
+    QElapsedTimer timer;
+    timer.start();
+    const double step = previewStepSeconds(run).value_or(0);
+    std::printf("Map of %d, %s: a dragged machine's step is predicted in %.1f ms\n", workers, name,
+                1e-6 * static_cast<double>(timer.nsecsElapsed()));
+    RunStore store;
+    Focus focus;
+    store.apply(previewStep(run));
+    TopologyView map(store, focus);
+    map.resize(585, 435);
+    focus.selectRank(1);
+    measure("moving playhead", map, 200, [&](int frame) {
+        focus.setPlayhead(Playhead{step * frame / 200, Playhead::Mode::Held});
+    });
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -162,5 +192,11 @@ int main(int argc, char** argv) {
     topology.resize(960, 700);
     int next = 0;
     measure("topology of eight, live", topology, 200, [&](int) { store.apply(run.step(next++)); });
+    measureMap(32, AllReduceAlgorithm{}, "ring");
+    measureMap(32, ParameterServerAlgorithm{}, "server");
+    measureMap(32, GossipAlgorithm{.graph = GraphKind::Full}, "full gossip");
+    measureMap(32, ZeroAlgorithm{}, "ZeRO-3");
+    measureMap(32, FederatedAlgorithm{.clients = {.clients = 128, .fraction = 0.5}}, "FedAvg");
+    measureMap(512, ParameterServerAlgorithm{}, "server");
     return 0;
 }

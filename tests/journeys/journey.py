@@ -131,10 +131,11 @@ class Journey(unittest.TestCase):
         self.xdotool("key", "Return")
         self.click(".*", "formBack")
 
-    def screenshot(self, name):
+    def screenshot(self, name, moves_mouse=True):
         """Waits for animations with the mouse in a corner, where it opens no tooltip."""
         if folder := os.environ.get("RONDO_SCREENSHOTS"):
-            self.xdotool("mousemove", *CORNER)
+            if moves_mouse:
+                self.xdotool("mousemove", *CORNER)
             time.sleep(1)
             ImageGrab.grab(xdisplay=self.environment["DISPLAY"]).save(Path(folder) / f"{name}.png")
 

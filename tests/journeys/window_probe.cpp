@@ -55,6 +55,8 @@ void listWidgets(const QWidget& widget, QString path, QJsonArray& list) {
                              "focus", "default", "accessibleName", "accessibleDescription"})
         if (const QVariant value = widget.property(name); value.isValid())
             entry[QLatin1String(name)] = value.toJsonValue();
+    if (const QRect box = widget.property("selection").toRect(); !box.isEmpty())
+        entry[QLatin1String("selection")] = QJsonArray{box.x(), box.y(), box.width(), box.height()};
     list.append(entry);
     listItems(widget, path, list);
     for (const QWidget* child : widget.findChildren<QWidget*>(Qt::FindDirectChildrenOnly))

@@ -206,6 +206,7 @@ void LabModes::showDemo(bool isReplaced) {
     parts_.kept.setQuestion(demo.problems.empty() ? demo.question : ExampleQuestion());
     parts_.form.setExample(demo, isReplaced);
     parts_.panels.get<ScheduleBoard>().setGoals(demo.goals);
+    parts_.panels.get<TopologyView>().setGoals(demo.goals);
     parts_.hint.set(demo);
     if (isReplaced) runner_->reset();
 }
@@ -242,8 +243,9 @@ void LabModes::describeForm(LabLook& look) const {
     if (!demo.isDemo()) return;
     look.showsFormula = demo.formula || !parts_.lab.isCompact();
     // A user's demo rarely lists panels, and one about speed needs the timeline.
-    const bool hasTabs = !demo.show.isEmpty() || (demo.question.isAboutSpeed() &&
-                                                  (demo.picture.isEmpty() || demo.picture == u"topology"));
+    const bool hasTabs =
+        !demo.show.isEmpty() || (demo.question.isAboutSpeed() &&
+                                 (demo.picture.isEmpty() || panelNameFor(demo.picture) == u"topology"));
     look.tabs.feature = demo.picture;
     look.tabs.subject = demo.show;
     look.tabs.plots = demo.plots;

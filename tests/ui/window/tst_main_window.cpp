@@ -127,7 +127,7 @@ class TestMainWindow final : public QObject {
         QStringList views;
         for (const Panel& panel : window->panels().table()) views << panel.name;
         for (const Preset& preset : findPresets(kResources + "/runs")) {
-            QVERIFY2(views.contains(preset.picture), qPrintable(preset.title));
+            QVERIFY2(views.contains(panelNameFor(preset.picture)), qPrintable(preset.title));
             for (const QString& name : preset.show)
                 QVERIFY2(views.contains(panelNameFor(name)), qPrintable(name));
         }

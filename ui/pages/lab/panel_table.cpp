@@ -150,12 +150,15 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
 
 QString panelNameFor(const QString& name) {
     if (namesPlot(name)) return QStringLiteral("curves");
+    if (name == u"map" || name == u"network") return QStringLiteral("topology");
     if (name == u"stepPair") return QStringLiteral("timeline");  // a released name
     if (!PredictionsView::sectionTitle(name).isEmpty()) return QStringLiteral("predictions");
     return ResultsView::sectionTitle(name).isEmpty() ? name : QStringLiteral("results");
 }
 
 QString panelSectionTitle(const QString& name) {
+    if (name == u"map") return tr("Map");
+    if (name == u"network") return tr("Network");
     if (namesPlot(name)) return infoOf(*quantityNamed(name)).titles.first();
     return ResultsView::sectionTitle(name) + PredictionsView::sectionTitle(name);
 }

@@ -103,6 +103,7 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
         made.setPlots = [widget](const QStringList& names) { widget->setPlots(names); };
         made.reset = [widget] { widget->reset(); };
     }
+    if constexpr (requires { widget->forgetSection(); }) made.reset = [widget] { widget->forgetSection(); };
     made.mirror = [widget, make](QWidget& stage, Focus& focus, const Theme& theme) -> QWidget* {
         Widget* other = make(focus);
         setTheme(*other, theme);

@@ -11,7 +11,7 @@ namespace rondo::ui {
 class PanelTabs;
 class SegmentedControl;
 
-/// Chooses what the Lab's centre card shows: one click for the topology or for the view that was featured
+/// Chooses what the Lab's centre card shows: one click for the network, the Map or the view that was featured
 /// last, and a menu of all other views.
 class ViewSwitch final : public Themed<QWidget> {
     Q_OBJECT

@@ -203,12 +203,9 @@ void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string&
     if (next.runOn != RunOn::Virtual || !traits.trains || traits.hasClients() || traits.represented ||
         cluster.times.messageMs)
         return;
-    // New racks, or the uplink in the picture. An example's control must change only its own setting.
-    const bool resizesRacks =
-        path == "cluster.groups.size" && cluster.groups.size != before.cluster.groups.size;
-    const bool editsRacks =
-        cluster.groups.size > 0 &&
-        (resizesRacks || (path == "cluster.groups" && cluster.groups != before.cluster.groups));
+    // An example's control must change only its own setting.
+    const bool editsRacks = path == "cluster.groups.size" && cluster.groups.size > 0 &&
+                            cluster.groups.size != before.cluster.groups.size;
     const auto isNewAndFaster = [&](const WorkerOverride& own) {
         const auto old = std::ranges::find(before.cluster.overrides, own.worker, &WorkerOverride::worker);
         return own.gbitPerS > cluster.link.gbitPerS &&

@@ -62,9 +62,9 @@ Preset presetOfDemo(const boost::json::value& demo, const RunSpec& settings) {
                 {"demo.plots", "there is no plot \"" + name.toStdString() + "\"; use one of " +
                                    plotNames().join(QStringLiteral(", ")).toStdString()});
     for (const QString& name : preset.goals)
-        if (name != u"memory" && name != u"bubble")
-            preset.problems.push_back(
-                {"demo.goals", "there is no goal \"" + name.toStdString() + "\"; use memory or bubble"});
+        if (name != u"memory" && name != u"bubble" && name != u"ring_order")
+            preset.problems.push_back({"demo.goals", "there is no goal \"" + name.toStdString() +
+                                                         "\"; use memory, bubble or ring_order"});
     return preset;
 }
 

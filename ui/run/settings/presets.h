@@ -30,7 +30,7 @@ struct Preset {
         {};  ///< the name of the example that covers it and that Home lists instead; may be empty
     bool formula = true;     ///< shows the formula of a step below the network
     QStringList plots = {};  ///< the names of the plots that replace the usual four
-    QStringList goals = {};  ///< in which a pipeline's schedule is to beat GPipe: "memory" or "bubble"
+    QStringList goals = {};  ///< "memory" or "bubble" for a pipeline's schedule, "ring_order" for the Map
     Problems problems = {};
 
     bool isDemo() const { return !question.text.empty() || !problems.empty(); }

@@ -272,6 +272,12 @@ void QuestionPage::present(const FormState& state) {
         const ShownRow* row = state.find(control.path);
         if (!row) continue;  // another control has chosen a kind without this setting
         if (isIdle_ && isIdle_(control.path)) continue;
+        // A list's row has only the number of its items.
+        ShownRow withItems;
+        if (row->row.editor == FormRow::Editor::List) {
+            withItems = *std::exchange(row, &withItems);
+            withItems.row.value = control.valueIn(document().validSpec());
+        }
         if (&control == &controls.front()) chart_.chosen = control.indexOf(row->row.value);
         SettingEditor* one = editor(control.path);
         if (!one || !one->fits(row->row)) one = makeEditor(row->row, control);

@@ -214,7 +214,14 @@ QString clausesOfChange(const RunSpec& requested, const RunSpec& adjusted, bool 
         const QString label = QString::fromStdString(row.label);
         if (row.editor == FormRow::Editor::List) {
             covered = row.path;
-            removed << itemsText(row, old->second.value.as_int64() - row.value.as_int64());
+            const std::int64_t fewer = old->second.value.as_int64() - row.value.as_int64();
+            if (fewer > 0)
+                removed << itemsText(row, fewer);
+            else
+                set << tr("%1 to match").arg(label);
+        } else if (isWithin(row.path, "cluster.sites") && row.path.ends_with(".workers")) {
+            if (const QString members = tr("the members of the sites to match"); !set.contains(members))
+                set << members;
         } else if (isUnset(row.value)) {
             cleared << label;
         } else if (row.editor == FormRow::Editor::Pairs || row.editor == FormRow::Editor::Texts ||

@@ -31,7 +31,7 @@ void logMachine(MachineLog& log, const MemberChanged& event, Rank place, double 
         if (trains && entry.state == State::Training && entry.rank == place)
             known = true;
         else
-            entry.state = State::Ready;
+            entry.state = event.state == State::Training ? State::Ready : event.state;
     }
     if (!trains || known || log.size() >= kMaxEntries) return;
     log.push_back({.state = State::Training, .member = event.member, .name = event.name, .rank = place});

@@ -1,6 +1,7 @@
 #include "ui/views/inspector/inspector.h"
 
 #include <QKeyEvent>
+#include <QLineEdit>
 #include <QMenu>
 
 #include "ui/kit/themed.h"
@@ -8,6 +9,7 @@
 #include "ui/views/inspector/part_editor.h"
 #include "ui/views/inspector/structure_edits.h"
 #include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/map_editor.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
@@ -56,14 +58,16 @@ Inspector::Inspector(const EditContext& context, TopologyView& picture, Timeline
     connect(editor_, &PartEditor::finished, this, [this] {
         close();
         context_.focus.clear();
+        picture_.mapEditor().selectSite({});
     });
-    connect(popover_, &Popover::closeWanted, this, &Inspector::close);
+    connect(popover_.data(), &Popover::closeWanted, this, &Inspector::close);
     connect(&context_.focus, &Focus::selectionChanged, this, &Inspector::onSelectionChanged);
     connect(&context_.store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset) close();
         if (changes.has<StepCompleted, ServingMeasured>()) showUtilisation();
     });
     connectStructureEdits();
+    connectMapEdits();
     onThemeChange(picture_, this, [this] { editor_->refresh(); });
 }
 
@@ -101,8 +105,36 @@ void Inspector::connectStructureEdits() {
             [=](int boundary, int firstLayer) { moveStageBoundary(*document, boundary, firstLayer); });
 }
 
+void Inspector::connectMapEdits() {
+    MapEditor* map = &picture_.mapEditor();
+    connect(map, &MapEditor::siteSelected, this, &Inspector::onSelectionChanged);
+    connect(map, &MapEditor::changed, this, [this, map] {
+        if (!map->feedback().isEmpty()) close();
+    });
+    connect(map, &MapEditor::siteRemovalWanted, this,
+            [this](int site) { removeSite(context_.document, site); });
+    connect(map, &MapEditor::moveWanted, this, [this, map](const SiteMove& move) {
+        close();
+        moveMachines(context_.document, move);
+        if (move.site != SiteMove::kNewSite || !context_.document.problems().empty()) return;
+        // The new site can be named at once.
+        map->selectSite(static_cast<int>(context_.document.validSpec().cluster.sites.size()) - 1);
+        open();
+        if (popover_->isVisible()) popover_->focusFirstControl();
+    });
+}
+
+Part Inspector::partInMap(const RunSpec& shown) const {
+    if (inspectedSite_) return Part::ofSite(shown, *inspectedSite_);
+    const MapModel& model = picture_.map()->model();
+    const int seat = model.seatOf(inspectedRank_.value_or(0));
+    if (model.isServer(seat)) return Part::ofServer(shown, seat);
+    return {.worker = seat, .title = model.name(seat), .isInMap = true, .hasClients = model.hasClients()};
+}
+
 Part Inspector::inspectedPart() const {
     RunSpec shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
+    if (picture_.map() && (shown.runOn != RunOn::Lab || clientsOf(shown))) return partInMap(shown);
     const LinkCapacities& network = context_.store.capacities();
     const bool isMeasured = picture_.showsRun() && network.measured().hasLinks() && !clientsOf(shown);
     if (isMeasured) shown.cluster = network.cluster();
@@ -111,7 +143,7 @@ Part Inspector::inspectedPart() const {
     // Only the run knows the numbers and names of its workers.
     if (picture_.showsRun() && part.worker != kNone) {
         const RankNames names = RankNames::of(context_.store).ofClients();
-        if (part.kind == Part::Kind::Worker || part.kind == Part::Kind::Clients)
+        if (part.kind == Part::Kind::Worker || part.kind == Part::Kind::Client)
             part.title = rankName(part.worker, names);
         if (part.kind == Part::Kind::WorkerLink)
             part.title = tr("Link of %1").arg(rankWord(part.worker, names));
@@ -126,7 +158,11 @@ Part Inspector::inspectedPart() const {
 }
 
 void Inspector::open() {
-    if ((!context_.focus.rank() && !context_.focus.link()) || isOutside(context_.store.spec())) return;
+    inspectedSite_ = picture_.mapEditor().selectedSite();
+    const RunSpec& shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
+    if (inspectedSite_ ? !canHaveSites(shown) : !context_.focus.rank() && !context_.focus.link()) return;
+    if (isOutside(context_.store.spec()) && !picture_.map()) return;
+    inspectsMap_ = picture_.map() != nullptr;
     inspectedRank_ = context_.focus.rank();
     inspectedLink_ = context_.focus.link();
     editor_->setPart(inspectedPart());
@@ -138,7 +174,7 @@ void Inspector::open() {
 }
 
 void Inspector::close() {
-    if (popover_->isHidden()) return;
+    if (!popover_ || popover_->isHidden()) return;
     // Leaving a field applies what was typed into it, which needs the part.
     if (popover_->isAncestorOf(popover_->window()->focusWidget())) picture_.setFocus();
     popover_->hide();
@@ -146,11 +182,14 @@ void Inspector::close() {
 }
 
 void Inspector::onSelectionChanged() {
-    if (context_.focus.rank() != inspectedRank_ || context_.focus.link() != inspectedLink_) close();
+    if (context_.focus.rank() != inspectedRank_ || context_.focus.link() != inspectedLink_ ||
+        picture_.mapEditor().selectedSite() != inspectedSite_)
+        close();
 }
 
 void Inspector::place(bool stay) {
     if (popover_->isHidden()) return;
+    if (inspectsMap_ != (picture_.map() != nullptr)) return close();
     showUtilisation();
     if (popover_->isDragging()) return;
     const QRect subject = picture_.selectionRect();
@@ -162,11 +201,17 @@ void Inspector::place(bool stay) {
 void Inspector::showUtilisation() {
     if (popover_->isHidden()) return;
     const std::optional<LinkId>& link = editor_->part()->link;
-    popover_->setUtilisation(link ? picture_.utilisation(*link) : std::nullopt, !picture_.showsRun());
+    std::optional<double> utilisation = link ? picture_.utilisation(*link) : std::nullopt;
+    if (const MapDiagram* map = picture_.map();
+        map && inspectedSite_ && *inspectedSite_ + 1 < std::ssize(map->model().sites()))
+        utilisation = map->model().uplinkUtilisation(
+            map->model().sites()[static_cast<std::size_t>(*inspectedSite_) + 1]);
+    popover_->setUtilisation(utilisation, !picture_.showsRun());
 }
 
 bool Inspector::eventFilter(QObject*, QEvent* event) {
     if (event->type() == QEvent::MouseButtonPress) usesKeyboard_ = false;
+    if (event->type() == QEvent::Hide && popover_ && popover_->parentWidget() != &picture_) close();
     if (event->type() != QEvent::KeyPress) return false;
     usesKeyboard_ = true;
     const int key = static_cast<QKeyEvent*>(event)->key();
@@ -179,10 +224,25 @@ void Inspector::openMenu(QWidget& view, QPoint globalPlace) {
     if (isOutside(context_.store.spec())) return;
     QMenu menu(view.window());
     if (picture_.drawable()) addEdgeActions(menu);
-    faults_->fill(menu);
+    const MapDiagram* map = &view == &picture_ ? picture_.map() : nullptr;
+    if (map && picture_.mapEditor().canEdit() && context_.focus.rank()) addMoveActions(menu);
+    if (!map || !map->model().hasClients() || map->model().seatsAreClients()) faults_->fill(menu);
     menu.addSeparator();
     menu.addActions(view.actions());
     if (!menu.isEmpty()) menu.exec(globalPlace);
+}
+
+void Inspector::addMoveActions(QMenu& menu) {
+    QMenu* places = menu.addMenu(tr("Move to"));
+    const auto add = [&](QString name, int site) {
+        places->addAction(name.replace(u'&', QStringLiteral("&&")), this, [this, site] {
+            MapEditor& map = picture_.mapEditor();
+            Q_EMIT map.moveWanted(map.moveTo(site));
+        });
+    };
+    for (const MapSite& site : picture_.map()->model().sites())
+        add(site.index == kNone ? tr("The switch") : site.name, site.index);
+    add(tr("A new site"), SiteMove::kNewSite);
 }
 
 void Inspector::addEdgeActions(QMenu& menu) {

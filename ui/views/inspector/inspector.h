@@ -1,9 +1,11 @@
 #pragma once
 
 #include <QObject>
+#include <QPointer>
 
 #include "ui/views/inspector/edit_context.h"
 #include "ui/views/inspector/part.h"
+#include "ui/views/inspector/popover.h"
 
 class QMenu;
 
@@ -11,13 +13,12 @@ namespace rondo::ui {
 
 class FaultActions;
 class PartEditor;
-class Popover;
 class TimelineView;
 class TopologyView;
 
 /// Editing on the picture. It opens a popover beside the worker or link that the user clicks, applies the
-/// picture's edits of workers, gossip edges and stage boundaries to the settings, and provides the context
-/// menu of all three views. It is a child of the picture. Thread: GUI only.
+/// picture's edits of workers, sites, gossip edges and stage boundaries to the settings, and provides the
+/// context menu of all three views. It is a child of the picture. Thread: GUI only.
 class Inspector final : public QObject {
     Q_OBJECT
   public:
@@ -32,7 +33,9 @@ class Inspector final : public QObject {
 
   private:
     void connectStructureEdits();
+    void connectMapEdits();
     Part inspectedPart() const;
+    Part partInMap(const RunSpec& shown) const;
     void open();
     void close();
     void onSelectionChanged();
@@ -40,15 +43,16 @@ class Inspector final : public QObject {
     void showUtilisation();
     void openMenu(QWidget& view, QPoint globalPlace);
     void addEdgeActions(QMenu& menu);
+    void addMoveActions(QMenu& menu);
 
     const EditContext context_;
     TopologyView& picture_;
     FaultActions* faults_;
-    Popover* popover_;
+    QPointer<Popover> popover_;  ///< it may be the window's child
     PartEditor* editor_;
-    std::optional<int> inspectedRank_;
+    std::optional<int> inspectedRank_, inspectedSite_;
     std::optional<LinkId> inspectedLink_;
-    bool usesKeyboard_ = false;
+    bool usesKeyboard_ = false, inspectsMap_ = false;
 };
 
 }  // namespace rondo::ui

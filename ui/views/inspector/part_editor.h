@@ -34,11 +34,14 @@ class PartEditor final : public QObject {
     using Action = Popover::Action;
     /// What is slowed down if `quantity` changes during the run; empty if it only changes the next run.
     std::optional<LiveSlowdowns::Target> liveTarget(PartSetting quantity) const;
+    /// The same with the other links of its worker, because the popover names that worker's link.
+    std::vector<LiveSlowdowns::Target> liveTargets(PartSetting quantity) const;
     double nominalInRun(PartSetting quantity) const;
     double valueOf(PartSetting quantity) const;
     bool isGossipEdge() const;
     bool canReset() const;
     QString noteText() const;
+    bool hasSlider(PartSetting quantity) const;
     void showSlider(PartSetting quantity);
     void showActions();
     void showFault(Action action, bool visible, const std::vector<FaultChoice>& choices);
@@ -47,6 +50,7 @@ class PartEditor final : public QObject {
     void changeRun(PartSetting quantity, double value);
     void onEdited(PartSetting quantity, double value);
     void onFinished(PartSetting quantity);
+    void rename(const QString& name);
     void perform(Action action);
     void reset();
 

@@ -13,6 +13,7 @@
 #include "ui/kit/value_slider.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/inspector/memory_scale.h"
+#include "ui/views/inspector/site_scales.h"
 
 namespace rondo::ui {
 
@@ -38,13 +39,16 @@ QPolygonF popoverPointer(const QRectF& card, QPointF subject, double length) {
 
 }  // namespace
 
-Popover::Popover(QWidget* picture) : Themed(picture), note_(styledLabel({}, TextStyle::Caption, this)) {
+Popover::Popover(QWidget* picture)
+    : Themed(picture), picture_(*picture), note_(styledLabel({}, TextStyle::Caption, this)) {
     setAttribute(Qt::WA_NoMousePropagation);
     setCursor(Qt::ArrowCursor);
     sliders_ = {new ValueSlider(tr("Compute speed"), ValueSlider::Scale::speed(), this),
                 new ValueSlider(tr("Bandwidth"), ValueSlider::Scale::bandwidth(), this),
                 new ValueSlider(tr("Latency"), ValueSlider::Scale::latency(), this),
-                new ValueSlider(tr("Memory"), memoryScale(true), this)};
+                new ValueSlider(tr("Memory"), memoryScale(true), this),
+                new ValueSlider(tr("Shared Wi-Fi"), mediumScale(), this),
+                new ValueSlider(tr("Site rounds"), siteRoundsScale(), this)};
     note_->setWordWrap(true);
     auto* column = new QVBoxLayout(this);
     column->setSizeConstraint(QLayout::SetNoConstraint);
@@ -59,6 +63,15 @@ Popover::Popover(QWidget* picture) : Themed(picture), note_(styledLabel({}, Text
 
 QLayout* Popover::makeHead() {
     title_ = styledLabel({}, TextStyle::Title, this);
+    name_ = new QLineEdit(this);
+    name_->setAccessibleName(tr("Name"));
+    name_->setToolTip(tr("Type a name"));
+    name_->setMaxLength(60);
+    connect(name_, &QLineEdit::editingFinished, this, [this] {
+        if (!name_->isModified()) return;
+        name_->setModified(false);
+        Q_EMIT renamed(name_->text());
+    });
     utilisation_ = styledLabel({}, TextStyle::Caption, this);
     utilisation_->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
     close_ = new QToolButton(this);
@@ -68,6 +81,7 @@ QLayout* Popover::makeHead() {
     connect(close_, &QToolButton::clicked, this, &Popover::closeWanted);
     auto* row = new QHBoxLayout;
     row->addWidget(title_, 1);
+    row->addWidget(name_, 1);
     row->addWidget(utilisation_);
     row->addWidget(close_);
     return row;
@@ -76,7 +90,7 @@ QLayout* Popover::makeHead() {
 QLayout* Popover::makeActions() {
     const QStringList texts{tr("Pause"),    tr("Kill"),        tr("Start again"),
                             tr("Cut link"), tr("Remove edge"), tr("Client devices…"),
-                            tr("Remove"),   tr("Reset")};
+                            tr("Remove"),   tr("Remove site"), tr("Reset")};
     auto* row = new QHBoxLayout;
     for (const Action action : kActions) {
         const auto index = static_cast<int>(action);
@@ -102,8 +116,13 @@ void Popover::themeChanged() {
     close_->setIconSize({theme().space(3), theme().space(3)});
 }
 
-void Popover::setTitle(const QString& title) {
+void Popover::setTitle(const QString& title, const std::optional<QString>& name) {
     title_->setText(title);
+    title_->setVisible(!name);
+    name_->setVisible(name.has_value());
+    name_->setPlaceholderText(title);
+    if (!name_->isModified() && name_->text() != name.value_or(QString()))
+        name_->setText(name.value_or(QString()));
     setAccessibleName(title);
 }
 
@@ -145,15 +164,35 @@ void Popover::placeBeside(const QRect& subject, const std::vector<Obstacle>& obs
     const int wide = std::max(theme().space(60), layout()->totalMinimumSize().width());
     const QSize needed(
         wide, note_->isHidden() ? layout()->totalSizeHint().height() : layout()->totalHeightForWidth(wide));
-    const QRect bounds = parentWidget()->rect(), here(pos(), needed);
-    const bool fits = bounds.contains(here) && !here.intersects(subject_);
-    setGeometry(stay && fits ? here : placeNextTo(subject_, needed, bounds, obstacles));
+    const auto placeIn = [&](const QWidget& host) {
+        const QPoint offset = picture_.mapTo(&host, QPoint());
+        std::vector<Obstacle> moved = obstacles;
+        for (Obstacle& obstacle : moved) obstacle.area.translate(offset);
+        return placeNextTo(subject_.translated(offset), needed, host.rect(), moved);
+    };
+    const auto suits = [&](const QWidget& host, const QRect& box) {
+        return host.rect().contains(box) &&
+               !box.intersects(subject_.translated(picture_.mapTo(&host, QPoint())));
+    };
+    if (const QRect here(pos(), needed); stay && suits(*parentWidget(), here)) {
+        setGeometry(here);
+    } else {
+        QWidget* host = suits(picture_, placeIn(picture_)) ? &picture_ : picture_.window();
+        if (host != parentWidget()) {
+            QWidget* focused = isAncestorOf(window()->focusWidget()) ? window()->focusWidget() : nullptr;
+            setParent(host);
+            applyTheme(*this);
+            show();
+            if (focused) focused->setFocus();
+        }
+        setGeometry(placeIn(*host));
+    }
     layout()->activate();
     update();
 }
 
 std::vector<QWidget*> Popover::tabStops() const {
-    std::vector<QWidget*> stops;
+    std::vector<QWidget*> stops{name_};
     for (const ValueSlider* one : sliders_) stops.insert(stops.end(), {&one->slider(), &one->field()});
     stops.insert(stops.end(), buttons_.begin(), buttons_.end());
     stops.push_back(close_);
@@ -192,7 +231,8 @@ void Popover::paintEvent(QPaintEvent*) {
                                 kCardRadius + spread);
     QPainterPath shape, pointer;
     shape.addRoundedRect(card, kCardRadius, kCardRadius);
-    pointer.addPolygon(popoverPointer(card, QRectF(subject_).center() - QPointF(pos()), rim()));
+    pointer.addPolygon(popoverPointer(
+        card, QRectF(subject_).center() + picture_.mapTo(parentWidget(), QPointF()) - QPointF(pos()), rim()));
     pointer.closeSubpath();
     painter.setPen(theme().line);
     painter.setBrush(theme().panel);

@@ -9,6 +9,7 @@
 #include "ui/views/inspector/placement.h"
 
 class QLabel;
+class QLineEdit;
 class QPushButton;
 class QToolButton;
 
@@ -21,16 +22,19 @@ class ValueSlider;
 class Popover final : public Themed<QWidget> {
     Q_OBJECT
   public:
-    enum class Action { Pause, Kill, StartAgain, Cut, RemoveEdge, Devices, RemoveWorker, Reset };
+    enum class Action { Pause, Kill, StartAgain, Cut, RemoveEdge, Devices, RemoveWorker, RemoveSite, Reset };
     static constexpr std::array kActions{Action::Pause,        Action::Kill,       Action::StartAgain,
                                          Action::Cut,          Action::RemoveEdge, Action::Devices,
-                                         Action::RemoveWorker, Action::Reset};
-    static constexpr std::array kQuantities{PartSetting::Speed, PartSetting::Bandwidth, PartSetting::Latency,
-                                            PartSetting::Memory};
+                                         Action::RemoveWorker, Action::RemoveSite, Action::Reset};
+    static constexpr std::array kQuantities{PartSetting::Speed,   PartSetting::Bandwidth,
+                                            PartSetting::Latency, PartSetting::Memory,
+                                            PartSetting::Medium,  PartSetting::SiteRounds};
 
     explicit Popover(QWidget* picture);
 
-    void setTitle(const QString& title);
+    /// With a `name`, the title is a field for it. An empty one leaves the title as the field's placeholder.
+    void setTitle(const QString& title, const std::optional<QString>& name = {});
+    QLineEdit& nameField() const { return *name_; }
     /// Beside the title. A saturated link is marked.
     void setUtilisation(std::optional<double> fraction, bool predicted);
     void setNote(const QString& text);
@@ -42,12 +46,14 @@ class Popover final : public Themed<QWidget> {
     bool isDragging() const;
 
     /// Fits its size to its content and moves beside `subject`, which is in the picture's coordinates. With
-    /// `stay` it only moves if it would cover the subject or leave the picture.
+    /// `stay` it only moves if it would cover the subject or leave the picture. If the picture has no room
+    /// beside the subject, it floats over the window instead.
     void placeBeside(const QRect& subject, const std::vector<Obstacle>& obstacles, bool stay);
     void focusFirstControl();
 
   Q_SIGNALS:
     void closeWanted();
+    void renamed(const QString& name);
 
   protected:
     void themeChanged() override;
@@ -61,11 +67,13 @@ class Popover final : public Themed<QWidget> {
     std::vector<QWidget*> tabStops() const;
     int rim() const { return theme().space(2); }  ///< around the card, for its pointer and shadow
 
+    QWidget& picture_;
+    QLineEdit* name_ = nullptr;
     QLabel *title_ = nullptr, *utilisation_ = nullptr, *note_;
     QToolButton* close_ = nullptr;
     std::array<ValueSlider*, kQuantities.size()> sliders_{};
     std::array<QPushButton*, kActions.size()> buttons_{};
-    QRect subject_;
+    QRect subject_;  ///< in the picture
 };
 
 }  // namespace rondo::ui

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "ui/kit/toast.h"
 #include "ui/views/topology/gossip_graph.h"
 
 namespace rondo::ui {
@@ -16,7 +17,25 @@ std::optional<GossipAlgorithm> gossipEdgesOf(const RunSpec& spec) {
     return drawnGraph(*gossip, static_cast<int>(spec.workers));
 }
 
+/// It works on settings with a problem too, so that a second move can repair what the first has unbalanced.
+void editSites(SettingsDocument& document, const std::string& path,
+               const std::function<RunSpec(RunSpec)>& edit) {
+    const RunSpec before = document.readable().spec();
+    document.modify(path, [&](RunSpec& spec) { spec = edit(spec); });
+    if (const QString sharing = changeOfSharing(before, document.readable().spec()); !sharing.isEmpty())
+        showToast(document, sharing);
+}
+
 }  // namespace
+
+void moveMachines(SettingsDocument& document, const SiteMove& move) {
+    editSites(document, move.server ? "cluster.server_site" : "cluster.sites",
+              [&](RunSpec spec) { return withMove(std::move(spec), move); });
+}
+
+void removeSite(SettingsDocument& document, int site) {
+    editSites(document, "cluster.sites", [site](RunSpec spec) { return withoutSite(std::move(spec), site); });
+}
 
 bool hasGossipEdge(const RunSpec& spec, LinkId edge) {
     const auto graph = gossipEdgesOf(spec);

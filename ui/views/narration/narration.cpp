@@ -176,7 +176,7 @@ std::vector<NarratedStop> narrationOf(const RunStore& store, const StepPoint& st
 
 std::vector<NarratedStop> storyOfDemo(const Preset& demo, std::vector<NarratedStop> stops) {
     using enum NarratedStop::Shows;
-    if (stops.empty() || !QStringList{"", "topology", "timeline", "stepPair"}.contains(demo.picture))
+    if (stops.empty() || !QStringList{"", "topology", "map", "timeline", "stepPair"}.contains(demo.picture))
         stops.push_back({0, {}, Picture});
     stops.insert(stops.begin(), {0, {}, Question});
     stops.push_back({0, {}, Answer});

@@ -145,7 +145,8 @@ void ScheduleBoard::showEvent(QShowEvent*) {
     refresh();
 }
 
-void ScheduleBoard::setGoals(const QStringList& goals) {
+void ScheduleBoard::setGoals(QStringList goals) {
+    goals.removeIf([](const QString& goal) { return goal != u"memory" && goal != u"bubble"; });
     goalsTitle_->setVisible(!goals.isEmpty());
     lessMemory_->setVisible(goals.contains(u"memory"));
     smallerBubble_->setVisible(goals.contains(u"bubble"));

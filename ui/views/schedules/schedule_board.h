@@ -30,7 +30,7 @@ class ScheduleBoard final : public Themed<QWidget> {
     static bool concerns(const RunSpec& spec);
     void setPreview(const ResolvedRun& next);
     /// A demo's `goals`. They tick themselves off against GPipe, which is then always compared.
-    void setGoals(const QStringList& goals);
+    void setGoals(QStringList goals);
     /// Only the last kMaxCompared are shown.
     void compareWith(std::vector<ScheduleChoice> schedules);
     void importFile(const QString& file);

@@ -39,6 +39,9 @@ class Diagram {
     void layOut(const QRectF& area) { layout_ = arrange(area); }
     const DiagramLayout& layout() const { return layout_; }
 
+    /// Called before the first layout, with the diagram that this one replaces. What an edit has not touched
+    /// can then stay in its place. The other's scene has already changed.
+    virtual void continueFrom(const Diagram& /*previous*/) {}
     /// Takes a batch of the run's events. Returns true if the layout and the static layer must be renewed.
     virtual bool follow(const RunStore::Changes&) { return false; }
     /// True if the layout depends on the moment, and was made for another one.
@@ -57,8 +60,6 @@ class Diagram {
     virtual QStringList legend() const { return {}; }
     /// True if the nodes are drawn by paintWorker. The view then adds the key to their rings' colours.
     virtual bool showsTimeSplit() const { return false; }
-    /// True if it draws the racks itself. Otherwise the view outlines them.
-    virtual bool showsRacks() const { return false; }
 
     /// The tooltip at `point`. If it is empty, the view describes the node or link there.
     virtual QString tipAt(QPointF) const { return {}; }

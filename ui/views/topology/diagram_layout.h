@@ -20,6 +20,7 @@ struct DiagramNode {
     QRectF box = {};
     int count = 1;
     bool round = true;  ///< a circle inside `box`; otherwise a rounded rectangle
+    int absent = 0;     ///< ranks within a group that are not in the run, and so not in the stack
 
     bool holds(int other) const { return other >= rank && other < rank + count; }
     /// Where a line from the centre to `target` is `gap` pixels outside the node.

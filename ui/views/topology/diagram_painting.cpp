@@ -138,7 +138,8 @@ bool paintNamedNumber(QPainter& painter, const DiagramScene& scene, const Diagra
 
 void paintNodeNumber(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
                      const QColor& ink) {
-    const QString text = node.count > 1 ? tr("×%1").arg(node.count) : rankNumber(node.rank, scene.names());
+    const QString text =
+        node.count > 1 ? tr("×%1").arg(node.count - node.absent) : rankNumber(node.rank, scene.names());
     const QRectF inside = node.box.adjusted(0.1 * node.box.width(), 0, -0.1 * node.box.width(), 0);
     painter.setPen(ink);
     if (scene.onStage && node.count == 1 && paintNamedNumber(painter, scene, node, text)) return;
@@ -264,6 +265,37 @@ void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode
                     : fill.isValid() ? Theme::inkOn(fill.darker(130))
                                      : theme.text);
     paintNodeMarks(painter, scene, node);
+}
+
+void paintMachine(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
+                  const TimeSplit& shares) {
+    const auto* widget = dynamic_cast<const QWidget*>(painter.device());
+    if (shares != TimeSplit{} && widget && takesPixels(painter, *widget))
+        paintCachedDisc(painter, scene, node, shares);
+    else
+        paintDisc(painter, scene, node, shares, {});
+    painter.setPen(scene.theme.text);
+    painter.setFont(fontOf(scene.theme, TextStyle::Section));
+    const bool isSimulated = scene.spec().runOn == RunOn::Virtual;
+    paintFittingText(painter, node.box,
+                     {isSimulated ? QString::number(node.rank) : rankNumber(node.rank, scene.names())});
+}
+
+void paintAbsentMachine(QPainter& painter, const DiagramScene& scene, const QRectF& box) {
+    painter.setPen(QPen(scene.theme.mutedText, 1.2, Qt::DashLine));
+    painter.setBrush(scene.theme.panel);
+    painter.drawEllipse(box);
+    paintCross(painter, grownBy(box, -0.36 * box.width()), scene.theme.mutedText, 1.5);
+}
+
+void outlineNode(QPainter& painter, const DiagramNode& node, const Theme& theme) {
+    const QRectF box = grownBy(node.box, 3);
+    painter.setPen(QPen(theme.accent, 2.5));
+    painter.setBrush(Qt::NoBrush);
+    if (node.round)
+        painter.drawEllipse(box);
+    else
+        painter.drawRoundedRect(box, kControlRadius, kControlRadius);
 }
 
 bool isKilled(const DiagramScene& scene, const DiagramNode& node) {

@@ -38,6 +38,13 @@ void paintLinks(QPainter& painter, LabelPlacer& labels, const DiagramScene& scen
 /// stack of circles. With a valid `fill`, the circle has that colour and no ring. Includes paintNodeMarks.
 void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
                  const QColor& fill = {});
+/// A machine whose number is not a rank of the run, as one that trains clients.
+void paintMachine(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
+                  const TimeSplit& shares);
+/// A dashed circle with a cross.
+void paintAbsentMachine(QPainter& painter, const DiagramScene& scene, const QRectF& box);
+/// The mark of a selected node.
+void outlineNode(QPainter& painter, const DiagramNode& node, const Theme& theme);
 bool isKilled(const DiagramScene& scene, const DiagramNode& node);
 /// The marks of a node of any shape: a halo for the bottleneck, and badges for faults and attackers.
 void paintNodeMarks(QPainter& painter, const DiagramScene& scene, const DiagramNode& node);
@@ -78,10 +85,5 @@ QStringList linkWordings(const QString& name, double bytesPerSecond, std::option
 /// The names and measured links of a class's machines, for a diagram whose nodes have no captions otherwise.
 void paintMachineCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                           const DiagramLayout& layout);
-/// An outline around the nodes of each rack.
-void paintRacks(QPainter& painter, const DiagramScene& scene, const DiagramLayout& layout);
-/// With the bandwidth of their uplinks.
-void paintRackNames(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
-                    const DiagramLayout& layout);
 
 }  // namespace rondo::ui

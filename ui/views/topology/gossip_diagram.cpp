@@ -33,6 +33,14 @@ class GossipDiagram final : public Diagram {
         widenScale();
     }
 
+    void continueFrom(const Diagram& previous) override {
+        const auto* other = dynamic_cast<const GossipDiagram*>(&previous);
+        if (!other || other->placed_.centres.empty() || !graph_.isEditOf(other->graph_)) return;
+        graph_.takeShapeOf(other->graph_, other->placedIn_);
+        placed_ = other->placed_;
+        placedIn_ = other->placedIn_;
+    }
+
     bool follow(const RunStore::Changes& changes) override {
         if (changes.has<WeightsProjected>()) widenScale();
         return false;
@@ -89,7 +97,8 @@ class GossipDiagram final : public Diagram {
         if (allWorkers() != graph_.workers()) graph_ = GossipLayout(algorithm_, allWorkers());
         QRectF area = whole;
         keyRow_ = scene_.hasRun() && !scene_.theme.sparse ? takeKeyRow(area, scene_) : QRectF();
-        placed_ = graph_.fit(area, std::max(1.35 * scene_.unit(), area.height() / 17));
+        if (std::exchange(placedIn_, area) != area || std::ssize(placed_.centres) != graph_.workers())
+            placed_ = graph_.fit(area, std::max(1.35 * scene_.unit(), area.height() / 17));
         DiagramLayout layout;
         // Lookups in the layout are linear, so a large graph lists groups at the place of their first worker.
         layout.nodes = groupIndices(graph_.workers(), kMaxNodes, scene_.outliers());
@@ -120,7 +129,12 @@ class GossipDiagram final : public Diagram {
         }
         return edges;
     }
-    bool isCrowded() const { return placed_.radius < 0.55 * scene_.unit() || graph_.workers() > kMaxNodes; }
+    /// The view asks before the first layout too, to reserve a row for the key.
+    bool isCrowded() const {
+        constexpr int kMaxUsuallyRoomy = 32;
+        if (placed_.centres.empty()) return graph_.workers() > kMaxUsuallyRoomy;
+        return placed_.radius < 0.55 * scene_.unit() || graph_.workers() > kMaxNodes;
+    }
 
     DiagramNode nodeFor(int worker) const {
         const QPointF centre = placed_.centres[static_cast<std::size_t>(worker)];
@@ -234,7 +248,7 @@ class GossipDiagram final : public Diagram {
     GossipLayout graph_;
     std::optional<double> eigenvalue_;
     GossipLayout::Placed placed_;
-    QRectF keyRow_;
+    QRectF placedIn_, keyRow_;
     double scale_ = 0;
     int scaledUntil_ = kNone;  ///< the step of the latest projection that `scale_` covers
 };

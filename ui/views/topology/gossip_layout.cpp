@@ -140,7 +140,19 @@ GossipLayout::GossipLayout(const GossipAlgorithm& algorithm, int workers)
     edges_.resize(kept);
 }
 
-std::vector<QPointF> GossipLayout::shapeFor(double aspect) const {
+bool GossipLayout::isEditOf(const GossipLayout& other) const {
+    if (kind_ != GraphKind::Edges || workers_ != other.workers_ || workers_ > kMaxRelaxedNodes) return false;
+    const auto missingFrom = [](const GossipLayout& one, const GossipLayout& all) {
+        return std::ranges::count_if(all.edges_, [&](const GossipEdge& edge) {
+            return std::ranges::none_of(
+                one.edges_, [&](const GossipEdge& own) { return own.a == edge.a && own.b == edge.b; });
+        });
+    };
+    return missingFrom(*this, other) + missingFrom(other, *this) <= 1;
+}
+
+std::vector<QPointF> GossipLayout::shapeIn(const QRectF& area) const {
+    const double aspect = std::max(0.1, area.width() / std::max(1.0, area.height()));
     if (workers_ == 1) return {QPointF()};
     if (!relaxed_.empty()) return relaxed_;
     if (kind_ == GraphKind::Torus) return pointsInRows(workers_, torusColumns_, false);
@@ -155,7 +167,7 @@ std::vector<QPointF> GossipLayout::shapeFor(double aspect) const {
 }
 
 GossipLayout::Placed GossipLayout::fit(const QRectF& area, double maxRadius) const {
-    const std::vector<QPointF> shape = shapeFor(std::max(0.1, area.width() / std::max(1.0, area.height())));
+    const std::vector<QPointF> shape = shapeIn(area);
     const bool inRows = kind_ == GraphKind::Torus || kind_ == GraphKind::Line;
     Placed placed{{}, maxRadius};
     // The margin depends on the radius, and the radius on the margin.

@@ -39,9 +39,13 @@ class GossipLayout {
     };
     /// Fits the nodes into `area`, as large as possible up to `maxRadius`.
     Placed fit(const QRectF& area, double maxRadius) const;
+    /// True if this is a hand-drawn graph that differs from `other` by at most one edge.
+    bool isEditOf(const GossipLayout& other) const;
+    /// Gives this hand-drawn graph the shape that `other` has in `area`.
+    void takeShapeOf(const GossipLayout& other, const QRectF& area) { relaxed_ = other.shapeIn(area); }
 
   private:
-    std::vector<QPointF> shapeFor(double aspect) const;
+    std::vector<QPointF> shapeIn(const QRectF& area) const;
 
     GraphKind kind_;
     int workers_;

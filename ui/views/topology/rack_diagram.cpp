@@ -61,7 +61,8 @@ void RackDiagram::fill(const Rack& rack, DiagramLayout& layout) const {
     const QRectF& box = rack.racks.box;
     const double side = std::min(box.width(), box.height());
     const int maxNodes = rack.racks.count > 1 ? 1 : side >= 9.5 * scene_.unit() && end - first <= 8 ? 8 : 4;
-    std::vector<DiagramNode> nodes = groupRanks(consecutiveNumbers(first, end), maxNodes, scene_.outliers());
+    std::vector<DiagramNode> nodes = groupWorkers(scene_, consecutiveNumbers(first, end), maxNodes);
+    if (nodes.empty()) return;
     const auto count = static_cast<double>(nodes.size());
     const double diameter = nodeSizeFor(side * (count == 1 ? 0.45 : count <= 4 ? 0.29 : 0.2));
     // The first and last workers flank the uplink, and the outermost ones reach the padding of the box.

@@ -15,7 +15,6 @@ class RackDiagram final : public CollectiveDiagram {
     void paintStatic(QPainter& painter, LabelPlacer& labels) const override;
     void paintLive(QPainter& painter, LabelPlacer& labels) const override;
     QStringList legend() const override;
-    bool showsRacks() const override { return true; }
     std::optional<QPointF> pointOn(LinkId link, double progress) const override;
 
   private:

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <bit>
+#include <numeric>
 #include <set>
+
+#include "ui/run/store/fault_times.h"
 
 namespace rondo::ui {
 
@@ -28,6 +31,36 @@ std::vector<DiagramNode> groupRanks(std::span<const int> ranks, int maxNodes, st
             ++nodes.back().count;
         else
             nodes.push_back({.rank = rank});
+    }
+    return nodes;
+}
+
+std::vector<DiagramNode> groupWorkers(const DiagramScene& scene, std::span<const int> ranks, int maxNodes) {
+    if (std::ssize(ranks) <= maxNodes) return groupRanks(ranks, maxNodes, {});
+    std::vector<int> present;
+    std::ranges::copy_if(ranks, std::back_inserter(present), [&](int rank) { return scene.isPresent(rank); });
+    const auto positionOf = [&](int rank) {
+        return static_cast<int>(std::ranges::lower_bound(present, rank) - present.begin());
+    };
+    std::vector<int> positions(present.size()), outliers;
+    std::iota(positions.begin(), positions.end(), 0);
+    // A stack begins at each of these positions. The servers lie before the workers that joined later.
+    std::set<int> breaks{positionOf(scene.workers())};
+    for (const int rank : scene.outliers()) {
+        if (!std::ranges::binary_search(present, rank)) continue;
+        outliers.push_back(positionOf(rank));
+        const auto strikesIt = [rank](const FaultHappened& fault) { return strikes(fault, rank); };
+        if (std::ranges::any_of(scene.run().faults(), strikesIt))
+            breaks.insert({outliers.back(), outliers.back() + 1});
+    }
+    for (const DiagramNode& group : groupRanks(positions, maxNodes, outliers)) breaks.insert(group.rank);
+    breaks.insert(static_cast<int>(present.size()));
+
+    std::vector<DiagramNode> nodes;
+    for (auto first = breaks.begin(), end = std::next(first); end != breaks.end(); first = end++) {
+        const int rank = present[static_cast<std::size_t>(*first)],
+                  count = present[static_cast<std::size_t>(*end - 1)] - rank + 1;
+        nodes.push_back({.rank = rank, .count = count, .absent = count - (*end - *first)});
     }
     return nodes;
 }

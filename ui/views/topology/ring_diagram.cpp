@@ -72,7 +72,12 @@ int RingDiagram::chunks() const {
 }
 
 DiagramLayout RingDiagram::arrange(const QRectF& area) {
-    const std::vector<int> ranks = scene_.workerRanks();
+    // One or two lost workers keep their places, from which they can be started again. The Map has all of
+    // them.
+    constexpr int kMaxLostShown = 2;
+    std::vector<int> ranks = scene_.workerRanks();
+    const bool showsLost = std::ssize(ranks) - scene_.presentWorkers() <= kMaxLostShown;
+    if (!showsLost) std::erase_if(ranks, [this](int rank) { return !scene_.isPresent(rank); });
     const int workers = static_cast<int>(ranks.size());
     const double unit = scene_.unit(),
                  largest = nodeSizeFor(area.height() / (scene_.theme.sparse || scene_.onStage ? 4.8 : 5.5));
@@ -88,7 +93,8 @@ DiagramLayout RingDiagram::arrange(const QRectF& area) {
     };
     const QSizeF withBars =
         radiiWithin(bars.width() + 10, workers > kMaxRingWithSideBars ? bars.height() + 6 : 11);
-    const bool hasBars = !scene_.onStage && chunks() > 0 && workers <= 16 && bars.height() >= 0.8 * unit &&
+    const bool hasBars = showsLost && !scene_.onStage && chunks() > 0 && workers <= 16 &&
+                         bars.height() >= 0.8 * unit &&
                          ellipseLength(withBars) / workers >= std::max(3.2 * unit, bars.width() + 4);
     radii_ = hasBars ? withBars : radiiWithin(scene_.onStage ? 8 : 2.5 * unit, 8);
     centre_ = area.center();
@@ -97,9 +103,8 @@ DiagramLayout RingDiagram::arrange(const QRectF& area) {
     const bool grouped =
         workers > std::clamp(static_cast<int>(length / ((scene_.onStage ? 2.4 : 3.3) * unit)), 4, 32);
     DiagramLayout layout;
-    layout.nodes =
-        groupRanks(ranks, grouped ? std::clamp(static_cast<int>(length / (5.5 * unit)), 4, 12) : workers,
-                   scene_.outliers());
+    layout.nodes = groupWorkers(
+        scene_, ranks, grouped ? std::clamp(static_cast<int>(length / (5.5 * unit)), 4, 12) : workers);
     const int count = static_cast<int>(layout.nodes.size());
     const double size = count == 1 ? std::min(2 * largest, area.height() / 2)
                                    : std::min(largest, nodeSizeFor(0.5 * length / std::max(count, 1)));

@@ -50,7 +50,7 @@ DiagramLayout ServerDiagram::arrange(const QRectF& area) {
     };
     const int maxWorkers =
         std::ssize(ranks) <= fitting((scene_.onStage ? 2.0 : 2.4) * unit, 32) ? 32 : fitting(4.4 * unit, 12);
-    std::vector<DiagramNode> workers = groupRanks(ranks, maxWorkers, scene_.outliers());
+    std::vector<DiagramNode> workers = groupWorkers(scene_, ranks, maxWorkers);
     std::vector<DiagramNode> hubs = groupRanks(hubRanks, fitting(9 * unit, 8), {});
 
     const double text = std::min(unit, area.height() / 10);

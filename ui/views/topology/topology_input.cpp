@@ -2,6 +2,7 @@
 #include <QContextMenuEvent>
 #include <QHelpEvent>
 #include <QKeyEvent>
+#include <QPushButton>
 #include <QToolButton>
 #include <QToolTip>
 #include <algorithm>
@@ -9,6 +10,7 @@
 
 #include "ui/kit/controls.h"
 #include "ui/views/topology/diagram_tips.h"
+#include "ui/views/topology/map_editor.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
@@ -26,6 +28,10 @@ const auto& nextInCycle(const Items& items, IsCurrent isCurrent) {
 
 }  // namespace
 
+void TopologyView::keepSection() {
+    if (offersMap()) showsMap_ = map() != nullptr;
+}
+
 bool TopologyView::selectAt(QPointF point) {
     if (const auto rank = rankAt(point))
         focus_.selectRank(*rank);
@@ -38,7 +44,13 @@ bool TopologyView::selectAt(QPointF point) {
 
 void TopologyView::mousePressEvent(QMouseEvent* event) {
     if (event->button() != Qt::LeftButton) return;
+    keepSection();
     const QPointF point = event->position();
+    if (map()) {
+        selectedMessage_ = rankAt(point) ? std::nullopt : messageAt(point);
+        if (!selectedMessage_) mapEditor_->press(*event);
+        return update();
+    }
     const DiagramHandle* handle = scene().editable ? shapes().handleAt(point) : nullptr;
     heldBoundary_.reset();
     newEdge_.reset();
@@ -58,6 +70,7 @@ void TopologyView::mousePressEvent(QMouseEvent* event) {
 }
 
 void TopologyView::mouseMoveEvent(QMouseEvent* event) {
+    if (map()) return setCursor(mapEditor_->drag(*event));
     const QPointF point = event->position();
     const DiagramHandle* handle = heldHandle();
     if (handle && heldBoundary_->stop && !handle->stops.empty()) {
@@ -80,6 +93,10 @@ void TopologyView::mouseMoveEvent(QMouseEvent* event) {
 void TopologyView::mouseReleaseEvent(QMouseEvent* event) {
     if (event->button() != Qt::LeftButton) return;
     update();
+    if (map()) {
+        unsetCursor();
+        return mapEditor_->release();
+    }
     if (const DiagramHandle* handle = heldHandle(); handle && heldBoundary_->stop) {
         const int boundary = handle->boundary, firstLayer = heldBoundary_->stop->firstLayer;
         const bool moved = firstLayer != handle->firstLayer;
@@ -119,6 +136,9 @@ void TopologyView::keyPressEvent(QKeyEvent* event) {
     const int key = event->key();
     if (event->modifiers() & (Qt::ControlModifier | Qt::AltModifier | Qt::MetaModifier))
         return event->ignore();
+    if (key != Qt::Key_Tab) keepSection();
+    if (map() && mapEditor_->takeKey(*event)) return;
+    if (key == Qt::Key_A && addSite_->isVisibleTo(this)) return addSite_->click();
     if (runCanGrow_ && (key == Qt::Key_Plus || key == Qt::Key_Equal)) return addWorker_->click();
     if (scene().editable && handleEditingKey(key)) return describeForScreenReaders();
     switch (key) {
@@ -277,6 +297,7 @@ QString TopologyView::tipAt(QPointF point) {
         return tr("%1\nDrag it, or press B and the arrow keys, to move layers between stages")
             .arg(handle->name);
     QString own = diagram_->tipAt(point);
+    if (map()) return own;
     // The tooltip of a group of clients is complete.
     const DiagramNode* node = shapes().nodeAt(point);
     if (node && (own.isEmpty() || !traitsOf(scene().spec()).hasClients()))

@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "ui/kit/strokes.h"
+#include "ui/views/topology/diagram_key.h"
 #include "ui/views/topology/diagram_painting.h"
+#include "ui/views/topology/map_editor.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
@@ -12,16 +14,6 @@ namespace rondo::ui {
 namespace {
 
 constexpr int kMaxPaintedMessages = 256;
-
-void outlineNode(QPainter& painter, const DiagramNode& node, const Theme& theme) {
-    const QRectF box = node.box.adjusted(-3, -3, 3, 3);
-    painter.setPen(QPen(theme.accent, 2.5));
-    painter.setBrush(Qt::NoBrush);
-    if (node.round)
-        painter.drawEllipse(box);
-    else
-        painter.drawRoundedRect(box, kControlRadius, kControlRadius);
-}
 
 }  // namespace
 
@@ -48,12 +40,12 @@ void TopologyView::paintEvent(QPaintEvent* event) {
     }
     painter.save();
     diagram_->paintLive(painter, labels);
-    if (!diagram_->showsRacks()) paintRackNames(painter, labels, scene(), shapes());
     painter.restore();
     paintSelection(painter);
     paintMessages(painter, labels);
     paintEditing(painter);
     paintCaptions(painter, event->rect());
+    mapEditor_->paint(painter);
     if (hasFocus()) paintFocusFrame(painter, rect(), theme);
 }
 
@@ -73,7 +65,31 @@ void TopologyView::paintCaptions(QPainter& painter, const QRect& dirty) {
     frame_.paintHeading(painter, scene(), *diagram_, !title_);
     frame_.paintBanner(painter, theme, verdict);
     if (formula_) frame_.paintFormula(painter, theme, *formula_);
-    frame_.paintFooter(painter, scene(), *diagram_, hint(), !addWorker_->isHidden());
+    DiagramFrame rest = frame_;
+    if (!note().isEmpty()) {
+        paintNote(painter);
+        if (!mapEditor_->feedback().isEmpty() || rest.key == rest.legend) return;
+        rest.legend = {};
+    }
+    rest.paintFooter(painter, scene(), *diagram_, hint(), !addWorker_->isHidden());
+}
+
+void TopologyView::paintNote(QPainter& painter) const {
+    const QStringList wordings = note();
+    if (wordings.isEmpty()) return;
+    const Theme& theme = scene().theme;
+    const bool isMove = !mapEditor_->feedback().isEmpty(), isProblem = mapEditor_->feedbackIsProblem();
+    QRectF row = isMove ? frame_.legend | frame_.key : frame_.legend;
+    if (!addWorker_->isHidden() && row.intersects(frame_.buttons))
+        row.setRight(frame_.buttons.left() - theme.space(1));
+    QColor ground = isMove || ringEntersEachSiteOnce(scene().spec()) ? mixed(theme.panel, theme.good, 0.15)
+                                                                     : theme.accentSoft;
+    if (isProblem) ground = theme.faultSoft;
+    paintRoundedBox(painter, row, kControlRadius, ground);
+    painter.setFont(row.height() > QFontMetricsF(titleFont(theme)).height() && isMove ? titleFont(theme)
+                                                                                      : captionFont(theme));
+    painter.setPen(isProblem ? theme.faultText : theme.text);
+    paintFittingText(painter, row.adjusted(4, 0, -4, 0), wordings);
 }
 
 LabelPlacer TopologyView::paintBackground(QPainter& painter) const {
@@ -81,13 +97,13 @@ LabelPlacer TopologyView::paintBackground(QPainter& painter) const {
     for (const DiagramNode& node : shapes().nodes) labels.reserve(node.box);
     painter.save();
     diagram_->paintStatic(painter, labels);
-    if (!diagram_->showsRacks()) paintRacks(painter, scene(), shapes());
     painter.restore();
     return labels;
 }
 
 void TopologyView::paintSelection(QPainter& painter) const {
     const Theme& theme = scene().theme;
+    if (map()) return;  // its editor marks the selection
     if (const DiagramNode* node = focus_.rank() ? shapes().nodeOf(*focus_.rank()) : nullptr)
         outlineNode(painter, *node, theme);
     const auto selected = focus_.link();
@@ -154,6 +170,9 @@ void TopologyView::paintEditing(QPainter& painter) const {
 
 QStringList TopologyView::hint() const {
     if (!invites_) return {};
+    if (mapEditor_->canEdit())
+        return {tr("Drag a machine to a site, or click one to change it"), tr("Drag or click to edit")};
+    if (map()) return {};
     if (!scene().editable)
         return scene().hasRun() && !scene().run().over()
                    ? QStringList{tr("Click a worker or a link to inject a fault")}

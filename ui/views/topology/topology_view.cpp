@@ -1,11 +1,14 @@
 #include "ui/views/topology/topology_view.h"
 
+#include <QPushButton>
 #include <QToolButton>
 #include <algorithm>
 
 #include "ui/kit/controls.h"
+#include "ui/kit/widgets.h"
 #include "ui/views/topology/diagram_painting.h"
 #include "ui/views/topology/diagram_tips.h"
+#include "ui/views/topology/map_editor.h"
 
 namespace rondo::ui {
 
@@ -38,8 +41,24 @@ TopologyView::TopologyView(const RunStore& store, Focus& focus, QWidget* parent)
       store_(store),
       focus_(focus),
       feed_(store, focus),
+      mapEditor_(std::make_unique<MapEditor>(feed_.scene(), focus)),
       removeWorker_(workerCountButton(tr("Remove a worker"), tr("−"), this)),
-      addWorker_(workerCountButton(tr("Add a worker"), tr("+"), this)) {
+      addWorker_(workerCountButton(tr("Add a worker"), tr("+"), this)),
+      addSite_(styledButton(tr("+ Site"), ButtonStyle::Secondary, this)) {
+    addSite_->setAccessibleName(tr("Add a site"));
+    addSite_->setToolTip(tr("Add a site (A), or drag machines onto this button"));
+    addSite_->setStyleSheet(QStringLiteral("QPushButton { padding: 0 10px; min-height: 0; }"));
+    addSite_->setFocusPolicy(Qt::NoFocus);
+    connect(addSite_, &QPushButton::clicked, this, [this] {
+        keepSection();
+        Q_EMIT mapEditor_->moveWanted({.site = SiteMove::kNewSite});
+    });
+    connect(mapEditor_.get(), &MapEditor::inspectWanted, this, &TopologyView::inspectWanted);
+    connect(mapEditor_.get(), &MapEditor::changed, this, [this] {
+        addSite_->setDown(mapEditor_->pointsAtNewSite());
+        describeForScreenReaders();
+        update();
+    });
     setFocusPolicy(Qt::StrongFocus);
     setMouseTracking(true);
     setAttribute(Qt::WA_OpaquePaintEvent);
@@ -57,8 +76,63 @@ TopologyView::TopologyView(const RunStore& store, Focus& focus, QWidget* parent)
     connect(&focus_, &Focus::selectionChanged, this, &TopologyView::refresh);
     connect(&focus_, &Focus::machinesChanged, this, &TopologyView::relayout);
     connect(&focus_, &Focus::liarsHiddenChanged, this, &TopologyView::relayout);
-    diagram_ = makeDiagram(scene());
+    replaceDiagram();
     applyTheme(*this);
+}
+
+TopologyView::~TopologyView() = default;
+
+bool TopologyView::offersMap() const {
+    return hasMap(scene().spec());
+}
+
+const MapDiagram* TopologyView::map() const {
+    return dynamic_cast<const MapDiagram*>(diagram_.get());
+}
+
+bool TopologyView::wantsMap() const {
+    constexpr int kMaxClassWithoutMap = 8;
+    const RunSpec& spec = scene().spec();
+    const bool isLargeClass = spec.runOn == RunOn::Lab && scene().workers() > kMaxClassWithoutMap;
+    return offersMap() &&
+           showsMap_.value_or(isLargeClass || (canHaveSites(spec) && !spec.cluster.sites.empty()));
+}
+
+void TopologyView::replaceDiagram() {
+    const std::unique_ptr<Diagram> previous = std::move(diagram_);
+    diagram_ = wantsMap() ? std::make_unique<MapDiagram>(scene()) : makeDiagram(scene());
+    if (previous) diagram_->continueFrom(*previous);
+    if (!map()) mapEditor_->setDiagram(nullptr);
+}
+
+void TopologyView::showSection(const QString& name) {
+    if (name != u"map" && name != u"network") return;
+    showsMap_ = name == u"map";
+    if (wantsMap() == (map() != nullptr)) return;
+    // The pictures of a federated run number their nodes differently.
+    if (focus_.link() || clientsOf(scene().spec())) focus_.selectRank({});
+    if (focus_.link()) focus_.selectLink({});
+    rebuild();
+}
+
+void TopologyView::forgetSection() {
+    showsMap_.reset();
+    diagram_ = makeDiagram(scene());  // other settings do not continue the old layout
+    rebuild();
+}
+
+void TopologyView::setGoals(const QStringList& goals) {
+    hasRingGoal_ = goals.contains(u"ring_order");
+    update();
+}
+
+QStringList TopologyView::note() const {
+    if (QStringList feedback = mapEditor_->feedback(); !feedback.isEmpty() || !map() || !hasRingGoal_)
+        return feedback;
+    if (ringEntersEachSiteOnce(scene().spec()))
+        return {tr("✓ Goal reached: the ring enters each site only once"), tr("✓ Goal reached")};
+    return {tr("Goal: drag workers until the ring enters each site only once, with two workers in each"),
+            tr("Goal: the ring enters each site of two workers only once"), tr("Goal: enter each site once")};
 }
 
 void TopologyView::themeChanged() {
@@ -101,15 +175,17 @@ void TopologyView::setRunCanGrow(bool can) {
 
 void TopologyView::mirror(const TopologyView& shown) {
     invites_ = false;
+    showsMap_ = shown.map() != nullptr;
     feed_.mirror(shown.feed_);
+    rebuild();
     selectedMessage_ = shown.selectedMessage_;
     setShowsFormula(shown.showsFormula_);
 }
 
 bool TopologyView::drawable() const {
     const RunSpec& spec = scene().spec();
-    return scene().editable && traitsOf(spec).layout == RankLayout::Neighbours && spec.workers > 1 &&
-           spec.workers <= kMaxEditableGossipWorkers;
+    return scene().editable && !map() && traitsOf(spec).layout == RankLayout::Neighbours &&
+           spec.workers > 1 && spec.workers <= kMaxEditableGossipWorkers;
 }
 
 DiagramBanner TopologyView::banner() const {
@@ -139,6 +215,16 @@ std::optional<QPoint> TopologyView::pointOf(LinkId link) const {
 }
 
 QRect TopologyView::selectionRect() const {
+    if (const MapDiagram* shown = map()) {
+        const auto site = mapEditor_->selectedSite();
+        if (const MapLayout::Box* box = site ? shown->map().boxOf(*site) : nullptr)
+            return box->box.toAlignedRect();
+        const DiagramNode* node =
+            focus_.rank() ? shapes().nodeOf(shown->model().seatOf(*focus_.rank())) : nullptr;
+        if (!node) return {};
+        const auto seat = shown->map().seats.find(node->rank);
+        return (seat == shown->map().seats.end() ? node->box : seat->second.cell).toAlignedRect();
+    }
     if (const DiagramNode* node = focus_.rank() ? shapes().nodeOf(*focus_.rank()) : nullptr)
         return node->box.toAlignedRect();
     const auto point = focus_.link() ? pointOf(*focus_.link()) : std::nullopt;
@@ -156,9 +242,10 @@ void TopologyView::resizeEvent(QResizeEvent*) {
 
 void TopologyView::rebuild() {
     selectedMessage_.reset();
-    diagram_ = makeDiagram(scene());
+    replaceDiagram();
     deriveFormula();
     relayout();
+    Q_EMIT sectionChanged();
 }
 
 TopologyView::LayoutInputs TopologyView::layoutInputs() const {
@@ -175,11 +262,13 @@ void TopologyView::relayout() {
     laidOutFor_ = layoutInputs();
     feed_.scene().editable = laidOutFor_.editable;
     if (!drawable()) newEdge_.reset();
-    frame_ = DiagramFrame::of(
-        rect(), scene().theme,
-        {diagram_->showsTimeSplit(), !compact_, showsFormula_ && mayHaveStepFormula(scene().spec())});
+    frame_ = DiagramFrame::of(rect(), scene().theme,
+                              {diagram_->showsTimeSplit(), !compact_,
+                               showsFormula_ && !map() && mayHaveStepFormula(scene().spec())});
     placeTitle();
     diagram_->layOut(frame_.picture);
+    mapEditor_->setDiagram(map());
+    placeSiteButton();
     if (!heldHandle()) heldBoundary_.reset();
     background_ = {};
     placeButtons();
@@ -210,6 +299,16 @@ void TopologyView::placeTitle() {
     frame_.heading.setLeft(place.right());
 }
 
+void TopologyView::placeSiteButton() {
+    const bool isShown = mapEditor_->canEdit() && !compact_;
+    QRect place = frame_.heading.toRect();
+    place.setLeft(place.right() + 1 - addSite_->sizeHint().width());
+    addSite_->setGeometry(place);
+    addSite_->setVisible(isShown);
+    mapEditor_->setNewSiteArea(isShown ? place.adjusted(-6, -6, 6, 6) : QRect());
+    if (isShown) frame_.heading.setRight(place.left() - theme().space(1));
+}
+
 void TopologyView::setCompact(bool on) {
     if (std::exchange(compact_, on) != on) relayout();
 }
@@ -222,7 +321,7 @@ void TopologyView::setShowsFormula(bool on) {
 }
 
 void TopologyView::deriveFormula() {
-    const bool shown = showsFormula_ && scene().showsPredictions && scene().events().hasRun();
+    const bool shown = showsFormula_ && !map() && scene().showsPredictions && scene().events().hasRun();
     // The predicted step of earlier settings stays in the scene until the next one arrives.
     formula_ = shown && !feed_.isPredicting()
                    ? stepFormulaOf(scene().resolved(), scene().events().prediction())
@@ -245,14 +344,26 @@ void TopologyView::describeForScreenReaders() {
     QStringList lines{diagram_->title().value(0), bannerText()};
     if (formula_)
         lines << QString::fromStdString(formula_->equation) << QString::fromStdString(formula_->values);
+    if (const QStringList said = note(); !said.isEmpty()) lines << said.first();
     if (const DiagramHandle* handle = heldHandle())
         lines << handle->name;
+    else if (const auto site = mapEditor_->selectedSite(); site && map())
+        lines << map()->describeSite(map()->model().sites().at(static_cast<std::size_t>(*site) + 1));
+    else if (const auto rank = focus_.rank(); rank && map())
+        lines << (selectionRect().isEmpty() ? QString() : map()->describeSeat(map()->model().seatOf(*rank)));
     else if (const DiagramNode* node = focus_.rank() ? shapes().nodeOf(*focus_.rank()) : nullptr)
         lines << describeNode(scene(), *node);
     else if (const DiagramLink* link = focus_.link() ? shapes().linkOf(*focus_.link()) : nullptr)
         lines << describeLink(scene(), *link);
+    lines << (map() ? tr("Arrow keys select a machine, S steps through the sites, and Enter opens the "
+                         "selection's settings.")
+                    : tr("Arrow keys select a worker, L steps through its links, and Enter opens the "
+                         "selection's settings."));
+    if (mapEditor_->canEdit())
+        lines << tr(
+            "A adds a site, and Delete removes it. Shift and an arrow key select more machines. G picks them "
+            "up, the arrow keys choose a site, and Enter drops them.");
     lines << tr(
-        "Arrow keys select a worker, L steps through its links, and Enter opens the selection's settings. "
         "M steps through the messages in flight while the run is paused. Shift+F10 opens the context menu.");
     if (scene().editable) lines << tr("Plus and minus add and remove a worker.");
     if (drawable())

@@ -12,21 +12,28 @@
 #include "ui/views/topology/message_words.h"
 #include "ui/views/topology/scene_feed.h"
 
+class QPushButton;
 class QToolButton;
 
 namespace rondo::ui {
 
-/// Shows the Diagram of the run's strategy, or of the settings in the form, under a banner that names the
-/// bottleneck. It never changes the settings itself: edits on the picture are signals.
+class MapDiagram;
+class MapEditor;
+
+/// Shows the Diagram of the run's strategy or the Map, for a run or the settings in the form, under a banner
+/// that names the bottleneck. It never changes the settings itself: edits on the picture are signals.
 ///
 /// A click or the arrow keys select a worker, L steps through its links, and Enter inspects the selection. M
 /// steps through the messages in flight while the run is paused. + and − add and remove workers. In a gossip
 /// graph, dragging between workers (or E, arrows, Enter) adds an edge and Delete removes one. B picks a stage
-/// boundary for the arrow keys to move. Thread: GUI only.
+/// boundary for the arrow keys to move. In the Map, A adds a site, and MapEditor has more keys. Thread: GUI
+/// only.
 class TopologyView final : public Themed<QWidget> {
     Q_OBJECT
+    Q_PROPERTY(QRect selection READ selectionRect)
   public:
     TopologyView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
+    ~TopologyView() override;
     /// False if this window only watches another computer's run, which it cannot edit.
     void setInvites(bool toRun);
     /// The settings in the form. ShownRun decides when they replace the run.
@@ -42,6 +49,12 @@ class TopologyView final : public Themed<QWidget> {
     void setCompact(bool on);
     /// Shows the formula of a step below the picture, for runs that have one.
     void setShowsFormula(bool on);
+    /// Shows "map" or "network" from now on, and ignores other names. Until then it shows the Map for sites
+    /// and for a large class, unless the user has begun to work in the other picture.
+    void showSection(const QString& name);
+    void forgetSection();
+    /// A demo's `goals`, of which the Map shows "ring_order".
+    void setGoals(const QStringList& goals);
     /// Adopts a widget that replaces the title.
     void setTitleWidget(QWidget& title);
     /// Shows what `shown` shows, without controls and hints, for an exported image.
@@ -54,6 +67,13 @@ class TopologyView final : public Themed<QWidget> {
     /// True if gossip edges can be added and removed now.
     bool drawable() const;
     const Diagram& diagram() const { return *diagram_; }
+    bool offersMap() const;
+    /// Null unless it shows the Map.
+    const MapDiagram* map() const;
+    MapEditor& mapEditor() { return *mapEditor_; }
+    /// What stands below the Map instead of its legend: the effect of a move, or else a goal. It may be
+    /// empty.
+    QStringList note() const;
     DiagramBanner banner() const;
     bool isPredicting() const { return feed_.isPredicting(); }
     QString bannerText() const;
@@ -62,7 +82,7 @@ class TopologyView final : public Themed<QWidget> {
     /// Where a click selects it; empty if it isn't drawn.
     std::optional<QPoint> pointOf(int rank) const;
     std::optional<QPoint> pointOf(LinkId link) const;
-    /// The selected node, or a small square on the selected link; empty without a selection.
+    /// The selected node or site, or a small square on the selected link; empty without a selection.
     QRect selectionRect() const;
     /// From 0 to 1, and predicted before a run. Empty on real links, whose bandwidth is unknown.
     std::optional<double> utilisation(LinkId link) const;
@@ -81,7 +101,8 @@ class TopologyView final : public Themed<QWidget> {
     void linkRemoved(int a, int b);
     void boundaryMoved(int boundary, int firstLayer);  ///< as in StagesSpec::cutAt
     void layoutChanged();
-    void bannerChanged();  ///< banner() may have changed
+    void sectionChanged();  ///< map() or offersMap() may have changed
+    void bannerChanged();   ///< banner() may have changed
 
   protected:
     void themeChanged() override;
@@ -118,11 +139,14 @@ class TopologyView final : public Themed<QWidget> {
     const DiagramLayout& shapes() const { return diagram_->layout(); }
 
     // topology_view.cpp
+    bool wantsMap() const;
+    void replaceDiagram();
     void rebuild();
     void relayout();
     void refresh();
     LayoutInputs layoutInputs() const;
     void placeButtons();
+    void placeSiteButton();
     void placeTitle();
     void deriveFormula();
     void describeForScreenReaders();
@@ -133,12 +157,15 @@ class TopologyView final : public Themed<QWidget> {
     LabelPlacer paintBackground(QPainter& painter) const;
     QRect pictureRows() const;
     void paintCaptions(QPainter& painter, const QRect& dirty);
+    void paintNote(QPainter& painter) const;
     void paintSelection(QPainter& painter) const;
     void paintEditing(QPainter& painter) const;
     void paintMessages(QPainter& painter, LabelPlacer& labels);
     QStringList hint() const;
 
     // topology_input.cpp
+    /// The user works in the picture, so it must not give way to the other.
+    void keepSection();
     bool selectAt(QPointF point);
     std::optional<Message> messageAt(QPointF point);
     const DiagramHandle* heldHandle() const;
@@ -157,12 +184,16 @@ class TopologyView final : public Themed<QWidget> {
     Focus& focus_;
     SceneFeed feed_;  ///< its scene has a copy of the theme that is zoomed to the size of the view
     std::unique_ptr<Diagram> diagram_;
+    const std::unique_ptr<MapEditor> mapEditor_;
+    std::optional<bool> showsMap_;  ///< as chosen
+    bool hasRingGoal_ = false;
     DiagramFrame frame_;
     LayoutInputs laidOutFor_;
     QPixmap background_;                     ///< null if it must be painted again
     LabelPlacer backgroundLabels_;           ///< with what the background has reserved
     std::pair<QStringList, bool> captions_;  ///< as last painted, and whether they were those of a moment
     QToolButton *removeWorker_, *addWorker_;
+    QPushButton* addSite_;
     QWidget* title_ = nullptr;
     bool invites_ = true, paused_ = false, compact_ = false, showsFormula_ = false;
     std::optional<StepFormula> formula_;

@@ -110,7 +110,7 @@ class ZeroDiagram final : public Diagram {
             area.setTop(area.top() + (isHybrid() ? 1.1 : 1.5) * unit);  // for captions and alerts
         namesLeft_ = area.left();
         area.adjust((isHybrid() ? 6.4 : 5.4) * unit, 0, -0.4 * unit, 0);
-        groupWorkers(area.size() / unit);
+        groupRows(area.size() / unit);
 
         const auto columns = static_cast<double>(rows_.front().cards.size()),
                    rows = static_cast<double>(rows_.size());
@@ -182,7 +182,7 @@ class ZeroDiagram final : public Diagram {
     }
 
     /// `room` is in units.
-    void groupWorkers(QSizeF room) {
+    void groupRows(QSizeF room) {
         const std::vector<int> ranks = scene_.workerRanks(), outliers = scene_.outliers();
         const auto columnsFor = [&](int count) {
             const int fitting = std::max(2, static_cast<int>(room.width() / 3.6));
@@ -190,7 +190,7 @@ class ZeroDiagram final : public Diagram {
         };
         rows_.clear();
         if (!isHybrid() || std::ssize(ranks) != workers_) {
-            rows_.push_back({{}, groupRanks(ranks, columnsFor(static_cast<int>(ranks.size())), outliers)});
+            rows_.push_back({{}, groupWorkers(scene_, ranks, columnsFor(static_cast<int>(ranks.size())))});
             return;
         }
         std::vector<int> groups, places;

@@ -161,7 +161,8 @@ class TestInspector final : public QObject {
         QVERIFY(lab_->popover.isHidden());
         lab_->click(LinkId{0, 4});
         lab_->type(PartSetting::Bandwidth, "5");
-        QCOMPARE(lab_->spec().cluster.groups.gbitPerS, 5.0);
+        const std::vector<SiteSpec>& racks = lab_->spec().cluster.sites;
+        QVERIFY(racks.size() == 2 && racks[0].gbitPerS == 5 && racks[1].gbitPerS == 1);
         QCOMPARE(lab_->spec().cluster.link.sharing, LinkSharing::Fair);
         QVERIFY(lab_->spec().cluster.overrides.empty());
     }
