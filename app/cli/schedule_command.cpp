@@ -110,6 +110,7 @@ struct Outcome {
     std::vector<double> peakActivations;
     std::vector<int> peakInputs;
     std::optional<PipelineTheory> theory;
+    double steadyBubble = 0;
 };
 
 /// The stages' mean idle time as a fraction of the makespan, which the Lab calls the bubble.
@@ -119,10 +120,27 @@ double meanIdleFraction(const PlayedSchedule& played) {
                    : 0;
 }
 
+/// The stages' mean idle fraction in a long run, in which a step may begin before the last one has drained.
+double steadyBubbleOf(const PipelineSchedule& order, const StageTimes& times) {
+    constexpr std::size_t kMaxOperations = 2'000'000;
+    std::size_t operations = 1;
+    for (const auto& stage : order.stages) operations += stage.size();
+    // With fewer micro-batches than stages, filling takes several steps, and the pace repeats only after p.
+    const int wanted = order.microBatches < 2 * order.stageCount() ? 2 * order.stageCount() : 2;
+    const int steps = std::clamp(static_cast<int>(kMaxOperations / (2 * operations)), 1, wanted);
+    const PlayedSchedule shorter = valueOf(playSteps(order, times, steps)).whole;
+    PlayedSchedule added = valueOf(playSteps(order, times, 2 * steps)).whole;
+    added.makespan -= shorter.makespan;
+    for (std::size_t stage = 0; stage < added.busy.size(); ++stage) added.busy[stage] -= shorter.busy[stage];
+    return meanIdleFraction(added);
+}
+
 Outcome play(const ScheduleOptions& options) {
     Outcome outcome;
     outcome.order = scheduleFrom(options);
-    outcome.played = valueOf(playSteps(outcome.order, timesFrom(options, outcome.order), options.steps));
+    const StageTimes times = timesFrom(options, outcome.order);
+    outcome.played = valueOf(playSteps(outcome.order, times, options.steps));
+    outcome.steadyBubble = steadyBubbleOf(outcome.order, times);
     const PipelineSchedule all = options.steps > 1 ? repeated(outcome.order, options.steps) : outcome.order;
     outcome.peakActivations = all.peakActivations();
     outcome.peakInputs = all.peakInputs();
@@ -162,6 +180,7 @@ std::string jsonOf(const Outcome& outcome) {
     const PlayedSchedule& whole = outcome.played.whole;
     json::object told{
         {"mean_bubble", meanIdleFraction(whole)},
+        {"steady_bubble", outcome.steadyBubble},
         {"bubble_rate", whole.bubbleRate},
         {"cost", whole.cost},
         {"makespan", whole.makespan},
@@ -195,7 +214,9 @@ std::string jsonOf(const Outcome& outcome) {
 std::string textOf(const Outcome& outcome) {
     const PlayedSchedule& whole = outcome.played.whole;
     std::string text =
-        formatText("bubble %.4f: the stages' mean idle time over the makespan\n", meanIdleFraction(whole));
+        formatText("bubble %.4f: the stages' mean idle time in the steady state\n", outcome.steadyBubble);
+    text += formatText("bubble %.4f with the first fill and the last drain, over %s\n",
+                       meanIdleFraction(whole), counted(std::ssize(outcome.played.bubbles), "step").c_str());
     text += formatText("longest stage %s, makespan %s, bubble fraction %.4f of the longest stage\n",
                        roundedNumber(whole.cost, 6).c_str(), roundedNumber(whole.makespan, 6).c_str(),
                        whole.bubbleRate);

@@ -210,6 +210,25 @@ std::vector<std::string> wordingsOfMany(std::span<const Metric> measure, std::sp
     return wordings;
 }
 
+/// It begins with a space, or is empty.
+std::string overloadSentence(std::span<const NamedOutcome> runs) {
+    std::vector<std::string> names;
+    for (const NamedOutcome& run : runs)
+        if (run.outcome.ending.overloaded) names.push_back(withPhrase(run.phrase));
+    if (names.empty()) return {};
+    const std::string when = names.size() == runs.size() ? "" : ' ' + joinedWithAnd(names);
+    return " This PC could not keep up" + when + ", so the times are not those of the cluster.";
+}
+
+std::string joinSentences(std::span<const NamedOutcome> runs) {
+    std::string text;
+    for (const NamedOutcome& run : runs)
+        if (run.outcome.ending.joined > 0 && run.phrase.find("joined") == std::string::npos)
+            text += ' ' + answerSentence(counted(run.outcome.ending.joined, "worker") + " joined the run " +
+                                         withPhrase(run.phrase));
+    return text;
+}
+
 /// Theory gives the time of a step, but not the number of steps to an accuracy.
 MetricValues theoryBeside(const MetricValues& measured, const Report& report) {
     if (report.predicted.empty() || report.branch) return {};
@@ -235,7 +254,15 @@ RunEnding RunEnding::of(const Report& report) {
             .deadlocked = report.deadlocked,
             .diverged = report.signs.diverged,
             .learntNothing = !noLearningSentences(report).empty() && !isTooShortToLearn(report),
-            .exceedsMemory = report.memory && !report.memory->fits};
+            .exceedsMemory = report.memory && !report.memory->fits,
+            .overloaded = isSlowed(report.spec) && report.bottleneck.kind == BottleneckKind::Cpu};
+}
+
+int workersThatJoined(std::span<const WorldChanged> worlds) {
+    int joined = 0;
+    for (std::size_t i = 1; i < worlds.size(); ++i)
+        joined += std::max(0, worlds[i].workers - worlds[i - 1].workers);
+    return joined;
 }
 
 RunOutcome RunOutcome::of(const Report& report) {
@@ -422,7 +449,7 @@ std::string flawSentences(std::span<const Metric> measure, std::span<const Named
             clause += runs.size() == 2 ? " in either case" : isNegated ? " in any case" : " in every case";
         text += ' ' + answerSentence(clause);
     }
-    return text;
+    return text + overloadSentence(runs) + joinSentences(runs);
 }
 
 std::string overlapSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
@@ -442,7 +469,7 @@ std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector
     });
     if (scored != runs.end())
         for (Metric& metric : measure) metric = counterpartOf(metric, scored->outcome.mainScore());
-    const std::string flaws = flawSentences(measure, runs);
+    const std::string flaws = flawSentences(measure, runs), overload = overloadSentence(runs);
     std::erase_if(runs, [&](const NamedOutcome& run) {
         return measure.empty() || !run.outcome.rangeOf(measure.front());
     });
@@ -459,7 +486,7 @@ std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector
     std::vector<std::string> wordings;
     wordings.reserve(plain.size() + 1);
     for (const std::string& wording : plain) wordings.push_back(wording + flaws);
-    wordings.push_back(plain.back());
+    wordings.push_back(overload.empty() ? plain.back() : overload.substr(1));
     wordings.erase(std::unique(wordings.begin(), wordings.end()), wordings.end());
     return wordings;
 }

@@ -305,11 +305,11 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      [](const Report& r) -> Value { return r.stages ? timeSharesOf(r).bubble : Value(); }, nullptr,
      kInResults | kInKeptRuns | kInCompare | kInTerminal,
      "The fraction of a step in which a stage is idle, averaged over the stages."},
-    {Metric::LongestStageIdle, "bubble_fraction", "Longest stage idle", Unit::Fraction, Better::Lower,
+    {Metric::LongestStageIdle, "bubble_fraction", "Longest-span bubble", Unit::Fraction, Better::Lower,
      part<&Report::stages, &StagesReport::bubbleFraction>,
      part<&Prediction::parts, &Prediction::Parts::bubbleFraction>, kInResults | kInKeptRuns | kInCompare,
-     "The fraction of time in which the longest stage does not compute between its first and last pass of a "
-     "step. The report calls it bubble_fraction."},
+     "A stage's span lasts from its first to its last pass of a step. This is the idle fraction of the "
+     "longest span, so other stages may idle more. The report calls it bubble_fraction."},
     {Metric::Activations, "max_activations", "Stored micro-batches", Unit::Count, Better::Lower,
      maxActivations, nullptr, kInKeptRuns,
      "The most micro-batches whose activations any stage stores at once.", "peak_activations"},

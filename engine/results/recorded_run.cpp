@@ -9,6 +9,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/events/recording.h"
+#include "engine/results/answer.h"
 #include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/stored_codecs.h"
@@ -78,6 +79,7 @@ class RunReader {
                            run_.separatesWaiting = run_.separatesWaiting || e.transferOnly;
                            spans.end = std::max(spans.end, e.stamp.at);
                        },
+                       [this](const WorldChanged& e) { worlds_.push_back(e); },
                        [this](const EventsDropped& e) { dropped_ += e.count; },
                        [](const auto&) {},
                    },
@@ -99,6 +101,12 @@ class RunReader {
             run_.hasReport = report.has_value();
             if (report) run_.report = *std::move(report);
         }
+        if (run_.hasReport && RunEnding::of(run_.report).overloaded)
+            run_.notes.emplace_back(
+                "this PC could not keep up with the chosen speeds, so the times are not those of the "
+                "cluster");
+        if (const int joined = workersThatJoined(worlds_); joined > 0)
+            run_.notes.push_back(counted(joined, "worker") + " joined during the run");
         return std::move(run_);
     }
 
@@ -120,6 +128,7 @@ class RunReader {
     }
 
     RecordedRun run_;
+    std::vector<WorldChanged> worlds_;
     int runs_ = 0;
     bool virtual_ = false;
     std::uint64_t dropped_ = 0;

@@ -1,8 +1,10 @@
 // Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit or a lesson's
 // control to its repainted preview, each against its limit. Run it by hand, alone on the machine:
-// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|replay|schedules|runs [ROW]]
+// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|replay|schedules|list|runs
+// [ROW]]
 #include <QApplication>
 #include <QElapsedTimer>
+#include <QLineEdit>
 #include <QThread>
 #include <QTimer>
 #include <algorithm>
@@ -10,6 +12,7 @@
 #include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <ctime>
+#include <filesystem>
 #include <functional>
 #include <vector>
 
@@ -20,6 +23,8 @@
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/planner/planner_place.h"
+#include "ui/pages/runs/recorded_runs.h"
+#include "ui/pages/runs/run_list.h"
 #include "ui/run/sources/preview_job.h"
 #include "ui/views/schedules/schedule_board.h"
 #include "ui/views/topology/topology_view.h"
@@ -277,6 +282,40 @@ void runForAWhile(MainWindow& window) {
     loop.exec();
 }
 
+/// Runs with 3,000 recordings of New experiment, which it has never listed.
+void measureRunList() {
+    constexpr int kRecordings = 3000, kKinds = 3;
+    const test::WindowFolder folder(test::kEngine);
+    const auto window = folder.open(false);
+    window->show();
+    window->document().startNew();
+    for (int kind = 0; kind < kKinds; ++kind) {
+        window->document().change("workers", 2 + kind, false);
+        runForAWhile(*window);
+    }
+    const QStringList originals = window->controller().recordings().newestFirst();
+    for (int i = kKinds; i < kRecordings; ++i)
+        std::filesystem::create_hard_link(originals.at(i % kKinds).toStdString(),
+                                          folder.path(QString("recordings/%1.rondo").arg(i)).toStdString());
+    QElapsedTimer clock, sinceTick;
+    clock.start();
+    window->showPlace(Place::Runs);
+    const RunListModel& model = window->findChild<RecordedRuns*>()->list().model();
+    waitFor([&] { return model.runs().size() == kRecordings && model.runs()[30].read; });
+    const qint64 usable = clock.elapsed();
+    qint64 blocked = 0;
+    for (sinceTick.start(); model.reading(); QThread::msleep(1)) {
+        QApplication::processEvents();
+        blocked = std::max(blocked, sinceTick.restart());
+    }
+    const qint64 complete = clock.restart();
+    window->findChild<RecordedRuns*>()->list().findChild<QLineEdit*>()->setText("workers");
+    std::printf(
+        "3,000 recordings: first screen %lld ms, all read %lld ms, blocked for at most %lld ms, search %lld "
+        "ms\n",
+        usable, complete, blocked, clock.elapsed());
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -288,6 +327,7 @@ int main(int argc, char** argv) {
     if (isWanted("lessons")) measureLessons();
     if (isWanted("replay")) measureReplays();
     if (isWanted("schedules")) measureMoves();
+    if (isWanted("list")) measureRunList();
     if (!isWanted("runs")) return 0;
     const std::pair<const char*, const char*> runs[]{
         {"ring of 8", R"({"workers": 8})"},

@@ -18,6 +18,7 @@
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/lab/run_starter.h"
 #include "ui/run/settings/presets.h"
+#include "ui/views/panels/fitting_label.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/panels/preset_hint.h"
@@ -38,6 +39,9 @@ class TestExamplesLegible final : public QObject {
     void audit(const QString& what) {
         test::settleLayouts();
         for (const QString& problem : test::textProblems(*window_)) problems_ << what + ": " + problem;
+        const auto* line = window_->findChild<FittingLabel*>("hintText");
+        if (line->isVisible() && line->text().isEmpty() && !line->fullText().isEmpty())
+            problems_ << what + ": the line above the cards has lost " + line->fullText();
     }
     /// Every view that states a figure states the same one.
     void auditAgreement(const QString& when) {
@@ -105,9 +109,6 @@ class TestExamplesLegible final : public QObject {
     void auditMessages() {
         for (MessageBar& bar = window_->messages(); bar.count() > 0; bar.dismiss())
             inEveryLook([&](const QString& look) {
-                const auto* hint = window_->findChild<PresetHint*>()->findChild<QLabel*>();
-                if (bar.isCollapsedWarning() && (!hint->isVisible() || hint->text().isEmpty()))
-                    problems_ << look + ": a warning replaces the hint";
                 if (bar.severity() != Severity::Error) return audit("with a message, " + look);
                 for (const QString& problem : test::textProblems(bar)) problems_ << look + ": " + problem;
             });

@@ -113,6 +113,9 @@ class ComeAndGo(ThisPcJourney):
         self.click(button, "Popover")
         self.click("Resume", "TopBar")
 
+    def await_notice(self, words):
+        self.until(lambda: any(words in problem for problem in self.state()["problems"]), words)
+
     def test_workers_stages_and_clients(self):
         self.expected_problems = [re.compile(r"From step \d+ on, .*|.*worker-2.*|.*[Cc]lient 1 .*", re.DOTALL)]
         self.start()
@@ -124,10 +127,10 @@ class ComeAndGo(ThisPcJourney):
         self.act("Worker 0", "Kill")
         self.await_steps(3)
         self.act("Worker 0", "Start again")
-        self.find(r".*4 workers instead of 3.*")
+        self.await_notice("4 workers instead of 3")
         self.xdotool(*self.point(next(each for each in self.widgets(path="TopologyView/QToolButton")
                                       if each["accessibleName"] == "Add a worker")), "click", 1)
-        self.find(r".*5 workers instead of 4.*")
+        self.await_notice("5 workers instead of 4")
         self.await_steps(3)
         self.screenshot("server-grown")
         report = self.stop()

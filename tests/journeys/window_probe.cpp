@@ -78,6 +78,9 @@ class WindowProbe final : public QObject {
         if (event->type() != QEvent::Paint) return false;
         if (watched->objectName() == u"messageBar" && watched->property("severity").toInt() > 0)
             problems_ << watched->property("accessibleName").toString();
+        if (watched->objectName() == u"noticeList")
+            problems_
+                << watched->property("accessibleDescription").toString().split(u'\n', Qt::SkipEmptyParts);
         if (watched->objectName() == u"speedButton") speeds_ << watched->property("text").toString();
         if (const auto* box = qobject_cast<QMessageBox*>(watched);
             box && (box->icon() == QMessageBox::Warning || box->icon() == QMessageBox::Critical))

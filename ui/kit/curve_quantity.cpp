@@ -69,9 +69,8 @@ const QuantityInfo& infoOf(CurveQuantity quantity) {
          "busiest_link_bit_per_s",
          Unit::BitsPerSecond,
          {tr("Busiest link"), tr("Link")},
-         tr("The mean rate over whole steps, in bit/s, on the link that uses most of its capacity in one "
-            "direction. "
-            "The dotted line is that capacity."),
+         tr("The mean rate over whole steps, in bit/s, in the busier direction of the link with the highest "
+            "utilisation. The dotted line is that link's bandwidth."),
          CurveQuantity::Capacity},
         {"traffic",
          "step_bytes",

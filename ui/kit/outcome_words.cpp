@@ -112,6 +112,10 @@ QString bubbleEquation(const ResolvedRun& run) {
              unbroken(pipelineLetters(run.spec())));
 }
 
+QString equalStagesText(double bubble) {
+    return tr("equal stages: %1").arg(shortPercentText(bubble));
+}
+
 QString bubbleMeaning(const ResolvedRun& run) {
     if (traitsOf(run.spec()).represented)
         return tr("The estimated fraction of a step in which a stage waits for other stages.");

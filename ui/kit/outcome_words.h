@@ -30,6 +30,8 @@ QString bubbleEquation(const ResolvedRun& run);
 std::optional<double> textbookBubble(const ResolvedRun& run);
 /// The definition of the measured bubble and the formula, for a tooltip.
 QString bubbleMeaning(const ResolvedRun& run);
+/// "equal stages: 27%", for the textbook's bubble beside a run's.
+QString equalStagesText(double bubble);
 
 /// The formula for the bytes of a step, with its symbols explained; empty where nothing is exchanged.
 QString formulaOf(const RunSpec& spec);

@@ -9,7 +9,8 @@
 
 namespace rondo::ui {
 
-/// A legend of lines, laid out in rows. Entries that don't fit are counted in a last one.
+/// A legend of lines, laid out in rows. Every entry is named: if even the shortest names need
+/// more than `maxRows`, it is set densely in small type, and takes the rows that it needs.
 class RunLegend {
   public:
     struct Entry {
@@ -20,6 +21,7 @@ class RunLegend {
 
     RunLegend() = default;
     RunLegend(std::span<const Entry> entries, double width, int maxRows, const Theme& theme);
+    int rows() const { return rows_; }
     double height() const { return rows_ * rowHeight_; }
     QStringList texts() const;
     void paint(QPainter& painter, QPointF topLeft, const Theme& theme) const;
@@ -30,11 +32,14 @@ class RunLegend {
         double left = 0, right = 0;
         int row = 0;
     };
-    void append(Entry entry, double width, const Theme& theme);
+    void layOut(std::span<const Entry> entries, qsizetype skippedNames, double width);
+    void append(Entry entry, double width);
+    double indentOf(const Entry& entry) const { return entry.style.colour.isValid() ? indent_ : 0; }
 
     std::vector<Item> items_;
     int rows_ = 0;
-    double rowHeight_ = 0;
+    QFont font_;
+    double rowHeight_ = 0, indent_ = 0, gap_ = 0;
 };
 
 }  // namespace rondo::ui

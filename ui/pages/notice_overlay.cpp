@@ -41,8 +41,7 @@ bool NoticeOverlay::eventFilter(QObject* watched, QEvent* event) {
     const QEvent::Type type = event->type();
     const bool barChanged =
         type == QEvent::LayoutRequest || type == QEvent::ShowToParent || type == QEvent::HideToParent;
-    const bool rowToggled = watched == row_ && (type == QEvent::Show || type == QEvent::Hide ||
-                                                type == QEvent::DynamicPropertyChange);
+    const bool rowToggled = watched == row_ && (type == QEvent::Show || type == QEvent::Hide);
     if (watched == &messages_ ? barChanged : type == QEvent::Resize || rowToggled) place();
     return false;
 }
@@ -63,14 +62,9 @@ QSize NoticeOverlay::toastSize(int maxWidth) const {
 }
 
 void NoticeOverlay::place() {
-    QRect row = rowRect();
+    const QRect row = rowRect();
     const bool hasBar = !messages_.isHidden(), hasToast = !toast_->isHidden();
     const Theme& theme = themeOf(stage_);
-    const bool sharesRow =
-        !row.isEmpty() && row_->property("hasHint").toBool() && messages_.isCollapsedWarning();
-    const QRect wholeRow = row;
-    if (sharesRow)
-        row.setLeft(row.right() - std::max(theme.space(56), theme.sparse ? 0 : row.width() * 11 / 20));
     const int margin = theme.space(5), maxWidth = std::min(theme.space(170), stage_.width() - 2 * margin);
     int bottom = stage_.height() - margin;
     const auto put = [&](QWidget& notice, QSize size, bool inRow) {
@@ -82,14 +76,12 @@ void NoticeOverlay::place() {
         }
         notice.raise();
     };
-    const bool barInRow = !row.isEmpty(), toastInRow = barInRow && (!hasBar || sharesRow);
+    const bool barInRow = !row.isEmpty(), toastInRow = barInRow && !hasBar;
     messages_.setRowHeight(row.height());
     if (hasBar) put(messages_, {barInRow ? row.width() : maxWidth, messages_.sizeHint().height()}, barInRow);
-    const int covered = sharesRow && !hasToast ? row.width() + theme.space(2) : stage_.width();
-    if (sharesRow) row = QRect(wholeRow.topLeft(), row.bottomLeft() - QPoint(theme.space(2), 0));
     restyle(*toast_, "inRow", toastInRow);
     if (hasToast) put(*toast_, toastSize(toastInRow ? row.width() : maxWidth), toastInRow);
-    Q_EMIT rowCovered(hasBar || hasToast ? covered : 0);
+    Q_EMIT rowCovered(hasBar || hasToast);
 }
 
 }  // namespace rondo::ui

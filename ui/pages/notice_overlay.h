@@ -13,8 +13,6 @@ class MessageBar;
 
 /// Places the message bar and a toast so that neither moves anything: over a row that is reserved for them,
 /// or above the bottom of the window while that row is out of sight. If both are shown, the bar gets the row.
-/// A warning stays until it is closed, so it takes only a part of a row whose `hasHint` property is true, and
-/// a toast takes the rest.
 class NoticeOverlay final : public QObject {
     Q_OBJECT
   public:
@@ -26,7 +24,7 @@ class NoticeOverlay final : public QObject {
     void showToast(const QString& text);
 
   Q_SIGNALS:
-    void rowCovered(int pixels);  ///< from its right end
+    void rowCovered(bool covered);
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;

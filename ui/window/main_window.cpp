@@ -42,6 +42,7 @@
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
+#include "ui/views/panels/notice_list.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -119,8 +120,6 @@ void MainWindow::makeParts() {
     hosted_ = new HostedClass(*this, room_, panels_->get<ClassPanel>(), document_, session_);
     joined_ = new JoinedClass(*this, controller_, worker_, session_);
     questions_ = new ClassQuestions(places_.engine.file, worker_, controller_.watcher(), session_, this);
-    notices_ = new RunNotices(
-        store_, controller_, *messages_, [this] { return lessons_->isRunning(); }, this);
 }
 
 void MainWindow::makeFrame() {
@@ -131,6 +130,10 @@ void MainWindow::makeFrame() {
     scrubber_ = new Scrubber(store_, focus_);
     panels_->tabs()->addControls(scrubber_);
     hint_ = new PresetHint;
+    auto* notices = new NoticeList;
+    hint_->setButton(*notices);
+    new RunNotices(
+        controller_, *notices, *messages_, [this] { return lessons_->isRunning(); }, this);
     lab_ = new LabPage(
         {.form = form_,
          .hint = hint_,

@@ -48,7 +48,6 @@ class Presentation;
 class PresetHint;
 class PresetsMenu;
 class RecordedRuns;
-class RunNotices;
 class RunSeries;
 class SetupForm;
 class StatusFigures;
@@ -172,7 +171,6 @@ class MainWindow final : public QMainWindow {
     HostedClass* hosted_ = nullptr;
     JoinedClass* joined_ = nullptr;
     ClassQuestions* questions_ = nullptr;
-    RunNotices* notices_ = nullptr;
     TopologyMenu* topologies_ = nullptr;
     LearnMenu* learn_ = nullptr;
     PresetsMenu* presetsMenu_ = nullptr;

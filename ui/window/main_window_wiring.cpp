@@ -20,7 +20,6 @@
 #include "ui/pages/lab/model_file_dialog.h"
 #include "ui/pages/lab/model_questions.h"
 #include "ui/pages/lab/picture_menu.h"
-#include "ui/pages/lab/run_notices.h"
 #include "ui/pages/lab/training_place.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
@@ -72,8 +71,6 @@ void MainWindow::connectRuns() {
         if (store_.spec().origin == RunOrigin::Script && !outsideReportOf(store_)->problem)
             playback_->playThrough();
     });
-    connect(lab_, &LabPage::compactChanged, this, [this] { notices_->setBesideVerdict(lab_->isCompact()); });
-    connect(notices_, &RunNotices::warningsChanged, &form_->questionPage(), &QuestionPage::setWarnings);
     connect(&document_, &SettingsDocument::settingsAdjusted, this,
             [this, last = QString()](const QString& text) mutable {
                 if (!text.isEmpty() || statusBar()->currentMessage() == last) showStatus(text);
@@ -86,10 +83,8 @@ void MainWindow::connectRuns() {
     connect(leftover_, &LeftoverRun::changed, transport_, &Transport::setLeftoverRun);
     connect(starter_, &RunStarter::starting, this,
             [this](bool /*forComparison*/, bool showsLab) { onStarting(showsLab); });
-    connect(series_, &RunSeries::kept, this, [this](const QString& name) {
-        panels_->get<ComparisonPanel>().showLatest();
-        showStatus(tr("Kept %1 for comparison.").arg(name));
-    });
+    connect(series_, &RunSeries::kept, this,
+            [this](const QString& name) { showStatus(tr("Kept %1 for comparison.").arg(name)); });
     connect(comparison_, &Comparison::started, this, [this] { panels_->show({QStringLiteral("compare")}); });
     connect(comparison_, &Comparison::loadStarted, this,
             [this] { panels_->show({QStringLiteral("serving")}); });
@@ -242,6 +237,7 @@ void MainWindow::connectWindow() {
     connect(this, &MainWindow::firstFramePainted, &controller_, &RunController::warmUp);
     connect(frame_, &Frame::placeChanged, this, [this](Place now) {
         presentation_->end();
+        if (now == Place::Home) messages_->dismissAllButOffers();
         presentation_->action().setEnabled(now == Place::Lab);
         if (now == Place::Lab && focusWidget() != topBar().placeTabs()) topBar().runButton()->setFocus();
     });

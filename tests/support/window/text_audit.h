@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QAbstractScrollArea>
+#include <QHeaderView>
 #include <QLabel>
 #include <QPaintEngine>
 #include <QScrollBar>
@@ -111,6 +112,10 @@ inline QRectF place(PaintedText& painted, const QWidget& root) {
     for (const QWidget* widget = painted.widget;; widget = widget->parentWidget()) {
         const auto* area = qobject_cast<const QAbstractScrollArea*>(widget->parentWidget());
         if (area && area->viewport() == widget) {
+            // The numbers of a table's rows scroll with them.
+            if (const auto* header = qobject_cast<const QHeaderView*>(area);
+                header && header->orientation() == Qt::Vertical)
+                area = qobject_cast<const QAbstractScrollArea*>(header->parentWidget());
             across |= area->horizontalScrollBar()->maximum() > 0;
             down |= area->verticalScrollBar()->maximum() > 0;
             if (widget == painted.widget) painted.clip = bound(painted.clip);

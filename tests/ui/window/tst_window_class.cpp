@@ -8,6 +8,7 @@
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/kit/regroupings.h"
 #include "ui/views/panels/fitting_label.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -161,7 +162,7 @@ class tst_window_class final : public QObject {
         QCOMPARE(window_->room().store().members().size(), std::size_t{1});
     }
 
-    void membersThatLeaveOrJoin_areMessagesWithStepAndReason() {
+    void membersThatLeaveOrJoin_areMarksWithStepAndReason() {
         WorldChanged first, fewer, more;
         first.workers = 3;
         fewer.generation = 1;
@@ -176,15 +177,14 @@ class tst_window_class final : public QObject {
         const std::vector<Event> start{madeRun(3, false)[0], first};
         window_->store().apply(start);
         QCOMPARE(window_->messages().count(), 0);
-        window_->store().apply(std::vector<Event>{fewer});
-        QCOMPARE(window_->messages().text(),
-                 QString("desk-2: connection broke off. Training continues with 2 workers from step 112."));
-        QCOMPARE(window_->messages().severity(), Severity::Warning);
-        window_->store().apply(std::vector<Event>{more});
-        QCOMPARE(window_->messages().text(),
-                 QString("desk-4 joined. Training continues with 3 workers from step 151."));
-        QCOMPARE(window_->messages().severity(), Severity::Information);
-        QCOMPARE(window_->messages().count(), 2);
+        window_->store().apply(std::vector<Event>{fewer, more});
+        const std::vector<Regrouping> marks = regroupingsOf(window_->store());
+        QCOMPARE(marks.size(), 2U);
+        QCOMPARE(marks[0].sentence,
+                 "desk-2: connection broke off. Training continues with 2 workers from step 112.");
+        QCOMPARE(marks[1].sentence, "desk-4 joined. Training continues with 3 workers from step 151.");
+        QCOMPARE(marks[1].label, "2 → 3 workers");
+        QCOMPARE(window_->messages().count(), 0);
     }
 
   private:

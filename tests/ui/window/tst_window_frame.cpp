@@ -280,7 +280,7 @@ class TestWindowFrame final : public QObject {
         }
     }
 
-    void warning_sharesTheRowOfTheHint_andOtherMessagesTakeIt() {
+    void messages_takeTheRowOfTheHint_withAWholeSentence() {
         test::chooseExample(*window_, "Parameter server vs. ring");
         MessageBar& bar = window_->messages();
         const QString story = QString("This is a long story. ").repeated(20).trimmed();
@@ -295,7 +295,8 @@ class TestWindowFrame final : public QObject {
         };
         const QWidget* hint = child<PresetHint>()->findChild<QLabel*>();
         bar.show(Severity::Warning, story);
-        QVERIFY(!coversCards() && !showsAll() && hint->isVisible());
+        QVERIFY(!coversCards() && !showsAll() && !hint->isVisible());
+        QVERIFY(test::labelsOf(bar).contains("This is a long story."));
         QCOMPARE(test::textProblems(*window_), QStringList());
         QTest::mouseClick(bar.findChild<QToolButton*>("moreMessages"), Qt::LeftButton);
         QVERIFY(coversCards() && showsAll());

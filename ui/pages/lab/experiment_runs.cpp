@@ -18,8 +18,22 @@ namespace rondo::ui {
 
 namespace {
 
+QByteArray hashOfPath(const QString& file) {
+    return QCryptographicHash::hash(file.toUtf8(), QCryptographicHash::Sha1).toHex();
+}
+
 QByteArray runsKeyOf(const QString& file) {
-    return "runsOfFile/" + QCryptographicHash::hash(file.toUtf8(), QCryptographicHash::Sha1).toHex();
+    return "runsOfFile/" + hashOfPath(file);
+}
+
+/// Each of its texts has a run's start time, its slot, and 1 if it is ticked.
+QByteArray looksKeyOf(const QString& file) {
+    return "looksOfFile/" + hashOfPath(file);
+}
+
+ExperimentLabel labelOfFile(const SettingsDocument& document) {
+    return {document.hasAutomaticName() ? QFileInfo(document.file()).completeBaseName() : document.name(),
+            QString::fromLatin1(hashOfPath(document.file()))};
 }
 
 QString runMarkOf(const RunStore& store) {
@@ -59,7 +73,8 @@ ExperimentRuns::ExperimentRuns(const Parts& parts, QObject* parent) : QObject(pa
     connect(&parts_.document, &SettingsDocument::exampleChanged, this, [this](bool isReplaced) {
         if (isReplaced) reopen();
     });
-    connect(&parts_.document, &SettingsDocument::titleChanged, this, &ExperimentRuns::save);
+    connect(&parts_.document, &SettingsDocument::titleChanged, this, &ExperimentRuns::onFileChanged);
+    connect(&parts_.kept, &KeptRuns::changed, this, &ExperimentRuns::noteLooks);
     // KeptRuns has connected to the store earlier, so it has the run by then.
     connect(&parts_.controller.store(), &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.state || changes.reset) onShownRun();
@@ -70,7 +85,7 @@ ExperimentRuns::ExperimentRuns(const Parts& parts, QObject* parent) : QObject(pa
     });
     connect(&parts_.answers, &ExampleAnswers::addedInBackground, this, [this](const QString& recording) {
         if (const auto ends = readEnds(recording.toStdString()); ends && ends->started)
-            parts_.controller.recordings().noteExperiment(ends->started->unixMilliseconds, experimentName());
+            fileRun(ends->started->unixMilliseconds);
         read({recording}, [this](const QString&, const RunStore& store) {
             if (auto run = KeptRun::of(store)) parts_.kept.record(std::move(*run));
             note(store);
@@ -78,8 +93,36 @@ ExperimentRuns::ExperimentRuns(const Parts& parts, QObject* parent) : QObject(pa
     });
 }
 
-QString ExperimentRuns::experimentName() const {
-    return parts_.kept.experiment().isEmpty() ? parts_.document.loadedName() : parts_.kept.experiment();
+void ExperimentRuns::fileRun(qint64 begun) {
+    filed_.insert(begun);
+    parts_.controller.recordings().noteExperiment(begun, labelFor(begun));
+}
+
+/// Settings without a name or a file are called after their first run.
+ExperimentLabel ExperimentRuns::labelFor(qint64 begun) {
+    if (!file_.isEmpty()) return labelOfFile(parts_.document);
+    const QString name =
+        parts_.kept.experiment().isEmpty() ? parts_.document.loadedName() : parts_.kept.experiment();
+    if (!name.isEmpty() && name != tr("New experiment")) return {name};
+    if (!unsaved_) unsaved_ = {parts_.document.name(), QString::number(begun)};
+    return *unsaved_;
+}
+
+/// Saving the settings gives their runs to the file.
+void ExperimentRuns::onFileChanged() {
+    if (std::exchange(file_, parts_.document.file()) == file_ || file_.isEmpty()) return;
+    for (const QString& mark : runs_) filed_.insert(startOfMark(mark));
+    for (const qint64 begun : filed_)
+        parts_.controller.recordings().noteExperiment(begun, labelOfFile(parts_.document));
+    save();
+}
+
+void ExperimentRuns::noteLooks() {
+    // The ticks also change while the list passes from one experiment to the next.
+    if (file_ != parts_.document.file() || search_.pending()) return;
+    for (const KeptRuns::Entry& entry : parts_.kept.entries())
+        looks_[entry.run->begun] = {entry.slot, entry.shown};
+    save();
 }
 
 void ExperimentRuns::onShownRun() {
@@ -92,9 +135,10 @@ void ExperimentRuns::onShownRun() {
         takeFileName(controller.recordingFile(), store);
     if (controller.source() != RunController::Source::Live) return;
     // Only a lesson's runs have no entry.
-    if (isNew)
-        controller.recordings().noteExperiment(begun,
-                                               parts_.kept.entryOf(store) ? experimentName() : tr("Course"));
+    if (isNew && !parts_.kept.entryOf(store))
+        controller.recordings().noteExperiment(begun, {tr("Course")});
+    else if (isNew)
+        fileRun(begun);
     note(store);
 }
 
@@ -115,17 +159,31 @@ void ExperimentRuns::note(const RunStore& store) {
 }
 
 void ExperimentRuns::save() {
-    const QString file = parts_.document.file();
-    if (!file.isEmpty() && parts_.session.texts(runsKeyOf(file)) != runs_)
-        parts_.session.keep(runsKeyOf(file), runs_);
+    if (file_.isEmpty()) return;
+    QStringList looks;
+    for (const QString& mark : runs_)
+        if (const auto found = looks_.find(startOfMark(mark)); found != looks_.end())
+            looks << QStringLiteral("%1 %2 %3")
+                         .arg(found->first)
+                         .arg(found->second.slot)
+                         .arg(found->second.shown);
+    for (const auto& [key, texts] : {std::pair(runsKeyOf(file_), runs_), {looksKeyOf(file_), looks}})
+        if (parts_.session.texts(key) != texts) parts_.session.keep(key, texts);
 }
 
 void ExperimentRuns::reopen() {
     search_.cancel();
     reader_.cancel();
     queue_.clear();
+    unsaved_.reset();
+    filed_.clear();
+    file_.clear();  // so that clearing the list changes nothing that is stored
     parts_.kept.clearHistory();
-    runs_ = parts_.session.texts(runsKeyOf(parts_.document.file()));
+    file_ = parts_.document.file();
+    runs_ = parts_.session.texts(runsKeyOf(file_));
+    looks_.clear();
+    for (const QString& text : parts_.session.texts(looksKeyOf(file_)))
+        looks_[startOfMark(text)] = {text.section(u' ', 1, 1).toInt(), text.section(u' ', 2) == u"1"};
     if (runs_.isEmpty()) return;
     search_.start(
         [marks = runs_, folder = parts_.controller.recordings()](const std::stop_token& stop) {
@@ -148,7 +206,10 @@ void ExperimentRuns::reopen() {
 void ExperimentRuns::takeEarlier(const QString& file, const RunStore& store) {
     auto run = KeptRun::of(store);
     if (!run) return;
-    parts_.kept.record(std::move(*run));
+    if (const auto looks = looks_.find(run->begun); looks != looks_.end())
+        parts_.kept.relist(std::move(*run), looks->second);
+    else
+        parts_.kept.record(std::move(*run));
     takeFileName(file, store);
     const RunSpec& spec = store.spec();
     const bool isRepeatable =

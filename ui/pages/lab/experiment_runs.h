@@ -2,8 +2,11 @@
 
 #include <QObject>
 #include <functional>
+#include <map>
+#include <set>
 
 #include "ui/kit/side_job.h"
+#include "ui/run/sources/recordings.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
@@ -15,8 +18,8 @@ class Session;
 class SettingsDocument;
 
 /// Brings recorded runs into the Compare tab: those that a settings file had when it was open before, those
-/// that a demo makes in the background, and those that the user selects in Runs. Only their start times are
-/// stored, so a run lasts as long as its recording. Thread: GUI only.
+/// that a demo makes in the background, and those that the user selects in Runs. Only their start times,
+/// colours and ticks are stored, so a run lasts as long as its recording. Thread: GUI only.
 class ExperimentRuns final : public QObject {
     Q_OBJECT
   public:
@@ -41,14 +44,21 @@ class ExperimentRuns final : public QObject {
     void readNext();
     void reopen();
     void takeEarlier(const QString& file, const RunStore& store);
-    QString experimentName() const;
+    void fileRun(qint64 begun);
+    ExperimentLabel labelFor(qint64 begun);
+    void onFileChanged();
+    void noteLooks();
     void onShownRun();
     void takeFileName(const QString& file, const RunStore& store);
     void note(const RunStore& store);
     void save();
 
     const Parts parts_;
+    QString file_;      ///< of the settings
     QStringList runs_;  ///< each is a start time and the version of Rondo that made the run
+    std::map<qint64, KeptRuns::Looks> looks_;  ///< by start time
+    std::optional<ExperimentLabel> unsaved_;   ///< of settings without a file, from their first run on
+    std::set<qint64> filed_;  ///< the start times of the runs that Runs lists under this experiment
     std::vector<std::pair<QString, Take>> queue_;
     std::optional<qint64> shownBegun_;
     SideJob search_, reader_;

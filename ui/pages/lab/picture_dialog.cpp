@@ -9,6 +9,8 @@
 
 #include "ui/kit/number_text.h"
 #include "ui/pages/lab/panel_table.h"
+#include "ui/views/curves/curve_canvas.h"
+#include "ui/views/curves/curve_plot.h"
 
 namespace rondo::ui {
 
@@ -25,6 +27,7 @@ PictureDialog::PictureDialog(const std::vector<Panel>& panels, const Panel& firs
       run_(run),
       session_(session),
       views_(new QComboBox),
+      plots_(new QComboBox),
       uses_(new QComboBox),
       formats_(new QComboBox),
       cursor_(new QCheckBox(tr("Include the &time cursor"))),
@@ -47,6 +50,7 @@ PictureDialog::PictureDialog(const std::vector<Panel>& panels, const Panel& firs
 
     auto* form = new QFormLayout(this);
     form->addRow(tr("&View"), views_);
+    form->addRow(tr("&Plot"), plots_);
     form->addRow(tr("Si&ze"), uses_);
     form->addRow(tr("F&ormat"), formats_);
     form->addRow(QString(), cursor_);
@@ -57,7 +61,9 @@ PictureDialog::PictureDialog(const std::vector<Panel>& panels, const Panel& firs
     form->addRow(buttons);
     connect(buttons, &QDialogButtonBox::accepted, this, &QDialog::accept);
     connect(buttons, &QDialogButtonBox::rejected, this, &QDialog::reject);
-    for (QComboBox* one : {views_, uses_, formats_})
+    offerPlots();
+    connect(views_, &QComboBox::currentIndexChanged, this, &PictureDialog::offerPlots);
+    for (QComboBox* one : {views_, plots_, uses_, formats_})
         connect(one, &QComboBox::currentIndexChanged, this, &PictureDialog::refresh);
     connect(cursor_, &QCheckBox::toggled, this, &PictureDialog::refresh);
     connect(this, &QDialog::accepted, this, [this] {
@@ -84,12 +90,29 @@ PictureUse PictureDialog::lastUse(const Session& session) {
         std::clamp(session.text(kUse).toInt(), 0, static_cast<int>(PictureUse::Column)));
 }
 
+std::optional<CurveQuantity> PictureDialog::plot() const {
+    const QVariant chosen = plots_->currentData();
+    return chosen.isValid() ? std::optional(static_cast<CurveQuantity>(chosen.toInt())) : std::nullopt;
+}
+
+void PictureDialog::offerPlots() {
+    const QSignalBlocker quiet(plots_);
+    plots_->clear();
+    plots_->addItem(tr("All, as in the window"));
+    const auto* curves = qobject_cast<const CurvePlot*>(panel().widget);
+    plots_->setEnabled(curves != nullptr);
+    if (!curves) return;
+    for (const CurveQuantity quantity : curves->canvas().offeredPlots())
+        plots_->addItem(tr("%1 alone").arg(infoOf(quantity).titles.first()), static_cast<int>(quantity));
+}
+
 void PictureDialog::refresh() {
+    cursor_->setEnabled(!plot());
     Focus seen;
     seen.mirror(focus_);
     if (!cursor_->isChecked()) seen.setCursor({});
     title_ = titleOf(panel(), run_);
-    const ViewPicture picture(panel(), seen, use(), title_);
+    const ViewPicture picture(panel(), seen, use(), title_, plot());
     image_ = picture.image();
     paper_ = picture.millimetres();
     svg_ = picture.file(PictureFormat::Svg);

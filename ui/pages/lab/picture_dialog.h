@@ -31,6 +31,8 @@ class PictureDialog final : public QDialog {
 
   private:
     PictureUse use() const;
+    std::optional<CurveQuantity> plot() const;
+    void offerPlots();
     void refresh();
     void showSize();
 
@@ -38,7 +40,7 @@ class PictureDialog final : public QDialog {
     const Focus& focus_;
     const QString run_;
     Session& session_;
-    QComboBox *views_, *uses_, *formats_;
+    QComboBox *views_, *plots_, *uses_, *formats_;
     QCheckBox* cursor_;
     QLabel *preview_, *size_;
     QImage image_;

@@ -8,35 +8,29 @@
 namespace rondo::ui {
 
 class MessageBar;
+class NoticeList;
 
-/// Shows the notices of a run in the message bar, and workers that leave or join. Thread: GUI only.
+/// Lists the notices of the run on the screen. Only the reply to a command of the user's appears in the
+/// message bar instead. Thread: GUI only.
 class RunNotices final : public QObject {
     Q_OBJECT
   public:
     /// Nothing is shown while `quiet` returns true.
-    RunNotices(const RunStore& store, const RunController& controller, MessageBar& messages,
+    RunNotices(const RunController& controller, NoticeList& list, MessageBar& messages,
                std::function<bool()> quiet, QObject* parent);
-    /// While the verdict has the row of the messages, warningsChanged() delivers the warnings instead, except
-    /// for those that would repeat the verdict.
-    void setBesideVerdict(bool on) { besideVerdict_ = on; }
-
-  Q_SIGNALS:
-    /// All such warnings of the run on the screen.
-    void warningsChanged(const QStringList& warnings);
 
   private:
     void onStore(const RunStore::Changes& changes);
-    void showNotices(bool afterEnd);
-    void showWorlds();
+    void show(const Notice& notice, bool isReply);
     void showWhyStopped();
 
     const std::function<bool()> quiet_;
     const RunStore& store_;
     const RunController& controller_;
+    NoticeList& list_;
     MessageBar& messages_;
-    std::size_t noticesShown_ = 0, worldsShown_ = 0;
-    bool besideVerdict_ = false;
-    QStringList warnings_;
+    std::size_t noticesShown_ = 0;
+    bool awaitsReply_ = false;
 };
 
 }  // namespace rondo::ui

@@ -16,6 +16,8 @@
 #include "ui/kit/svg_device.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/lab/panel_table.h"
+#include "ui/views/curves/curve_canvas.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
@@ -56,7 +58,8 @@ struct ViewPicture::Paper {
     double height, most;  ///< times the width: where the view wants no other, and the highest
 };
 
-ViewPicture::ViewPicture(const Panel& panel, const Focus& focus, PictureUse use, QString title)
+ViewPicture::ViewPicture(const Panel& panel, const Focus& focus, PictureUse use, QString title,
+                         std::optional<CurveQuantity> plot)
     : paper_([use]() -> const Paper& {
           constexpr double kWide = 9.0 / 16;
           static const std::array papers{
@@ -77,6 +80,7 @@ ViewPicture::ViewPicture(const Panel& panel, const Focus& focus, PictureUse use,
     stage_.resize(paper_.width, static_cast<int>(paper_.width * paper_.height));
     stage_.show();
     view_ = panel.mirror(stage_, focus_, paper_.theme);
+    if (auto* curves = qobject_cast<CurvePlot*>(view_); curves && plot) curves->canvas().showAlone(*plot);
     if (panel.pictureSize) stage_.resize(sizeFor(panel.pictureSize(*view_)));
     // A view that is made of labels may need more space for them than it asked for.
     if (view_->layout() && use != PictureUse::Slide)

@@ -4,7 +4,9 @@
 #include <QLabel>
 #include <QWidget>
 #include <functional>
+#include <optional>
 
+#include "ui/kit/curve_quantity.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"
 
@@ -26,8 +28,9 @@ enum class PictureFormat { Png, Svg, Pdf };
 class ViewPicture {
   public:
     /// `focus`: time cursor and selection that are shown. `title`: stored in the file, and written in full
-    /// above a slide.
-    ViewPicture(const Panel& panel, const Focus& focus, PictureUse use, QString title);
+    /// above a slide. `plot`: of the curves, only this one, without cursor and readouts.
+    ViewPicture(const Panel& panel, const Focus& focus, PictureUse use, QString title,
+                std::optional<CurveQuantity> plot = {});
 
     QSizeF millimetres() const;
     /// In the resolution of print, for a slide in that of a large screen.

@@ -10,7 +10,6 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/themed.h"
 #include "ui/run/sources/recordings.h"
-#include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
 
@@ -24,27 +23,28 @@ int runAlignment(int column) {
 }
 }  // namespace
 
-void RunListModel::show(const QStringList& files, QHash<qint64, QString> experiments) {
+void RunListModel::show(const QStringList& files, QHash<qint64, ExperimentLabel> experiments) {
     if (!connected_) {
         connected_ = true;
         connect(&reader_, &RunReader::found, this, [this](const auto& runs) { take(*runs); });
         connect(&reader_, &RunReader::finished, this, &RunListModel::read);
     }
-    std::vector<RecordedRun> now, unread;
+    std::vector<RecordedRun> now;
+    QHash<QString, std::size_t> rows;
     for (const QString& file : files) {
         RecordedRun run{QFileInfo(file)};
         const RecordedRun* known = find(run.file);
         if (known && known->read && known->sameFile(run)) run = *known;
-        if (!run.read) unread.push_back(run);
+        rows.insert(run.file, now.size());
         now.push_back(std::move(run));
     }
     beginResetModel();
     runs_ = std::move(now);
+    rows_ = std::move(rows);
     experimentNames_ = std::move(experiments);
     setExperiments(groupedRuns());
-    differences_.clear();  // its keys are settings of runs that may be gone
     endResetModel();
-    reader_.read(std::move(unread));
+    reader_.read(runs_);
 }
 
 void RunListModel::setLive(const QString& file) {
@@ -54,9 +54,8 @@ void RunListModel::setLive(const QString& file) {
 }
 
 const RecordedRun* RunListModel::find(const QString& file) const {
-    const auto it =
-        std::find_if(runs_.begin(), runs_.end(), [&](const RecordedRun& run) { return run.file == file; });
-    return it == runs_.end() ? nullptr : &*it;
+    const auto row = rows_.constFind(file);
+    return row == rows_.cend() ? nullptr : &runs_[*row];
 }
 
 bool RunListModel::isLive(const RecordedRun& run) const {
@@ -64,12 +63,8 @@ bool RunListModel::isLive(const RecordedRun& run) const {
 }
 
 void RunListModel::take(const std::vector<RecordedRun>& some) {
-    // Both are in the same order.
-    std::size_t row = 0;
-    for (const RecordedRun& run : some) {
-        while (row < runs_.size() && runs_[row].file != run.file) ++row;
-        if (row < runs_.size()) runs_[row] = run;
-    }
+    for (const RecordedRun& run : some)
+        if (const auto row = rows_.constFind(run.file); row != rows_.cend()) runs_[*row] = run;
     if (some.empty() || runs_.empty()) return;
     std::vector<Experiment> experiments = groupedRuns();
     const int added = static_cast<int>(std::ssize(experiments) - std::ssize(experiments_));
@@ -84,13 +79,14 @@ std::vector<RunListModel::Experiment> RunListModel::groupedRuns() const {
     std::vector<Experiment> all;
     QHash<QString, std::size_t> places;
     for (std::size_t row = 0; row < runs_.size(); ++row) {
-        const QString name = experimentNames_.value(runs_[row].begun);
+        const auto [name, key] = experimentNames_.value(runs_[row].begun);
         if (name.isEmpty()) continue;
-        if (!places.contains(name)) {
-            places.insert(name, all.size());
-            all.push_back({name, {}});
+        const QString identity = key.isEmpty() ? name : key;
+        if (!places.contains(identity)) {
+            places.insert(identity, all.size());
+            all.push_back({name, identity, {}});
         }
-        all[places[name]].runs.push_back(row);
+        all[places[identity]].runs.push_back(row);
     }
     std::erase_if(all, [](const Experiment& experiment) { return experiment.runs.size() < 2; });
     return all;
@@ -114,13 +110,13 @@ int RunListModel::headingOf(int row) const {
 }
 
 bool RunListModel::isExpanded(const Experiment& experiment) const {
-    return expanded_.value(experiment.name, &experiment == &experiments_.front());
+    return expanded_.value(experiment.identity, &experiment == &experiments_.front());
 }
 
 void RunListModel::toggle(int row) {
     const Experiment* experiment = experimentAt(row);
     if (!experiment) return;
-    expanded_.insert(experiment->name, !isExpanded(*experiment));
+    expanded_.insert(experiment->identity, !isExpanded(*experiment));
     Q_EMIT regrouped();
 }
 
@@ -156,15 +152,8 @@ QString RunListModel::nameOf(const RecordedRun& run) const {
 
 /// From the run before, in words.
 QString RunListModel::differenceOf(std::size_t row) const {
-    const auto& spec = runs_[row].spec;
-    if (!spec) return runs_[row].read ? kNotInFile : QString();
-    const auto before = std::find_if(runs_.begin() + static_cast<std::ptrdiff_t>(row) + 1, runs_.end(),
-                                     [](const RecordedRun& run) { return run.spec != nullptr; });
-    if (before == runs_.end()) return kNotInFile;
-    QString& words = differences_[{spec.get(), before->spec.get()}];
-    if (words.isEmpty()) words = differenceLabel(*spec, *before->spec, false);
-    if (words.isEmpty()) words = isSameRun(*spec, *before->spec) ? tr("Same settings") : kNotInFile;
-    return words;
+    const RecordedRun& run = runs_[row];
+    return run.read && run.difference.isEmpty() ? kNotInFile : run.difference;
 }
 
 QString RunListModel::textOf(std::size_t row, int column) const {
@@ -228,10 +217,10 @@ QVariant RunListModel::data(const QModelIndex& index, int role) const {
         case kSearchRole:
             return QStringList{
                 nameOf(run),   run.name,         textOf(row, Date),  differenceOf(row),
-                run.algorithm, textOf(row, End), textOf(row, Place), experimentNames_.value(run.begun)}
+                run.algorithm, textOf(row, End), textOf(row, Place), experimentNames_.value(run.begun).name}
                 .join('\n');
         case kSortRole:
-            if (index.column() == Date) return run.when();
+            if (index.column() == Date) return run.begun > 0 ? run.begun : run.written;
             if (index.column() == Accuracy) return run.accuracy.value_or(run.r2.value_or(-1));
             if (index.column() == TestLoss) return run.testLoss.value_or(-1);
             if (index.column() == Size) return run.bytes;
@@ -254,6 +243,7 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
         return false;
     }
     run.file = *to;
+    rows_.insert(*to, rows_.take(from));
     Q_EMIT dataChanged(index, index);
     Q_EMIT renamed(from, *to);
     return true;
@@ -261,7 +251,8 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
 
 QVariant RunListModel::headerData(int section, Qt::Orientation orientation, int role) const {
     if (orientation != Qt::Horizontal) return {};
-    const bool hasR2 = std::ranges::any_of(runs_, [](const RecordedRun& run) { return run.r2.has_value(); });
+    const bool hasR2 = section == Accuracy &&
+                       std::ranges::any_of(runs_, [](const RecordedRun& run) { return run.r2.has_value(); });
     const QString names[] = {
         tr("Name"),      tr("Started"), tr("Ran on"), tr("Changes"), hasR2 ? tr("Score") : tr("Accuracy"),
         tr("Test loss"), tr("Status"),  tr("Size")};

@@ -3,10 +3,9 @@
 #include <QAbstractTableModel>
 #include <QHash>
 #include <QSortFilterProxyModel>
-#include <map>
-#include <utility>
 
 #include "ui/pages/runs/run_reader.h"
+#include "ui/run/sources/recordings.h"
 
 namespace rondo::ui {
 
@@ -21,7 +20,7 @@ class RunListModel final : public QAbstractTableModel {
 
     using QAbstractTableModel::QAbstractTableModel;
     /// Newest first. Files that are as they were aren't read again.
-    void show(const QStringList& files, QHash<qint64, QString> experiments = {});
+    void show(const QStringList& files, QHash<qint64, ExperimentLabel> experiments = {});
     /// The recording that is being written; empty: none.
     void setLive(const QString& file);
     const std::vector<RecordedRun>& runs() const { return runs_; }
@@ -32,7 +31,7 @@ class RunListModel final : public QAbstractTableModel {
     QString nameOf(const RecordedRun& run) const;
 
     struct Experiment {
-        QString name;
+        QString name, identity;
         std::vector<std::size_t> runs;  ///< indices in runs(), newest first
     };
     /// Null for the row of a run.
@@ -68,13 +67,12 @@ class RunListModel final : public QAbstractTableModel {
     QVariant dataOf(const Experiment& experiment, int column, int role) const;
 
     std::vector<RecordedRun> runs_;
-    QHash<qint64, QString> experimentNames_;
+    QHash<QString, std::size_t> rows_;  ///< by file
+    QHash<qint64, ExperimentLabel> experimentNames_;
     std::vector<Experiment> experiments_;
     std::vector<int> headings_;      ///< by row; see headingOf()
     QHash<QString, bool> expanded_;  ///< the user's choices, by experiment
     QString live_;
-    /// By the settings of a run and of the one before it, since each takes a while.
-    mutable std::map<std::pair<const RunSpec*, const RunSpec*>, QString> differences_;
     RunReader reader_;
     bool connected_ = false;
 };

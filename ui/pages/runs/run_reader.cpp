@@ -1,6 +1,8 @@
 #include "ui/pages/runs/run_reader.h"
 
 #include <QElapsedTimer>
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "engine/events/recording.h"
@@ -15,7 +17,8 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kTellAfterMs = 50;
+/// Each batch makes the list sort itself, so the batches become rarer.
+constexpr qint64 kFirstBatchMs = 50, kMaxBatchMs = 800;
 
 void readFigures(RecordedRun& run) {
     run.read = true;
@@ -44,37 +47,60 @@ void readFigures(RecordedRun& run) {
     if (report->serving) run.latencyMs = report->serving->latencyMs.p95;
 }
 
+void compareWith(RecordedRun& run, const RecordedRun& before) {
+    run.comparedWith = before.spec;
+    run.difference = differenceLabel(*run.spec, *before.spec, false);
+    if (run.difference.isEmpty() && isSameRun(*run.spec, *before.spec))
+        run.difference = RunReader::tr("Same settings");
+}
+
 }  // namespace
 
 RecordedRun::RecordedRun(const QFileInfo& info)
-    : file(info.absoluteFilePath()), bytes(info.size()), changed(info.lastModified()) {}
+    : file(info.absoluteFilePath()), bytes(info.size()), written(info.lastModified().toMSecsSinceEpoch()) {}
 
 bool RecordedRun::sameFile(const RecordedRun& other) const {
-    return file == other.file && bytes == other.bytes && changed == other.changed;
+    return file == other.file && bytes == other.bytes && written == other.written;
 }
 
 QDateTime RecordedRun::when() const {
-    return begun > 0 ? QDateTime::fromMSecsSinceEpoch(begun) : changed;
+    return QDateTime::fromMSecsSinceEpoch(begun > 0 ? begun : written);
 }
 
 void RunReader::read(std::vector<RecordedRun> runs) {
     job_.cancel();
-    if (runs.empty()) return Q_EMIT finished();
     auto readAll = [this, runs = std::move(runs)](const SideJob::Token& token) mutable {
-        std::vector<RecordedRun> some;
+        std::map<const RecordedRun*, RecordedRun> changed;
         const auto tell = [&] {
-            const auto batch = std::make_shared<const std::vector<RecordedRun>>(std::exchange(some, {}));
+            const auto batch = std::make_shared<std::vector<RecordedRun>>();
+            for (auto& [place, run] : std::exchange(changed, {})) batch->push_back(std::move(run));
             token.post([this, batch] { Q_EMIT found(batch); });
         };
         QElapsedTimer sinceTold;
         sinceTold.start();
+        qint64 batchMs = kFirstBatchMs;
+        RecordedRun* later = nullptr;
         for (RecordedRun& run : runs) {
             if (token.stop_requested()) return;  // one file takes only milliseconds
-            readFigures(run);
-            some.push_back(std::move(run));
-            if (sinceTold.elapsed() < kTellAfterMs) continue;
+            if (!run.read) {
+                readFigures(run);
+                changed.insert_or_assign(&run, run);
+            }
+            if (!run.spec) continue;
+            if (later && later->comparedWith != run.spec) {
+                compareWith(*later, run);
+                changed.insert_or_assign(later, *later);
+            }
+            later = &run;
+            if (sinceTold.elapsed() < batchMs) continue;
             tell();
             sinceTold.restart();
+            batchMs = std::min(2 * batchMs, kMaxBatchMs);
+        }
+        if (later && later->comparedWith) {  // the run before it has been deleted
+            later->comparedWith.reset();
+            later->difference.clear();
+            changed.insert_or_assign(later, *later);
         }
         tell();
     };

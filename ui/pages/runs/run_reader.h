@@ -18,7 +18,7 @@ namespace rondo::ui {
 struct RecordedRun {
     QString file;
     qint64 bytes = 0;
-    QDateTime changed;
+    qint64 written = 0;  ///< milliseconds since 1970
 
     bool read = false;
     QString problem;                      ///< why nothing could be read
@@ -30,6 +30,8 @@ struct RecordedRun {
     bool over = false;                    ///< no program was still recording it
     std::optional<double> accuracy, r2, testLoss;
     std::optional<double> latencyMs;  ///< within which 95 % were answered, of a run that answers requests
+    QString difference;  ///< from the settings of the run before it, in words; empty if there is none
+    std::shared_ptr<const RunSpec> comparedWith;  ///< those settings
 
     explicit RecordedRun(const QFileInfo& info);
     /// The same file with the same contents.
@@ -42,12 +44,13 @@ class RunReader final : public QObject {
     Q_OBJECT
   public:
     using QObject::QObject;
-    /// Reads these in their order. Cancels what is being read.
+    /// Takes all runs, newest first. It reads those that are not `read`, and compares each with the next.
+    /// Cancels what is being read.
     void read(std::vector<RecordedRun> runs);
     bool busy() const { return job_.pending(); }
 
   Q_SIGNALS:
-    /// Some are read, a few at a time.
+    /// Some have changed, in their order.
     void found(const std::shared_ptr<const std::vector<rondo::ui::RecordedRun>>& runs);
     void finished();
 

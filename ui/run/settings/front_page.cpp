@@ -88,11 +88,19 @@ void FrontPage::themeChanged() {
     upper_->setSpacing(theme().space(1));
     for (QVBoxLayout* area : {strategyArea_, clusterArea_}) area->setSpacing(theme().space(1));
     strategyArea_->setContentsMargins(0, theme().space(1) / 2, 0, 0);
-    strategyArea_->parentWidget()->setFixedHeight(
-        theme().space(37));  // a choice, two sliders and a check box
+    sizeStrategyArea();
     clusterArea_->setContentsMargins(0, 0, 0, 0);
     clusterArea_->parentWidget()->setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Fixed);
     for (SettingEditor* one : editors()) alignChoice(*one);
+}
+
+/// It has room for a choice and three more controls, so the rows below rarely move.
+void FrontPage::sizeStrategyArea() {
+    const auto isInside = [this](const SettingEditor* one) {
+        return one->parentWidget() == strategyArea_->parentWidget();
+    };
+    const bool isCrowded = std::ranges::count_if(editors(), isInside) > 4;
+    strategyArea_->parentWidget()->setFixedHeight(theme().space(isCrowded ? 47 : 37));
 }
 
 /// Drop-downs and segments are equally high, so the sliders below stay in place from strategy to strategy.
@@ -133,6 +141,7 @@ void FrontPage::present(const FormState& state) {
     std::ranges::copy(presentControls(clusterControlsOf(spec), state, *clusterArea_, overrides_),
                       std::back_inserter(all));
     setEditors(std::move(all));
+    sizeStrategyArea();
     caption_->setText(strategyCaption(strategyOf(spec)));
     caption_->setVisible(!caption_->text().isEmpty());
     overrides_->present(spec);

@@ -43,6 +43,7 @@ class FrontPage final : public FormPage {
     QVBoxLayout* addControlArea();
     std::vector<SettingEditor*> presentControls(const std::vector<KeyControl>& controls,
                                                 const FormState& state, QVBoxLayout& area, QWidget* footer);
+    void sizeStrategyArea();
     void alignChoice(SettingEditor& editor) const;
     void presentEntry(Section section, const FormState& state);
 

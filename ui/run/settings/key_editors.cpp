@@ -50,6 +50,23 @@ ValueSlider::Scale clientFractionScale() {
             tr("Enter a fraction up to 100%, such as 10% or 0.1.")};
 }
 
+QString skewWord(double alpha) {
+    if (alpha >= 3) return tr("mild");
+    if (alpha >= 1) return tr("moderate");
+    return alpha > 0.1 ? tr("strong") : tr("extreme");
+}
+
+ValueSlider::Scale dirichletScale(const FormRow& row) {
+    const auto parse = [row](const QString& text) {
+        const auto value = positiveNumberIn(text.section(u'(', 0, 0));
+        return value >= row.low && value <= row.high ? value : std::nullopt;
+    };
+    return {{0.03, 0.1, 0.3, 1, 3, 10},
+            [](double alpha) { return tr("%1 (%2)").arg(alpha).arg(skewWord(alpha)); },
+            parse,
+            tr("Enter a number such as 0.3. A smaller α gives each client fewer labels.")};
+}
+
 ValueSlider::Scale requestRateScale() {
     return {{1, 2, 5, 10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 2e4, 5e4, 1e5},
             [](double value) { return tr("%1/s").arg(value, 0, 'g', 9); },
@@ -98,6 +115,7 @@ ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
     if (row.path == "cluster.link.gbit_per_s") return ValueSlider::Scale::bandwidth();
     if (row.path == "cluster.slow_motion") return slowMotionScale();
     if (row.path == "algorithm.fraction") return clientFractionScale();
+    if (row.path == "split.alpha") return dirichletScale(row);
     if (row.path == "requests.per_second") return requestRateScale();
     if (row.path == "cluster.gpu.machine_gbit_per_s") {
         auto scale = ValueSlider::Scale::bandwidth();
@@ -401,6 +419,8 @@ std::vector<KeyControl> keyControlsOf(const RunSpec& spec) {
             std::vector<KeyControl> all{{"split.kind", "Split"},
                                         {"algorithm.clients", "Clients"},
                                         {"algorithm.fraction", "Client fraction"}};
+            if (std::holds_alternative<DirichletSplit>(spec.split))
+                all.insert(all.begin() + 1, {"split.alpha", "Dirichlet α"});
             if (hasOwnMachines(spec.cluster)) all.push_back(workers);
             return all;
         }

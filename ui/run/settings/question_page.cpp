@@ -22,7 +22,6 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
       question_(styledLabel({}, TextStyle::Heading, this)),
       hint_(styledLabel({}, TextStyle::Body, this)),
       caption_(styledLabel({}, TextStyle::Caption, this)),
-      warnings_(styledLabel({}, TextStyle::Caption, this)),
       why_(styledLabel({}, TextStyle::Body, this)),
       next_(styledLabel({}, TextStyle::Body, this)),
       whyBox_(surfaceFrame(Surface::Well, this)),
@@ -35,7 +34,7 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     setObjectName(QStringLiteral("questionPage"));
     question_->setObjectName(QStringLiteral("exampleQuestion"));
     hint_->setProperty("muted", true);
-    for (QLabel* label : {question_, hint_, caption_, warnings_, why_, next_}) {
+    for (QLabel* label : {question_, hint_, caption_, why_, next_}) {
         label->setWordWrap(true);
         label->setMinimumWidth(1);  // a long word must not widen the form
     }
@@ -45,7 +44,6 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     upper_->addLayout(controls_);
     upper_->addWidget(caption_);
     upper_->addWidget(whyBox_);
-    upper_->addWidget(warnings_);
     upper_->addWidget(next_);
     upper_->addWidget(nextExample_, 0, Qt::AlignLeft);
     auto* explanation = new QVBoxLayout(whyBox_);
@@ -55,8 +53,6 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     why_->setObjectName(QStringLiteral("exampleWhy"));
     runAll_->setFocusPolicy(Qt::TabFocus);
     runAll_->hide();
-    warnings_->setProperty("problem", true);
-    warnings_->hide();
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins({});
     column->setSpacing(0);
@@ -174,11 +170,6 @@ void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll r
 void QuestionPage::setCaption(const QString& text) {
     captionText_ = text;
     showCaption();
-}
-
-void QuestionPage::setWarnings(const QStringList& warnings) {
-    warnings_->setText(warnings.join(u'\n'));
-    warnings_->setVisible(!warnings.isEmpty());
 }
 
 QString QuestionPage::previousLegend() const {

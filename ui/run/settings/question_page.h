@@ -47,8 +47,6 @@ class QuestionPage final : public FormPage {
     void setCaption(const QString& text);
     /// Leaves out the controls for whose path it returns true, from the next present() on.
     void setIdleControls(std::function<bool(const std::string&)> isIdle) { isIdle_ = std::move(isIdle); }
-    /// Those of the run on the screen.
-    void setWarnings(const QStringList& warnings);
     void present(const FormState& state) override;
     std::vector<QWidget*> tabOrder() const override;
     QWidget& allSettingsRow() const;
@@ -84,7 +82,7 @@ class QuestionPage final : public FormPage {
     QString captionText_, previousPhrase_, nextQuestion_;
     std::function<bool(const std::string&)> isIdle_;
     QVBoxLayout *upper_, *controls_;
-    QLabel *question_, *hint_, *caption_, *warnings_, *why_, *next_;
+    QLabel *question_, *hint_, *caption_, *why_, *next_;
     QFrame* whyBox_;
     QPushButton *runAll_, *nextExample_;
     SummaryRow *edit_, *present_, *lesson_, *all_;

@@ -263,8 +263,10 @@ void SettingsDocument::change(const std::string& path, const json::value& value,
             if (named) spec.model = modelSpecOf(named->model);
         });
     }
-    if (path == "split.kind" && value == "non_iid")  // the front page leaves the kind to the data
-        return change(path, readable_.data().clients > 0 ? "column" : "shards", typing);
+    if (path == "split.kind" && value == "non_iid") {  // the front page leaves the kind to the data
+        if (readable_.data().clients > 0) return change(path, "column", typing);
+        return modify(path, [](RunSpec& spec) { spec.split = DirichletSplit{.alpha = 0.3}; });
+    }
     const auto& kinds = KindsOf<AlgorithmSpec>::names;
     for (std::size_t i = 0; path == "algorithm.kind" && i < kinds.size(); ++i)
         if (value == json::value(kinds[i])) return chooseStrategy(static_cast<Strategy>(i));

@@ -32,6 +32,20 @@ void markRepeatedReasons(std::vector<ShownRow>& rows, const std::vector<bool>& m
                                 rows[i].inactiveReason == rows[i + 1].inactiveReason;
 }
 
+/// A heading goes with the last of its rows.
+void leaveOutInactive(const std::vector<ShownRow>& rows, std::vector<bool>& matches) {
+    for (std::size_t i = rows.size(); i-- > 0;) {
+        const FormRow& row = rows[i].row;
+        bool hasChildren = false, showsChild = false;
+        for (std::size_t j = i + 1; j < rows.size() && isWithin(rows[j].row.path, row.path); ++j) {
+            hasChildren = true;
+            showsChild = showsChild || matches[j];
+        }
+        const bool isEmptyHeading = row.editor == FormRow::Editor::Heading && hasChildren && !showsChild;
+        if (isEmptyHeading || (!rows[i].inactiveReason.isEmpty() && !showsChild)) matches[i] = false;
+    }
+}
+
 void showIf(QWidget& widget, bool on) {
     if (widget.isHidden() == on || !widget.testAttribute(Qt::WA_WState_ExplicitShowHide))
         widget.setVisible(on);
@@ -76,7 +90,8 @@ SettingEditor* SettingsPage::editorFor(const FormRow& row) {
 
 void SettingsPage::present(const FormState& state) {
     std::vector<ShownRow> rows = ownRows(state);
-    const std::vector<bool> matches = searchSettings(rows, query_);
+    std::vector<bool> matches = searchSettings(rows, query_);
+    if (section_ == Section::Strategy || section_ == Section::Cluster) leaveOutInactive(rows, matches);
     markRepeatedReasons(rows, matches);
     std::vector<SettingEditor*> all;
     for (const ShownRow& shown : rows) {
@@ -87,7 +102,7 @@ void SettingsPage::present(const FormState& state) {
     }
     setEditors(std::move(all));
     const bool wrong = section_ == Section::All && !state.otherProblems.isEmpty();
-    const bool notFound = !rows.empty() && std::ranges::count(matches, true) == 0;
+    const bool notFound = !query_.isEmpty() && std::ranges::count(matches, true) == 0;
     message_->setText(wrong      ? state.otherProblems.join('\n')
                       : notFound ? tr("No setting matches your search.")
                                  : QString());

@@ -25,13 +25,17 @@ RunSpec newExperiment() {
     RunSpec spec;
     spec.runOn = RunOn::Virtual;
     spec.workers = 4;
-    // This model has enough layers for four pipeline stages, and Adam has state for ZeRO to shard.
-    spec.model = MlpModel{.hidden = {64, 192, 224, 224}};
+    // A multiple of the global batch for 1 to 6, 8, 10, 12, 15 and 16 workers, so no epoch ends in a short
+    // step.
+    spec.data = DigitsData{.train = 7680};
+    // Four pipeline stages share these layers evenly; with one more, FedAvg learns non-IID data much worse.
+    spec.model = MlpModel{.hidden = {96, 512, 96, 464}};
+    // Adam has state for ZeRO to shard.
     spec.optimizer = AdamOptimizer{.learningRate = 0.002};
     spec.cluster.deviceGflops = 1;  // compute and transfers both show on the timeline
     spec.cluster.compressionCost = 1;
     spec.cluster.link.autoSharing = true;
-    spec.stop.steps = 250;  // four epochs, which an asynchronous server needs
+    spec.stop.steps = 240;  // four epochs, which an asynchronous server needs
     spec.evaluateEvery = 20;
     return spec;
 }

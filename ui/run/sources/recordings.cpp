@@ -105,21 +105,23 @@ qint64 RecordingsFolder::bytes() const {
     return sum;
 }
 
-void RecordingsFolder::noteExperiment(qint64 begun, const QString& experiment) const {
+void RecordingsFolder::noteExperiment(qint64 begun, const ExperimentLabel& experiment) const {
     QFile file(QDir(path_).filePath(kExperimentsFile));
+    const QString name = experiment.name.simplified();
     // Each line is appended in one write, so several windows can share the file.
-    if (!experiment.trimmed().isEmpty() && file.open(QIODevice::Append))
-        file.write(QByteArray::number(begun) + ' ' + experiment.simplified().toUtf8() + '\n');
+    if (!name.isEmpty() && file.open(QIODevice::Append))
+        file.write(QByteArray::number(begun) + ' ' + name.toUtf8() + '\t' + experiment.key.toUtf8() + '\n');
 }
 
-QHash<qint64, QString> RecordingsFolder::experiments() const {
-    QHash<qint64, QString> experiments;
+QHash<qint64, ExperimentLabel> RecordingsFolder::experiments() const {
+    QHash<qint64, ExperimentLabel> experiments;
     QFile file(QDir(path_).filePath(kExperimentsFile));
     if (!file.open(QIODevice::ReadOnly)) return experiments;
     while (!file.atEnd()) {
-        const QString line = QString::fromUtf8(file.readLine()).simplified();
-        if (const qint64 begun = line.section(u' ', 0, 0).toLongLong(); begun > 0)
-            experiments.insert(begun, line.section(u' ', 1));
+        const QString line = QString::fromUtf8(file.readLine()),
+                      named = line.section(u'\t', 0, 0).simplified();
+        if (const qint64 begun = named.section(u' ', 0, 0).toLongLong(); begun > 0)
+            experiments.insert(begun, {named.section(u' ', 1), line.section(u'\t', 1).trimmed()});
     }
     return experiments;
 }

@@ -12,6 +12,12 @@
 
 namespace rondo::ui {
 
+/// Experiments with the same name stay apart if their keys differ.
+struct ExperimentLabel {
+    QString name;
+    QString key = {};  ///< empty for an example, whose name identifies it
+};
+
 /// The folder of recorded runs, a file for each. Its name has the date and the name of the run, so a run
 /// keeps the name that the user gives it when its file is copied. Nothing is removed unless the user asks for
 /// it.
@@ -25,10 +31,10 @@ class RecordingsFolder {
     QStringList newestFirst() const;  ///< full paths, without files that are only reserved
     qint64 bytes() const;             ///< of all recordings
     /// Notes which experiment the run that began at this time belongs to, in a text file beside the
-    /// recordings.
-    void noteExperiment(qint64 begun, const QString& experiment) const;
+    /// recordings. A later note on the same run replaces it.
+    void noteExperiment(qint64 begun, const ExperimentLabel& experiment) const;
     /// By the times at which their runs began.
-    QHash<qint64, QString> experiments() const;
+    QHash<qint64, ExperimentLabel> experiments() const;
 
     /// What a recording is called: `runName`, the name in its settings, unless its file has another one.
     static QString nameOf(const QString& file, const QString& runName = {});

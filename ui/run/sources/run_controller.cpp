@@ -214,8 +214,14 @@ void RunController::setSpeed(double factor) {
     Q_EMIT stateChanged();
 }
 
+void RunController::command(const ControlCommand& command) {
+    if (!live()) return;
+    Q_EMIT commandSent();
+    engine_.send(command);
+}
+
 void RunController::saveCheckpoint(const QString& file) {
-    if (live()) engine_.send(WriteCheckpoint{file.toStdString()});
+    command(WriteCheckpoint{file.toStdString()});
 }
 
 void RunController::saveModel(const QString& file) {
@@ -237,11 +243,11 @@ void RunController::reconstruct(ReconstructPicture question) {
 }
 
 void RunController::injectFault(const FaultSpec& fault) {
-    if (live()) engine_.send(InjectFault{fault});
+    command(InjectFault{fault});
 }
 
 void RunController::startWorker(int place) {
-    if (live()) engine_.send(StartWorker{place});
+    command(StartWorker{place});
 }
 
 bool RunController::openRecording(const QString& file, bool play) {

@@ -127,6 +127,8 @@ class RunController final : public QObject {
     /// but that step has yet to be shown.
     void frozenChanged(bool frozen);
     void message(rondo::ui::Severity severity, const QString& text);
+    /// The live run has been asked for something, and a notice may answer.
+    void commandSent();
     /// Events of the training process about its room, whatever is shown.
     void roomEvents(const std::vector<rondo::Event>& events);
     /// A recording is being read to be shown. `settings`: those of its run, as JSON.
@@ -138,6 +140,7 @@ class RunController final : public QObject {
 
   private:
     void start(const RunSpec& spec, StartRun command);
+    void command(const ControlCommand& command);
     void setState(State state);
     void onStore(const RunStore::Changes& changes);
     void onEngineEnded(const QString& why);

@@ -112,32 +112,17 @@ void LinkHistory::add(const Message& message, const LinkCapacities& capacities, 
 
 std::optional<NetworkLink> LinkHistory::busiest(const LinkCapacities& capacities,
                                                 std::optional<NetworkLink> current,
-                                                const std::function<bool(NetworkLink)>& hasLeft) const {
+                                                const std::function<bool(NetworkLink)>& isOutOfUse) const {
     std::optional<NetworkLink> found;
     double highest = 0;
     for (const auto& [direction, curve] : curves_) {
         double seconds = curve.total() / capacities.of(direction).value_or(kUnknownCapacity);
         if (direction.link == current) seconds *= kBusierMargin * kBusierMargin * kBusierMargin;
-        if (seconds <= kBusierMargin * highest || (hasLeft && hasLeft(direction.link))) continue;
+        if (seconds <= kBusierMargin * highest || (isOutOfUse && isOutOfUse(direction.link))) continue;
         highest = seconds;
         found = direction.link;
     }
-    return found || !hasLeft ? found : busiest(capacities, current);
-}
-
-std::optional<LinkHistory::Load> LinkHistory::busiestIn(double begin, double end,
-                                                        const LinkCapacities& capacities) const {
-    std::optional<Load> found;
-    double highest = 0;
-    for (const auto& [direction, curve] : curves_) {
-        const std::optional<double> capacity = capacities.of(direction);
-        const double rate = rates(direction, begin, end, 1, capacity).front();
-        const double utilisation = rate / capacity.value_or(kUnknownCapacity);
-        if (found && utilisation <= kBusierMargin * highest) continue;
-        highest = utilisation;
-        found = Load{direction, rate};
-    }
-    return found;
+    return found || !isOutOfUse ? found : busiest(capacities, current);
 }
 
 std::vector<double> LinkHistory::rates(LinkDirection direction, double begin, double end, int count,

@@ -44,17 +44,12 @@ class LinkHistory {
     void add(const Message& message, const LinkCapacities& capacities, double slowdown);
 
     /// The link whose traffic takes the largest fraction of its capacity. `current` stays, unless another one
-    /// is clearly busier. A link whose worker `hasLeft` is only chosen if no other has traffic. Empty without
+    /// is clearly busier. A link that `isOutOfUse` is only chosen if no other has traffic. Empty without
     /// traffic.
     std::optional<NetworkLink> busiest(const LinkCapacities& capacities,
                                        std::optional<NetworkLink> current = {},
-                                       const std::function<bool(NetworkLink)>& hasLeft = {}) const;
-    struct Load {
-        LinkDirection direction;
-        double bytesPerSecond = 0;
-    };
-    /// The direction of a link that uses most of its capacity in an interval; empty before the first message.
-    std::optional<Load> busiestIn(double begin, double end, const LinkCapacities& capacities) const;
+                                       const std::function<bool(NetworkLink)>& isOutOfUse = {}) const;
+    const std::map<LinkDirection, ByteCurve>& curves() const { return curves_; }
     /// The mean bytes per second in each of `count` equal parts of an interval. Only each message's mean rate
     /// is known, so what would exceed the capacity moves on to the next part.
     std::vector<double> rates(LinkDirection direction, double begin, double end, int count,

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/run_size.h"
 #include "engine/base/json/read_json.h"
 #include "engine/comm/control/recovery.h"
 #include "engine/estimate/predict_rounds.h"
@@ -423,8 +424,7 @@ double stepsPerEpoch(const RunStore& store) {
         if (next != steps.end()) return std::max(1.0, static_cast<double>(next->step) / (epoch + 1));
     }
     const RunSpec& spec = store.spec();
-    const auto train = std::visit([](const auto& data) { return data.train; }, spec.data);
-    const auto batch = spec.batch * spec.workers;
+    const std::int64_t train = store.resolved().data().trainSamples.value_or(0), batch = globalBatchOf(spec);
     if (train > 0 && batch > 0)
         return std::max(1.0, std::ceil(static_cast<double>(train) / static_cast<double>(batch)));
     return steps.empty() ? 1 : steps.back().step + 1;

@@ -214,7 +214,9 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
                        ? store.workers()
                        : store.places().placeOfNumber(*rank).value;
     }
-    if (verdict.ofWholeRun && !verdict.period) verdict.interval.begin = forkSeconds(store);
+    if (!verdict.ofWholeRun || verdict.period) return verdict;
+    verdict.interval.begin = forkSeconds(store);
+    if (!steps.empty()) verdict.interval.end = steps.back().seconds;
     return verdict;
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "engine/algorithms/shared_budget.h"
+#include "ui/kit/number_text.h"
+#include "ui/tr.h"
 #include "ui/views/comparison/equal_budget.h"
 
 namespace rondo::ui {
@@ -43,6 +45,11 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     return metrics;
 }
 
+QString joinedPhrase(int workers) {
+    return workers == 0 ? tr("the initial workers")
+                        : countedText(workers, tr("1 worker that joined"), tr("%1 workers that joined"));
+}
+
 }  // namespace
 
 std::vector<Metric> measureBetween(const RunOutcome& a, const RunOutcome& b) {
@@ -70,7 +77,10 @@ std::vector<Metric> measureBetween(const RunOutcome& a, const RunOutcome& b) {
 
 ChangeOutcome ChangeOutcome::of(const std::vector<Metric>& measure, const std::vector<NamedOutcome>& runs) {
     const RunOutcome::Flaw flaw = runs.front().outcome.flawFor(measure);
-    ChangeOutcome outcome{{}, flaw != RunOutcome::Flaw::None && flaw != RunOutcome::Flaw::Stopped};
+    const bool isOverloaded =
+        std::ranges::any_of(runs, [](const NamedOutcome& run) { return run.outcome.ending.overloaded; });
+    ChangeOutcome outcome{
+        {}, isOverloaded || (flaw != RunOutcome::Flaw::None && flaw != RunOutcome::Flaw::Stopped)};
     for (const std::string& wording : answerWordings(measure, runs))
         outcome.wordings << QString::fromStdString(wording);
     return outcome;
@@ -78,8 +88,12 @@ ChangeOutcome ChangeOutcome::of(const std::vector<Metric>& measure, const std::v
 
 ChangeOutcome ChangeOutcome::of(const RunOutcome& changed, const RunOutcome& previous,
                                 const ExampleQuestion& question, bool hideAttack) {
-    const QString now = differencePhrase(changed.spec, previous.spec, hideAttack, question);
-    const QString before = differencePhrase(previous.spec, changed.spec, hideAttack, question);
+    QString now = differencePhrase(changed.spec, previous.spec, hideAttack, question);
+    QString before = differencePhrase(previous.spec, changed.spec, hideAttack, question);
+    if (now.isEmpty() && changed.ending.joined != previous.ending.joined) {
+        now = joinedPhrase(changed.ending.joined);
+        before = joinedPhrase(previous.ending.joined);
+    }
     if (now.isEmpty() || before.isEmpty()) return {};
     const auto answers = [&](const RunOutcome& run) {
         return run.ending.state == RunState::Failed ||

@@ -116,6 +116,22 @@ void CurveCanvas::mirror(const CurveCanvas& shown) {
     invalidate(true);
 }
 
+bool CurveCanvas::isExported() const {
+    return titleButtons_.front()->isHidden();
+}
+
+void CurveCanvas::showAlone(CurveQuantity quantity) {
+    showsReadouts_ = false;
+    choice_.forgetReplacements();
+    choice_.setPlots({quantity});
+    invalidate(true);
+}
+
+std::vector<CurveQuantity> CurveCanvas::offeredPlots() const {
+    scene();
+    return PlotChoice::offered(plottedRuns());
+}
+
 const RunSpec& CurveCanvas::shownSpec() const {
     return store_.hasRun() || !metrics_.preview() ? store_.spec() : metrics_.preview()->spec();
 }
@@ -132,7 +148,7 @@ void CurveCanvas::onChanged(const RunStore::Changes& changes) {
     if (changes.reset) zoom_.reset();
     if (!changes.reset && !changes.state &&
         !changes.has<StepCompleted, Evaluated, TrustMeasured, ConsensusMeasured, PredictionsCounted,
-                     FaultHappened, Notice, RunBranched>())
+                     FaultHappened, Notice, RunBranched, WorldChanged>())
         return;
     curves_->follow(store_);
     invalidate(changes.reset || changes.has<RunBranched>());

@@ -61,6 +61,10 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     void reset();
     /// Shows the plots that `shown` shows, however little room they get.
     void mirror(const CurveCanvas& shown);
+    /// Shows one plot without the values in its title and without the cursor, as a figure for a paper.
+    void showAlone(CurveQuantity quantity);
+    /// The plots that these runs can have.
+    std::vector<CurveQuantity> offeredPlots() const;
 
     /// The settings of the current run, or else of the next one.
     const RunSpec& shownSpec() const;
@@ -89,9 +93,10 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     /// The current run first.
     std::vector<const PlottedRun*> allRuns() const;
     PlotChoice::Runs plottedRuns() const;
+    bool isExported() const;
     double rightEnd() const;
     /// Places the legend and the notes at the bottom of `space`, and returns what is left.
-    QRectF layOutFooter(QRectF space, std::size_t plots) const;
+    QRectF layOutFooter(QRectF space) const;
     void layOutCharts(const QRectF& space, const std::vector<CurveQuantity>& quantities, int columns) const;
 
     const CurveChart* chartAt(QPointF point) const;
@@ -135,7 +140,7 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     std::array<QAbstractButton*, PlotChoice::kMaxPlots> titleButtons_ = {};
     Settings settings_;
     PlotChoice choice_;
-    bool keepsAllPlots_ = false;
+    bool keepsAllPlots_ = false, showsReadouts_ = true;
     std::optional<std::pair<double, double>> zoom_;  ///< the range of the x axis
     MetricsFeed metrics_;
     std::unique_ptr<RunCurves> curves_;

@@ -52,14 +52,14 @@ struct PlotSpacing {
     }
 };
 
-/// "1F1B pipeline" stands for "1F1B pipeline, 4 stages", unless another name begins the same way.
+/// Adds a last name to each entry: "1F1B pipeline" for "1F1B pipeline, 4 stages", unless another name begins
+/// the same way.
 std::vector<RunLegend::Entry> withShortNames(std::vector<RunLegend::Entry> entries) {
     static const QRegularExpression separator(QStringLiteral(" · |, "));
     QStringList beginnings;
-    for (const RunLegend::Entry& entry : entries) beginnings << entry.names.first().section(separator, 0, 0);
+    for (const RunLegend::Entry& entry : entries) beginnings << entry.names.last().section(separator, 0, 0);
     for (qsizetype i = 0; i < beginnings.size(); ++i)
-        if (beginnings.count(beginnings[i]) == 1)
-            entries[static_cast<std::size_t>(i)].names.first() = beginnings[i];
+        if (beginnings.count(beginnings[i]) == 1) entries[static_cast<std::size_t>(i)].names << beginnings[i];
     return entries;
 }
 
@@ -83,16 +83,22 @@ const CurveCanvas::Scene& CurveCanvas::scene() const {
     options.quantities.reset();
     for (const CurveQuantity quantity : quantities)
         options.quantities.set(indexOf(quantity)).set(indexOf(infoOf(quantity).companion.value_or(quantity)));
-    if (!scene_.current.names.isEmpty())
+    if (const int row = scene_.current.row; !scene_.current.names.isEmpty()) {
         scene_.current = PlottedRun::of(*curves_, options, scene_.current.names, scene_.current.style);
+        scene_.current.row = row;
+    }
 
     const int margin = theme().space(3);
-    const QRectF space = layOutFooter(
-        QRectF(rect()).adjusted(margin, theme().space(2), -margin, -theme().space(1)), quantities.size());
+    const QRectF space =
+        layOutFooter(QRectF(rect()).adjusted(margin, theme().space(2), -margin, -theme().space(1)));
     const PlotSpacing spacing(theme());
+    const auto columnsFor = [&](std::size_t plots) {
+        // A legend makes the plots lower, but does not displace any of four.
+        const double legend = plots > 2 ? std::min(scene_.legend.height(), space.height() / 5) : 0;
+        return spacing.columnsFor(space.size() + QSizeF(0, legend), plots, keepsAllPlots_ || plots == 1);
+    };
     std::optional<int> columns;
-    while (!(columns = spacing.columnsFor(space.size(), quantities.size(),
-                                          keepsAllPlots_ || quantities.size() == 1)))
+    while (!(columns = columnsFor(quantities.size())))
         quantities = choice_.plots(runs, quantities.size() - 1);
     layOutCharts(space, quantities, *columns);
     return scene_;
@@ -145,7 +151,7 @@ double CurveCanvas::rightEnd() const {
     return right > 0 && std::isfinite(right) ? 1.01 * right : 1;
 }
 
-QRectF CurveCanvas::layOutFooter(QRectF space, std::size_t plots) const {
+QRectF CurveCanvas::layOutFooter(QRectF space) const {
     const auto take = [&space](double height) {
         space.setBottom(space.bottom() - height);
         return QRectF(space.left(), space.bottom(), space.width(), height);
@@ -153,28 +159,22 @@ QRectF CurveCanvas::layOutFooter(QRectF space, std::size_t plots) const {
     const QFont font = captionFont(theme());
     const double line = QFontMetricsF(font).height();
     scene_.note = take(shownSpec().weights.modelled ? line + 2 : 0);
-    std::vector<RunLegend::Entry> entries;
+    std::vector<RunLegend::Entry> entries, numbers{{{tr("Rows in Compare:")}, {}}};
     for (const PlottedRun* run : allRuns()) {
         if (run == &scene_.current && (!store_.hasRun() || scene_.compared.empty())) continue;
         QStringList names;
         for (const QString& name : run->names)
             if (run->flag && run->flag->diverged) names << tr("%1, diverged").arg(name);
         entries.push_back({names << run->names, run->style, run->isGroup});
+        numbers.push_back(
+            {{run->row > 0 ? QString::number(run->row) : tr("this run")}, run->style, run->isGroup});
     }
     const double axisTitle = settings_.axisTitle.isEmpty() ? 0 : line + 2;
-    // Many runs get a shorter legend before the plots lose their full height.
-    const auto leavesRoom = [&](double legend) {
-        return PlotSpacing(theme())
-            .columnsFor(space.size() - QSizeF(0, legend + axisTitle), plots, false)
-            .has_value();
-    };
-    int rows = std::max(2, static_cast<int>(space.height() / 5 / line));
-    const int fewestRows = leavesRoom(RunLegend(entries, space.width(), 1, theme()).height()) ? 1 : rows;
-    while (rows > fewestRows && !leavesRoom(RunLegend(entries, space.width(), rows, theme()).height()))
-        --rows;
-    scene_.legend = RunLegend(entries, space.width(), rows, theme());
-    if (RunLegend(entries, space.width(), rows + 1, theme()).height() > scene_.legend.height())
-        scene_.legend = RunLegend(withShortNames(entries), space.width(), rows, theme());
+    const int rows = std::max(2, static_cast<int>(space.height() / 7 / line));
+    scene_.legend = RunLegend(withShortNames(std::move(entries)), space.width(), rows, theme());
+    // An exported image has no Compare tab beside it.
+    if (scene_.legend.rows() > rows && !isExported())
+        scene_.legend = RunLegend(numbers, space.width(), rows, theme());
     scene_.legendAt = take(scene_.legend.height()).topLeft();
     scene_.axisTitle = take(axisTitle);
     return space;

@@ -5,6 +5,7 @@
 
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/regroupings.h"
 #include "ui/kit/strokes.h"
 #include "ui/kit/text_size.h"
 #include "ui/run/store/outside_facts.h"
@@ -129,6 +130,10 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
             &chart == &scene_.charts.front() ? 0 : area.height();  // one plot names them
         paintFaults(painter, faults, store_.faults(), RankNames::of(store_), area, theme(), aboveNames);
     }
+    if (!store_.steps().empty())
+        paintRegroupings(
+            painter, store_, [&](double seconds) { return chart.frame.xOf(xOfMoment(seconds)); }, area,
+            theme(), &chart == &scene_.charts.back());
     paintForks(painter, chart);
     painter.save();
     painter.setRenderHint(QPainter::Antialiasing);
@@ -136,6 +141,7 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
     painter.restore();
     if (chart.showsLoss()) chart.paintFlags(painter, runs, theme());
     if (chart.quantity == CurveQuantity::StepTime) paintPauses(painter, chart);
+    if (!showsReadouts_) return;
     if (const auto index = focus_.instant() ? stepIndexAt(store_.steps(), *focus_.instant()) : std::nullopt) {
         const double x = settings_.options.along == Along::Seconds ? *focus_.instant() : xOfStep(*index);
         const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());

@@ -139,7 +139,8 @@ void CurvePlot::reset() {
 }
 
 QSize CurvePlot::pictureSize() const {
-    return QSize(canvas_->scene().charts.size() > 2 ? 44 : 30, 30) * theme().fontPixels;
+    const std::size_t plots = canvas_->scene().charts.size();
+    return QSize(plots > 2 ? 44 : 30, plots > 1 ? 30 : 20) * theme().fontPixels;
 }
 
 void CurvePlot::setPreparing(bool on) {

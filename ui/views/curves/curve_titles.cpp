@@ -8,7 +8,9 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/regroupings.h"
 #include "ui/kit/strokes.h"
+#include "ui/tr.h"
 #include "ui/views/curves/curve_canvas.h"
 
 namespace rondo::ui {
@@ -19,6 +21,15 @@ namespace {
 const CurveXY* pointUpTo(const std::vector<CurveXY>& line, double x) {
     const auto after = std::ranges::upper_bound(line, x * (1 + 1e-9), {}, &CurveXY::x);
     return after == line.begin() ? nullptr : &*std::prev(after);
+}
+
+/// Says what the second line of a plot is; empty if it has none.
+QString keyOfCompanion(CurveQuantity quantity, const PlottedRun& run) {
+    const auto companion = infoOf(quantity).companion;
+    if (!companion || run[*companion].line.empty()) return {};
+    if (companion == CurveQuantity::Loss) return tr("thick line: test, thin line: training");
+    return companion == CurveQuantity::Capacity ? tr("dotted line: bandwidth")
+                                                : tr("dotted line: prediction");
 }
 
 /// Lies over a title that the canvas paints, so that exported images have the title too.
@@ -47,7 +58,7 @@ void CurveCanvas::makeTitleButtons() {
 }
 
 void CurveCanvas::placeTitleButtons() {
-    if (titleButtons_.front()->isHidden()) return;  // by hideControls()
+    if (isExported()) return;
     const std::vector<CurveChart>& charts = scene().charts;
     for (std::size_t i = 0; i < titleButtons_.size(); ++i) {
         titleButtons_[i]->setVisible(i < charts.size());
@@ -66,7 +77,7 @@ void CurveCanvas::openPlotMenu(std::size_t index) {
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
     menu->setToolTipsVisible(true);
-    for (const CurveQuantity quantity : PlotChoice::offered(plottedRuns())) {
+    for (const CurveQuantity quantity : offeredPlots()) {
         const QuantityInfo& info = infoOf(quantity);
         const QString title =
             quantity == CurveQuantity::TestLoss ? tr("Test and training loss") : info.titles.first();
@@ -83,6 +94,7 @@ void CurveCanvas::openPlotMenu(std::size_t index) {
 
 const HeadlineMetric* CurveCanvas::figureOf(CurveQuantity quantity) const {
     const RunSpec& next = metrics_.preview() ? metrics_.preview()->spec() : store_.spec();
+    if (quantity == CurveQuantity::Link) return &metrics_.figures().link;
     const bool trains = !serves(next) && !traitsOf(next).represented;
     if (isOutside(store_.spec()) || !trains || (!store_.hasRun() && !metrics_.preview())) return nullptr;
     switch (quantity) {
@@ -113,9 +125,11 @@ QStringList CurveCanvas::notesOf(const CurveChart& chart) const {
     using enum CurveQuantity;
     if (const HeadlineMetric* figure = figureOf(chart.quantity)) {
         if (figure->scope.isEmpty()) return figure->notes;
-        if (figure->notes.value(0).isEmpty()) return {figure->scope};
-        return QStringList{tr("%1 · %2").arg(figure->scope, figure->notes.first()), figure->notes.first(),
-                           figure->scope};
+        QStringList notes = figure->notes;
+        notes.removeAll(QString());
+        QStringList scoped;
+        for (const QString& note : notes) scoped << tr("%1 · %2").arg(figure->scope, note);
+        return scoped + notes + QStringList{figure->scope};
     }
     const auto companion = infoOf(chart.quantity).companion;
     const auto value = companion ? currentValue(*companion) : std::nullopt;
@@ -126,13 +140,6 @@ QStringList CurveCanvas::notesOf(const CurveChart& chart) const {
             (traitsOf(store_.spec()).trainsLocally() ? tr("clients' local %1") : tr("training %1"))
                 .arg(beside);
         return {tr("thin line: %1").arg(note), note};
-    }
-    if (chart.quantity == Link && curves_->busiestLink()) {
-        const QString name = linkName(*curves_->busiestLink(), store_),
-                      capacity = tr("one way, of %1").arg(beside);
-        if (!value) return focus_.cursor() ? QStringList() : QStringList{name};
-        return focus_.cursor() ? QStringList{capacity}
-                               : QStringList{tr("%1: %2").arg(name, capacity), capacity};
     }
     if (chart.quantity == ClientAccuracy && !curves_->clients().empty()) {
         const auto all = std::ssize(store_.all<PredictionsCounted>().back().clientAccuracies);
@@ -151,13 +158,15 @@ QStringList CurveCanvas::notesOf(const CurveChart& chart) const {
 
 ChartHeader CurveCanvas::headerOf(const CurveChart& chart) const {
     using enum CurveQuantity;
-    ChartHeader header{.titles = infoOf(chart.quantity).titles,
-                       .details = notesOf(chart),
-                       .hasMenu = !titleButtons_.front()->isHidden()};
+    ChartHeader header{
+        .titles = infoOf(chart.quantity).titles, .details = notesOf(chart), .hasMenu = !isExported()};
     if (chart.quantity == Loss && traitsOf(shownSpec()).trainsLocally())
         header.titles = {tr("Clients' local training loss"), tr("Clients' local loss"), tr("Local loss")};
     if (chart.quantity == StepTime && clientsOf(shownSpec())) header.titles = {tr("Round time"), tr("Round")};
-    if (const HeadlineMetric* figure = figureOf(chart.quantity)) {
+    if (!showsReadouts_) {
+        if (chart.quantity == Link) header.titles.prepend(tr("%1 (bit/s)").arg(header.titles.first()));
+        header.details = {keyOfCompanion(chart.quantity, scene_.current)};
+    } else if (const HeadlineMetric* figure = figureOf(chart.quantity)) {
         header.value = figure->value;
     } else if (const auto value = currentValue(chart.quantity)) {
         header.value = curveValueText(chart.quantity, *value);
@@ -177,6 +186,7 @@ QString CurveCanvas::summary() const {
     }
     if (scene_.current.flag) lines << scene_.current.flag->words.first();
     for (const PlottedRun::Flag& pause : pauseFlags()) lines << pause.words.first();
+    for (const Regrouping& one : regroupingsOf(store_)) lines << one.sentence;
     if (shownSpec().weights.modelled) lines << shapeOnlyNote().first();
     return (lines << scene_.legend.texts()).join(u'\n');
 }
@@ -223,7 +233,7 @@ QString CurveCanvas::tipAt(QPointF point) const {
     const auto pixelOf = [&](double seconds) { return frame.xOf(xOfMoment(seconds)); };
     const auto which = faultsAt(timesOf(store_.faults()), pixelOf, store_.steps().back().seconds, point.x());
     if (!which.empty()) lines << faultTips(store_.faults(), which, store_.spec(), RankNames::of(store_));
-    return lines.join(u'\n');
+    return (lines << regroupingTips(store_, pixelOf, point.x())).join(u'\n');
 }
 
 }  // namespace rondo::ui

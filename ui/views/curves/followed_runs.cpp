@@ -72,7 +72,10 @@ void KeptRuns::beginRun() {
     const bool isReplay =
         std::exchange(shownBegun_, store.started()->unixMilliseconds) == store.started()->unixMilliseconds;
     if (isReplay && entryOf(store)) return;
-    const auto before = previous(store);
+    auto before = previous(store);
+    // An experiment that was reopened has had no run on the screen yet.
+    for (const Entry& entry : entries_)
+        if (!latest_ && entry.shown && !isOnScreen(entry)) before = entry.run;
     const bool hasSameData = before && before->spec.data.index() == store.spec().data.index();
     const Entry* staysTicked = hasSameData ? entryFor(*before) : nullptr;
     for (Entry& entry : entries_)
@@ -125,6 +128,27 @@ void KeptRuns::record(KeptRun run) {
         entries_, [&](const Entry& other) { return !other.isKept && other.run->begun > entry.run->begun; });
     entries_.insert(later, std::move(entry));
     mergeRepeats();
+    update();
+}
+
+void KeptRuns::relist(KeptRun run, Looks looks) {
+    if (find(run.begun, run.spec) || (underWay_ && underWay_->run->begun == run.begun)) return;
+    Entry entry = newEntry(std::move(run));
+    for (Experiment& experiment : earlier_)
+        std::erase_if(experiment.entries, [&](const Entry& kept) {
+            if (kept.run->begun != entry.run->begun || kept.run->spec != entry.run->spec) return false;
+            entry.isKept = true;
+            entry.apart = kept.apart;
+            entry.name = freeName(kept.name);
+            entry.automaticName = kept.automaticName;
+            return true;
+        });
+    std::erase_if(earlier_, [](const Experiment& experiment) { return experiment.entries.empty(); });
+    entry.shown = looks.shown;
+    entry.slot = freeSlot(looks.slot);
+    const auto later = std::ranges::find_if(
+        entries_, [&](const Entry& other) { return other.run->begun > entry.run->begun; });
+    entries_.insert(later, std::move(entry));
     update();
 }
 

@@ -6,6 +6,7 @@
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/results/run_names.h"
 #include "engine/spec/origin_traits.h"
+#include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
@@ -151,6 +152,10 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     if (store.result()) takeReport(run, *store.result());
     if (store.over() && !store.interrupted()) run.ending.state = store.state();
     run.ending.diverged |= hasDiverged(store);
+    run.ending.joined = workersThatJoined(store.worlds());
+    if (run.ending.overloaded) run.status += tr(", this PC could not keep up");
+    if (run.ending.joined > 0)
+        run.status += countedText(run.ending.joined, tr(", 1 worker joined"), tr(", %1 workers joined"));
     if (!hasTraffic(run.spec.origin)) run.metrics[Metric::Traffic].reset();
     const RunVerdict verdict = verdictAt(store, std::nullopt);
     if (run.metrics[Metric::LongestStageIdle]) run.metrics[Metric::Bubble] = verdict.shares.bubble;

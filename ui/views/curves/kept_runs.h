@@ -165,6 +165,13 @@ class KeptRuns final : public QObject {
     void follow(const RunStore& store);
     /// Lists a run that was not on the screen, without a tick.
     void record(KeptRun run);
+    /// How a run was listed when its experiment was last open.
+    struct Looks {
+        int slot = 0;
+        bool shown = false;
+    };
+    /// Lists such a run again. If an earlier experiment keeps it, it moves here with its name.
+    void relist(KeptRun run, Looks looks);
     /// Removes the runs that are not kept.
     void clearHistory();
     /// The run before the one in the store, with its excerpt; null if there is none or it has no tick.

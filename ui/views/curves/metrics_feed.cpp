@@ -43,7 +43,9 @@ RunFigures MetricsFeed::currentFigures() const {
 }
 
 const RunFigures& MetricsFeed::figures() const {
-    if (!figures_) figures_ = currentFigures();
+    if (figures_) return *figures_;
+    figures_ = currentFigures();
+    figures_->link = busiestLinkMetric(store_, verdicts_->verdict());
     return *figures_;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <optional>
 #include <span>
 
@@ -12,6 +13,8 @@
 #include "ui/kit/curve_quantity.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
+#include "ui/kit/rank_words.h"
+#include "ui/run/store/link_rates.h"
 #include "ui/run/store/local_steps.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/run/store/run_verdict.h"
@@ -135,11 +138,12 @@ HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigu
 
 MetricChoice bubbleMetric(const ResolvedRun& run, const MetricNumbers& measured,
                           const MetricNumbers& theory) {
+    const auto formula = textbookBubble(run);
     return {{tr("Bubble")},
             measured.bubble,
-            measured.bubble ? textbookBubble(run) : theory.bubble,
+            measured.bubble ? std::nullopt : theory.bubble,
             shortPercentText,
-            {},
+            formula ? equalStagesText(*formula) : QString(),
             bubbleMeaning(run)};
 }
 
@@ -310,6 +314,29 @@ RunFigures measuredMetrics(const RunStore& store, const RunVerdict& verdict) {
         // The report's mean includes shorter steps at the end of an epoch, so theory has to as well.
         theory.stepSeconds = *seconds / static_cast<double>(report->steps);
     return chosenMetrics(store.resolved(), measuredNumbers(store, verdict), theory);
+}
+
+HeadlineMetric busiestLinkMetric(const RunStore& store, const RunVerdict& verdict) {
+    if (!store.hasRun() || verdict.stale) return {};
+    const LinkRates rates = LinkRates::of(store, verdict.interval);
+    const auto load = rates.busiest();
+    if (!load) return {};
+    const QString name = linkName(load->direction.link, store);
+    HeadlineMetric metric{.names = infoOf(CurveQuantity::Link).titles,
+                          .value = bandwidthText(load->bytesPerSecond),
+                          .notes = {name},
+                          .tip = infoOf(CurveQuantity::Link).help,
+                          .measured = true,
+                          .scope = scopeOfNumbers(store.spec(), measuredNumbers(store, verdict))};
+    if (const auto utilisation = load->utilisation()) {
+        const QString used =
+            tr("%1 of %2").arg(shortPercentText(*utilisation), bandwidthText(*load->capacity));
+        metric.notes = {tr("%1: %2").arg(name, used), used};
+    }
+    const auto step = stepIndexAt(store.steps(), std::midpoint(rates.begin(), rates.end()));
+    if (step && !rates.isFromReport() && rates.begin() != verdict.interval.begin && !metric.scope.isEmpty())
+        metric.scope = stepTitle(store.spec(), store.steps()[*step].step).toLower();
+    return metric;
 }
 
 RunFigures predictedMetrics(const ResolvedRun& run) {

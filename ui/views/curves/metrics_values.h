@@ -27,11 +27,13 @@ using HeadlineMetrics = std::array<HeadlineMetric, 3>;
 struct RunFigures {
     HeadlineMetrics
         headline;  ///< the three that describe the run best; in training, step time and traffic come first
-    HeadlineMetric efficiency = {}, bubble = {};
+    HeadlineMetric efficiency = {}, bubble = {}, link = {};
 };
 
 /// A number that has not been measured yet is the run's prediction, and its note says so.
 RunFigures measuredMetrics(const RunStore& store, const RunVerdict& verdict);
+/// The rate of the busiest link in the verdict's steps; not `measured` if no link has carried data.
+HeadlineMetric busiestLinkMetric(const RunStore& store, const RunVerdict& verdict);
 /// The same numbers for settings that have not run.
 RunFigures predictedMetrics(const ResolvedRun& run);
 /// Only their names.

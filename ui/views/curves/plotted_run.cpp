@@ -110,6 +110,7 @@ std::vector<PlottedRun> seedGroups(const KeptRuns& kept, const PlotOptions& opti
             seeds.push_back(PlottedRun::of(RunCurves(*entries[member].run), options, {name}, style));
         }
         groups.push_back(meanOfSeeds(seeds));
+        groups.back().row = static_cast<int>(std::ssize(entries) + (&group - kept.groups().data()) + 1);
     }
     return groups;
 }
@@ -196,9 +197,11 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
     QStringList stoppedEarly;
     for (std::size_t i = 0; i < kept.entries().size(); ++i) {
         const KeptRuns::Entry& entry = kept.entries()[i];
+        if (&entry == ofCurrent) current.row = static_cast<int>(i) + 1;
         if (drawn[i] || !entry.shown || &entry == ofCurrent) continue;
         runs.push_back(families.plot(*entry.run, {entry.name}, RunStyle::of(entry.slot, theme)));
         runs.back().isPrevious = !entry.isKept;
+        runs.back().row = static_cast<int>(i) + 1;
         if (!entry.isKept && entry.run->ending.state == RunState::Stopped) stoppedEarly << entry.name;
     }
     std::erase_if(runs, [](const PlottedRun& run) { return run.empty(); });

@@ -46,6 +46,7 @@ struct PlottedRun {
     double startLoss = 0;             ///< 0 without a loss
     double minLoss = 0, maxLoss = 0;  ///< of the positive values that the axis should cover
     bool isGroup = false, isPrevious = false, hasRateSchedule = false;
+    int row = 0;  ///< in the Compare tab, from 1; 0 if it has none
 
     const Series& operator[](CurveQuantity quantity) const { return series[indexOf(quantity)]; }
     bool empty() const { return !(right > 0); }

@@ -7,6 +7,7 @@
 
 #include "engine/results/class_scores.h"
 #include "ui/run/store/data_names.h"
+#include "ui/run/store/link_rates.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/run/store/run_store.h"
@@ -165,14 +166,12 @@ void RunCurves::addInterval(const RunStore& store, std::size_t first, std::size_
     add(Staleness, meanStalenessIn(store, interval));
     // Without the messages that were dropped, the rate would be too low.
     if (store.eventsDropped() > eventsDropped_) return;
-    // Each round may select other clients, so a mean over several rounds would fall as the groups grow.
-    const AlgorithmTraits traits = traitsOf(store.spec());
-    const double begin = traits.hasClients() && traits.lockStep() ? steps[last].begin : interval.begin;
-    const auto load = store.linkHistory().busiestIn(begin, interval.end, store.capacities());
+    const LinkRates rates = store.eventsDropped() > 0 ? LinkRates(store, interval.begin, interval.end)
+                                                      : LinkRates::of(store, interval);
+    const auto load = rates.isFromReport() ? std::nullopt : rates.busiest();
     if (!load) return;
-    busiestLink_ = load->direction.link;
     add(Link, 8 * load->bytesPerSecond);
-    if (const auto capacity = store.capacities().of(load->direction)) add(Capacity, 8 * *capacity);
+    if (load->capacity) add(Capacity, 8 * *load->capacity);
 }
 
 void RunCurves::takeDivergenceWarning(const RunStore& store) {

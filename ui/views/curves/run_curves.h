@@ -6,7 +6,6 @@
 
 #include "engine/spec/run_spec.h"
 #include "ui/kit/curve_quantity.h"
-#include "ui/run/store/links.h"
 #include "ui/views/curves/curve_points.h"
 #include "ui/views/curves/run_rates.h"
 
@@ -37,8 +36,6 @@ class RunCurves {
     };
     /// Of all clients, or of an even sample of many. A kept run has none.
     const std::vector<ClientCurve>& clients() const { return clients_; }
-    /// The link of the latest point of CurveQuantity::Link.
-    const std::optional<NetworkLink>& busiestLink() const { return busiestLink_; }
     double xOf(const CurvePoint& point, Along along) const;
     double stepsPerEpoch() const { return stepsPerEpoch_; }
     bool countsRounds() const { return countsRounds_; }
@@ -74,7 +71,6 @@ class RunCurves {
 
     std::vector<ThinnedCurve> curves_;
     std::vector<ClientCurve> clients_;
-    std::optional<NetworkLink> busiestLink_;
     std::optional<RunRates> rates_;
     std::optional<std::size_t> rateChangesTaken_;
     std::optional<CurvePoint> divergence_, spike_;

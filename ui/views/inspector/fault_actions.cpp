@@ -191,7 +191,8 @@ void FaultActions::onStore(const RunStore::Changes& changes) {
     const RunController& controller = context_.controller;
     const bool isPast = controller.simulating() && controller.speed() <= 0 &&
                         faults.size() <= context_.store.spec().faults.size();
-    if (announced_ < faults.size() && controller.busy() && !isPast) {
+    // A kill only gets its mark on the time axis.
+    if (announced_ < faults.size() && controller.busy() && !isPast && faults.back().kind != FaultKind::Kill) {
         QString name = faultName(faults.back(), RankNames::of(context_.store));
         name.replace(0, 1, name.left(1).toUpper());
         showToast(*this, tr("%1. %2.").arg(name, whatFollows(context_.store.spec(), faults.back())));

@@ -6,12 +6,13 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/sources/playback.h"
+#include "ui/run/store/link_rates.h"
 #include "ui/run/store/run_forks.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/tr.h"
 #include "ui/views/narration/step_story.h"
 #include "ui/views/timeline/latest_steps.h"
 #include "ui/views/timeline/time_window.h"
-#include "ui/views/topology/interval_metrics.h"
 
 namespace rondo::ui {
 

@@ -243,7 +243,7 @@ bool ComparisonModel::setData(const QModelIndex& index, const QVariant& value, i
 }
 
 QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, int role) const {
-    if (orientation != Qt::Horizontal) return {};
+    if (orientation != Qt::Horizontal) return role == Qt::DisplayRole ? QVariant(section + 1) : QVariant();
     if (role == Qt::TextAlignmentRole)
         return QVariant(Qt::AlignVCenter |
                         (section >= Workers && section < Status ? Qt::AlignRight : Qt::AlignLeft));

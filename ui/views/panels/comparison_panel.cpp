@@ -18,6 +18,7 @@
 #include <QVBoxLayout>
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <utility>
 
 #include "ui/kit/controls.h"
@@ -70,6 +71,11 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* pa
     table_->setAccessibleDescription(
         tr("Space shows or hides the selected runs, F2 renames one, and Delete removes them."));
     makePlain(*table_);
+    table_->verticalHeader()->show();  // a crowded legend refers to these numbers
+    table_->verticalHeader()->setSectionResizeMode(QHeaderView::Fixed);
+    table_->verticalHeader()->setHighlightSections(false);
+    table_->setCornerButtonEnabled(false);
+    table_->setObjectName(QStringLiteral("comparedRuns"));
     table_->installEventFilter(this);
 
     target_->setRange(0, 100);
@@ -140,6 +146,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* pa
 void ComparisonPanel::themeChanged() {
     table_->setIconSize({theme().fontPixels * 5 / 2, theme().fontPixels});
     dress(*table_, theme());
+    if (tableWidth_ == 0) latestShown_ = 0;  // fewer rows may fit now
     refresh();
 }
 
@@ -150,6 +157,8 @@ QSize ComparisonPanel::minimumSizeHint() const {
 void ComparisonPanel::mirror(const ComparisonPanel& shown) {
     target_->setValue(shown.target_->value());
     model_->leaveOutTicks();
+    table_->verticalHeader()->hide();
+    latestShown_ = std::numeric_limits<int>::max();
     same_->hide();
     setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum);
     // A slide is read from afar: fewer columns make its type larger.
@@ -169,9 +178,11 @@ QSize ComparisonPanel::pictureSize() const {
             table_->horizontalHeader()->height() + table_->verticalHeader()->length() + theme().fontPixels};
 }
 
-void ComparisonPanel::showLatest() {
+void ComparisonPanel::showRun(int id) {
+    const auto row = std::ranges::find(kept_.entries(), id, &KeptRuns::Entry::id) - kept_.entries().begin();
+    layout()->activate();
     table_->scrollToBottom();  // unlike scrollTo it first gives new rows their places
-    table_->scrollTo(model_->index(static_cast<int>(kept_.entries().size()) - 1, 0));
+    table_->scrollTo(model_->index(static_cast<int>(row), 0));
 }
 
 void ComparisonPanel::followTargetOfRuns() {
@@ -212,6 +223,8 @@ void ComparisonPanel::refresh() {
     for (QToolButton* one : {copy_, export_}) one->setEnabled(any);
     chooseColumns();
     fitColumns();
+    const int latest = any ? std::ranges::max(kept_.entries(), {}, &KeptRuns::Entry::id).id : 0;
+    if (latest > latestShown_ && isVisible()) showRun(latestShown_ = latest);
 }
 
 /// The two selected runs, or else two ticked ones, or the only two that there are; otherwise empty.
@@ -278,7 +291,7 @@ void ComparisonPanel::showEvent(QShowEvent*) {
 }
 
 void ComparisonPanel::resizeEvent(QResizeEvent* event) {
-    if (event->size().width() != event->oldSize().width() && tableWidth_ == 0) refresh();
+    if (event->size() != event->oldSize() && tableWidth_ == 0) refresh();
 }
 
 int ComparisonPanel::leaveOutColumns() {
@@ -325,7 +338,7 @@ void ComparisonPanel::fitColumns() {
     for (int column = 0; column < (stretches ? last : kColumns); ++column)
         if (!table_->isColumnHidden(column))
             table_->setColumnWidth(column, std::min(table_->columnWidth(column) + theme().fontPixels / 2,
-                                                    34 * theme().fontPixels));
+                                                    44 * theme().fontPixels));
 }
 
 std::vector<int> ComparisonPanel::selected() const {

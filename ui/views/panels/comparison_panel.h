@@ -26,8 +26,6 @@ class ComparisonPanel final : public Themed<QWidget> {
     ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* parent = nullptr);
     QTableView& table() { return *table_; }
     ComparisonModel& model() { return *model_; }
-    /// Scrolls to the last run.
-    void showLatest();
     /// Shows the rows that `shown` shows, for a picture.
     void mirror(const ComparisonPanel& shown);
     QSize pictureSize() const;
@@ -48,6 +46,7 @@ class ComparisonPanel final : public Themed<QWidget> {
 
   private:
     void refresh();
+    void showRun(int id);
     void followTargetOfRuns();
     void listEarlier();
     void chooseColumns();
@@ -67,7 +66,8 @@ class ComparisonPanel final : public Themed<QWidget> {
     ComparisonModel* model_;
     QTableView* table_;
     QStackedWidget* pages_;
-    int tableWidth_ = 0;  ///< of a picture
+    int tableWidth_ = 0;   ///< of a picture
+    int latestShown_ = 0;  ///< the id of the newest run that it has scrolled to
     QDoubleSpinBox* target_;
     QLabel* targetName_;
     std::optional<double> targetOfRuns_;  ///< the accuracy at which the latest of them was set to stop

@@ -2,6 +2,7 @@
 
 #include <QEvent>
 #include <algorithm>
+#include <utility>
 
 #include "ui/kit/controls.h"
 
@@ -42,18 +43,36 @@ void FittingLabel::setWordings(const QStringList& wordings) {
     fit();
 }
 
-bool FittingLabel::fits(const QString& wording) const {
+bool FittingLabel::fits(const QString& wording, const QFont& font) const {
     const QRect room = contentsRect().adjusted(std::max(0, indent()), 0, 0, 0);
-    if (!wordWrap()) return fontMetrics().size(0, wording).width() < room.width();
-    const QRect needed = fontMetrics().boundingRect(room, Qt::TextWordWrap, wording);
+    const QFontMetrics metrics(font, this);
+    if (!wordWrap()) return metrics.size(0, wording).width() < room.width();
+    const QRect needed = metrics.boundingRect(room, Qt::TextWordWrap, wording);
     return needed.width() <= room.width() && needed.height() <= room.height();
 }
 
 void FittingLabel::fit() {
-    const auto found = std::find_if(wordings_.cbegin(), wordings_.cend(),
-                                    [this](const QString& wording) { return fits(wording); });
+    if (std::exchange(isFitting_, true)) return;  // a change of the type size calls it again
+    if (shrinksType_ && !styleSheet().isEmpty()) setStyleSheet({});
+    const auto found = std::ranges::find_if(std::as_const(wordings_),
+                                            [this](const QString& wording) { return fits(wording, font()); });
     setText(found == wordings_.cend() ? QString() : *found);
+    if (found == wordings_.cend() && shrinksType_ && !wordings_.isEmpty()) showInSmallerType();
+    isFitting_ = false;
     Q_EMIT fitted();
+}
+
+void FittingLabel::showInSmallerType() {
+    constexpr int kMinPixels = 10;
+    QFont smaller = font();
+    for (int pixels = QFontInfo(smaller).pixelSize() - 1; pixels >= kMinPixels; --pixels) {
+        smaller.setPixelSize(pixels);
+        for (const QString& wording : std::as_const(wordings_)) {
+            if (!fits(wording, smaller)) continue;
+            setStyleSheet(QStringLiteral("QLabel#%1 { font-size: %2px; }").arg(objectName()).arg(pixels));
+            return setText(wording);
+        }
+    }
 }
 
 void FittingLabel::resizeEvent(QResizeEvent* event) {

@@ -13,6 +13,8 @@ class FittingLabel final : public QLabel {
     explicit FittingLabel(QWidget* parent = nullptr);
     /// The full text first, then shorter ones. If none fits, the label is empty.
     void setWordings(const QStringList& wordings);
+    /// If no wording fits, one is shown in smaller type instead of none. It needs an object name.
+    void setShrinksType(bool on) { shrinksType_ = on; }
     QString fullText() const { return wordings_.value(0); }
     bool isShortened() const { return text() != fullText(); }
     QSize sizeHint() const override { return {0, fontMetrics().height()}; }
@@ -30,9 +32,11 @@ class FittingLabel final : public QLabel {
 
   private:
     void fit();
-    bool fits(const QString& wording) const;
+    bool fits(const QString& wording, const QFont& font) const;
+    void showInSmallerType();
 
     QStringList wordings_;
+    bool shrinksType_ = false, isFitting_ = false;
 };
 
 /// "a · b · c", "a · b" and "a".

@@ -92,16 +92,17 @@ void MessageBar::dismissAll() {
     onMessagesChanged();
 }
 
+void MessageBar::dismissAllButOffers() {
+    std::erase_if(messages_, [](const Message& m) { return m.button.isEmpty(); });
+    onMessagesChanged();
+}
+
 QString MessageBar::text() const {
     return messages_.empty() ? QString() : messages_.back().text;
 }
 
 Severity MessageBar::severity() const {
     return messages_.empty() ? Severity::Information : messages_.back().severity;
-}
-
-bool MessageBar::isCollapsedWarning() const {
-    return severity() == Severity::Warning && messages_.back().button.isEmpty() && !expanded_;
 }
 
 void MessageBar::onMessagesChanged() {
@@ -180,19 +181,15 @@ int MessageBar::listHeight() {
     return list->layout()->heightForWidth(std::max(1, scroll_->width()));
 }
 
-/// If not even the first sentence fits the row, a warning is abbreviated, and any other message is shown
-/// whole.
+/// If not even the first sentence fits the row, the message is shown whole.
 void MessageBar::fitWording() {
     const auto showWording = [this](const QString& wording) {
         front_->setText(wording);
         front_->setToolTip(wording == text() ? QString() : plainTip(text()));
         more_->setVisible(count() > 1 || expanded_ || wording != text());
     };
-    QStringList wordings = leadingSentences(text());
-    if (isCollapsedWarning())
-        wordings << wordings.last().section(QStringLiteral(": "), 0, 0) << tr("Warning");
     if (rowHeight_ > 0 && !expanded_ && severity() != Severity::Error)
-        for (const QString& wording : wordings) {
+        for (const QString& wording : leadingSentences(text())) {
             showWording(wording);
             if (listHeight() <= rowHeight_ - 2 * frameWidth()) return;
         }

@@ -35,11 +35,9 @@ class MessageBar final : public Themed<QFrame> {
     void dismiss();                      ///< closes the one in front
     void withdraw(const QString& text);  ///< closes the one with this text, which isn't true any more
     void dismissAll();
+    void dismissAllButOffers();
     QString text() const;  ///< of the one in front
     Severity severity() const;
-    /// True if only a warning without a button is shown. It can shrink to one word and the button for the
-    /// rest.
-    bool isCollapsedWarning() const;
     int count() const { return static_cast<int>(messages_.size()); }
 
   protected:

@@ -17,6 +17,8 @@ PresetHint::PresetHint(QWidget* parent)
       more_(styledButton(tr("More"), ButtonStyle::Link, this)) {
     setObjectName(QStringLiteral("presetHint"));
     text_->setWordWrap(true);
+    text_->setObjectName(QStringLiteral("hintText"));
+    text_->setShrinksType(true);
     text_->setProperty("textStyle", "caption");
     more_->setObjectName(QStringLiteral("moreHint"));
     more_->setAccessibleName(tr("Show the full hint"));
@@ -73,9 +75,8 @@ void PresetHint::setFallback(const QString& text) {
     refresh();
 }
 
-void PresetHint::setCovered(int pixels) {
-    words_->setHidden(pixels > 0 && pixels + 2 * more_->sizeHint().width() > textArea_->width());
-    textArea_->layout()->setContentsMargins(0, 0, words_->isHidden() ? 0 : pixels, 0);
+void PresetHint::setCovered(bool covered) {
+    words_->setHidden(covered);
 }
 
 QString PresetHint::text() const {
@@ -105,7 +106,6 @@ void PresetHint::refresh() {
         for (QWidget* styled : std::initializer_list<QWidget*>{this, text_}) restyle(*styled, "tone", tone);
         layout()->setContentsMargins(tone.isEmpty() ? QMargins() : QMargins(12, 0, 6, 0));
     }
-    textArea_->setProperty("hasHint", !text().isEmpty() || !verdict_.isEmpty());
     restyle(*text_, "note", showsNote() && verdict_.isEmpty());
     text_->setWordings(wordings());
 }

@@ -19,7 +19,7 @@ class PresetHint final : public QFrame {
   public:
     explicit PresetHint(QWidget* parent = nullptr);
     enum class Tone : std::uint8_t { Plain, Outcome, Alert };
-    /// Adopts the button at the end of the line.
+    /// Adopts a button, and puts it at the end of the line.
     void setButton(QWidget& button);
     /// Shown instead of the hint and the note, unless there are no wordings.
     void setVerdict(const QStringList& wordings, Tone tone);
@@ -36,8 +36,8 @@ class PresetHint final : public QFrame {
     void setFallback(const QString& text);
     /// The part of the line that is not taken by the button.
     QWidget& textArea() const { return *textArea_; }
-    /// Leaves the right end of the text area empty while a message lies over it.
-    void setCovered(int pixels);
+    /// Leaves the text area empty while a message lies over it.
+    void setCovered(bool covered);
     /// The open example; empty if the settings are not an example's.
     const Preset& example() const { return preset_; }
     /// The example's hint; empty if the settings are not an example's.

@@ -55,12 +55,16 @@ void ResultsPanel::addRows(const Report& report) {
     if (isBranch(store_) || countsFastestWorker(store_))
         theory[Metric::Seconds] = theory[Metric::SamplesPerSecond] = theory[Metric::Traffic] = std::nullopt;
     if (report.serving) measured[Metric::Steps] = measured[Metric::Traffic] = std::nullopt;
-    if (report.stages) {
-        measured[Metric::Bubble] = verdictAt(store_, std::nullopt).shares.bubble;
-        theory[Metric::Bubble] = textbookBubble(store_.resolved());
-    }
+    if (report.stages) measured[Metric::Bubble] = verdictAt(store_, std::nullopt).shares.bubble;
+    const auto formula = report.stages ? textbookBubble(store_.resolved()) : std::nullopt;
     for (const Metric metric : metricsIn(kInResults)) {
         if (measured[metric]) add(metric, *measured[metric], theory[metric]);
+        if (metric == Metric::Bubble && formula)
+            shown_.push_back({.name = tr("Formula for equal stages"),
+                              .predicted = metricText(metric, *formula),
+                              .tip = bubbleTheoryText(store_.resolved()),
+                              .key = "equal_stage_bubble",
+                              .theory = {*formula}});
         if (metric == Metric::LongestStageIdle && report.stages) addStageRows(*report.stages);
     }
 }
@@ -203,9 +207,9 @@ Sheet ResultsPanel::sheet() const {
                  QStringLiteral("predicted")},
                 {}};
     for (const Row& row : shown_)
-        for (std::size_t i = 0; i < row.figures.size(); ++i)
+        for (std::size_t i = 0; i < std::max<std::size_t>(1, row.figures.size()); ++i)
             sheet.rows.push_back({QLatin1String(row.key), row.figures.size() > 1 ? cellOf(i) : QString(),
-                                  cellOf(row.figures[i]),
+                                  i < row.figures.size() ? cellOf(row.figures[i]) : QString(),
                                   i < row.theory.size() ? cellOf(row.theory[i]) : QString()});
     return sheet;
 }

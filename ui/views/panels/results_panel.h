@@ -31,7 +31,7 @@ class ResultsPanel final : public Themed<QScrollArea> {
 
   private:
     struct Row {
-        QString name, measured, predicted, difference, tip = {};
+        QString name, measured = {}, predicted = {}, difference = {}, tip = {};
         const char* key = "";                           ///< of the report
         std::vector<double> figures = {}, theory = {};  ///< by stage, or one
     };

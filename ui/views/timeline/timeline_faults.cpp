@@ -2,6 +2,7 @@
 #include <cmath>
 
 #include "ui/kit/faults.h"
+#include "ui/kit/regroupings.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/views/timeline/timeline_parts.h"
 
@@ -27,9 +28,10 @@ std::vector<FaultTime> faultsOfRow(const TimelineScene& scene, const LaneRow& ro
 }  // namespace
 
 void paintFaultsOnLanes(QPainter& painter, const TimelineScene& scene) {
-    if (scene.store->faults().empty()) return;
     const QRect lanes = scene.lanes();
     const auto xOf = [&](double seconds) { return scene.xOf(seconds); };
+    paintRegroupings(painter, *scene.network, xOf, lanes, scene.theme, false);
+    if (scene.store->faults().empty()) return;
     for (const LaneRow& row : scene.layout.rows) {
         const auto layout =
             FaultLayout::of(faultsOfRow(scene, row), xOf, scene.end(), lanes.left(), lanes.right() + 1.0);
@@ -50,6 +52,7 @@ void paintFaultsOnOverview(QPainter& painter, const TimelineScene& scene, const 
     for (const FaultLayout::Line& line : layout.lines)
         painter.fillRect(QRectF(std::round(line.x), overview.top() - 2, 2, overview.height() + 4),
                          scene.theme.fault);
+    paintRegroupings(painter, *scene.network, xOf, overview.adjusted(0, -2, 0, 2), scene.theme, false);
 }
 
 std::vector<const FaultHappened*> visibleFaults(const TimelineScene& scene) {
@@ -68,8 +71,10 @@ QString faultTipAt(const TimelineScene& scene, QPoint point) {
     if (!row && !scene.ruler().contains(point)) return {};
     const auto times = row ? faultsOfRow(scene, *row) : timesOf(faults);
     const auto xOf = [&](double seconds) { return scene.xOf(seconds); };
-    return faultTips(faults, faultsAt(times, xOf, scene.end(), point.x()), scene.store->spec(),
-                     scene.names());
+    QStringList tips = regroupingTips(*scene.network, xOf, point.x());
+    if (const auto which = faultsAt(times, xOf, scene.end(), point.x()); !which.empty())
+        tips.prepend(faultTips(faults, which, scene.store->spec(), scene.names()));
+    return tips.join(u'\n');
 }
 
 }  // namespace rondo::ui

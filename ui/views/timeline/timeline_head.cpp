@@ -6,6 +6,7 @@
 #include "ui/kit/chart_text.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/outcome_words.h"
 #include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/latest_steps.h"
@@ -125,8 +126,7 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
     if (const auto bubble = scene_.verdict.shares.bubble; bubble && !isNarrated) {
         QStringList wordings{tr("Bubble %1").arg(shortPercentText(*bubble))};
         if (scene_.textbookBubble)
-            wordings.prepend(
-                tr("%1, theory %2").arg(wordings.front(), shortPercentText(*scene_.textbookBubble)));
+            wordings.prepend(tr("%1 (%2)").arg(wordings.front(), equalStagesText(*scene_.textbookBubble)));
         notes.insert(notes.begin(), {wordings, theme.text, scene_.bubbleMeaning});
     }
     if (const QString name = stages_.equalSchedule(); !name.isEmpty())

@@ -251,7 +251,7 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
         layoutLanes();
     if (changes.has<Message>()) update(0, scene_.links().top(), width(), scene_.links().height());
     const bool more = changes.has<Span, StepCompleted, ClientReturned>(),
-               faults = changes.has<FaultHappened>();
+               faults = changes.has<FaultHappened, WorldChanged>();
     if (!more && !faults && !changes.state) return;
     if (stages_.follow()) scene_.lanesChanged = true;
     if (scene_.following) followNow();

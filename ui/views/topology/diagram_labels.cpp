@@ -98,25 +98,20 @@ QString decisiveMeasurement(const MeasuredMachine& machine, BottleneckKind limit
     return QString::fromStdString(machine.bandwidthText());
 }
 
-QStringList slowLinkWordings(const DiagramScene& scene, const DiagramLink& link, int owner) {
+QStringList slowLinkWordings(const DiagramScene& scene, int owner) {
     const LinkTerms terms = scene.links().between(owner, owner);
     if (terms.bytesPerSecond < scene.links().between(kNone, kNone).bytesPerSecond)
-        return linkWordings({}, terms.bytesPerSecond, utilisationOf(scene, link));
+        return linkWordings({}, terms.bytesPerSecond, scene.load.utilisation({.index = owner}));
     const QString latency = latencyText(terms.latency);
     return {tr("%1 latency per message").arg(latency), tr("%1 latency").arg(latency), latency};
 }
 
 /// Among the workers that have no label of their own for it.
-double busiestNicUtilisation(const DiagramScene& scene, const DiagramLayout& layout) {
-    double busiest = 0;
-    for (const DiagramNode& node : layout.nodes) {
-        const bool isHub = node.rank >= scene.workers() || (node.rank == 0 && traitsOf(scene.spec()).star);
-        if (isHub || scene.hasSlowNic(node.rank)) continue;
-        // The push and the pull both count, as on the link to a single server.
-        const auto busy = serversOf(scene.spec()) > 1 ? scene.load.nicUtilisation(node.rank)
-                                                      : scene.load.sharedUtilisation(node.rank);
-        busiest = std::max(busiest, busy.value_or(0));
-    }
+std::optional<double> busiestWorkerUtilisation(const DiagramScene& scene) {
+    std::optional<double> busiest;
+    for (const int rank : scene.workerRanks())
+        if (!(rank == 0 && traitsOf(scene.spec()).star) && !scene.hasSlowNic(rank))
+            busiest = std::max(busiest, scene.load.utilisation({.index = rank}));
     return busiest;
 }
 
@@ -139,7 +134,7 @@ void paintLinkAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene&
         const int slow = scene.hasSlowNic(link.link.from) ? link.link.from
                          : scene.hasSlowNic(link.link.to) ? link.link.to
                                                           : kNone;
-        if (slow != kNone && !namedNics.contains(slow) && label(slowLinkWordings(scene, link, slow)))
+        if (slow != kNone && !namedNics.contains(slow) && label(slowLinkWordings(scene, slow)))
             namedNics.insert(slow);
     }
 }
@@ -297,11 +292,11 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     if (!busiest || (!scene.knowsBandwidth() && scene.machineOf(0) && scene.machineOf(0)->mbitPerS())) return;
     const bool limits = !scene.bottleneck.rank && scene.isBottleneck(busiest->link);
     const QString name = hasOthers ? tr("Other links:") : tr("Links:");
-    const double rate = scene.load.busiestBytesPerSecond();
-    const LinkTerms terms = scene.links().between(
-        busiest->link.from, busiest->link.to < scene.workers() ? busiest->link.to : busiest->link.from);
+    const double rate = scene.load.busiest().value_or(LinkRates::Load{}).bytesPerSecond;
+    const LinkTerms terms = links.between(kNone, kNone);
     constexpr double kSharedMargin = 1.1;
-    const double shared = busiestNicUtilisation(scene, layout);
+    const std::optional<double> utilisation = busiestWorkerUtilisation(scene);
+    const bool isShared = utilisation > kSharedMargin * trafficFractionOf(scene, *busiest);
     QStringList wordings;
     if (!scene.knowsBandwidth())
         wordings << (rate > 0 && scene.hasRun() ? tr("Busiest link:\n%1").arg(bandwidthText(rate))
@@ -309,10 +304,8 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     else if (limits && scene.bottleneck.kind == BottleneckKind::Latency)
         wordings << tr("%1 %2 latency").arg(name, latencyText(terms.latency))
                  << tr("%1\nlatency").arg(latencyText(terms.latency));
-    else if (const auto own = utilisationOf(scene, *busiest); own && shared > kSharedMargin * *own)
-        wordings = linkWordings(name, terms.bytesPerSecond, shared, true);
     else
-        wordings = linkWordings(name, terms.bytesPerSecond, own);
+        wordings = linkWordings(name, terms.bytesPerSecond, utilisation, isShared);
     wordings.removeAll(QString());
     labels.paintInCorner(painter, scene.theme, wordings, limits ? LabelTone::Pill : LabelTone::Muted);
 }

@@ -206,20 +206,26 @@ ArrowStyle arrowStyleFor(const Theme& theme, std::optional<double> utilisation, 
 }
 
 std::optional<double> utilisationOf(const DiagramScene& scene, const DiagramLink& link) {
-    if (link.link.from == link.link.to) return scene.load.nicUtilisation(link.link.from);
-    if (scene.cluster().link.sharing == LinkSharing::Fair && scene.crossesRacks(link.link) &&
-        std::max(link.link.from, link.link.to) < scene.workers())
-        if (const NetworkLink limit = scene.links().narrowest(link.link.from, link.link.to);
-            limit.kind == NetworkLink::Kind::Uplink)
-            return scene.load.uplinkUtilisation(limit.index);
-    return link.twoWay ? scene.load.pairUtilisation(link.link) : scene.load.utilisation(link.link);
+    return scene.load.utilisation(scene.events().capacities().behind(link.link));
+}
+
+double trafficFractionOf(const DiagramScene& scene, const DiagramLink& link) {
+    const LinkCapacities& capacities = scene.events().capacities();
+    const auto [from, to] = link.link;
+    const bool sharesUplink =
+        !capacities.takesTurns() && capacities.behind(link.link).kind == NetworkLink::Kind::Uplink;
+    if (from == to || sharesUplink) return utilisationOf(scene, link).value_or(0);
+    if (!capacities.known()) return 0;
+    const double rate =
+        link.twoWay ? scene.load.busierBytesPerSecond(link.link) : scene.load.bytesPerSecond(link.link);
+    return std::min(1.0, rate / capacities.links().between(from, to).bytesPerSecond);
 }
 
 ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link) {
     const FaultHappened* fault = scene.faultOf(link.link);
     const bool limits = scene.standsOut(link.link);
     const bool slow = scene.hasSlowNic(link.link.from) || scene.hasSlowNic(link.link.to);
-    ArrowStyle style = arrowStyleFor(scene.theme, utilisationOf(scene, link), limits || slow || fault);
+    ArrowStyle style = arrowStyleFor(scene.theme, trafficFractionOf(scene, link), limits || slow || fault);
     // The bandwidth of real links is unknown, so they only show that they are in use.
     if (!style.halo && !scene.knowsBandwidth() && scene.load.bytesPerSecond(link.link) > 0)
         style = arrowStyleFor(scene.theme, 0.25);

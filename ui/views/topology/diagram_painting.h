@@ -29,7 +29,10 @@ ArrowStyle arrowStyleFor(const Theme& theme, std::optional<double> utilisation, 
 ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link);
 /// The same for a link of `layout`. On the stage, its width is in proportion to its bytes per step.
 ArrowStyle arrowStyleIn(const DiagramLayout& layout, const DiagramScene& scene, const DiagramLink& link);
+/// Of the link that the arrow stands for, which other arrows may share.
 std::optional<double> utilisationOf(const DiagramScene& scene, const DiagramLink& link);
+/// The fraction of the bandwidth that the arrow's own messages take. It decides how thick the arrow is.
+double trafficFractionOf(const DiagramScene& scene, const DiagramLink& link);
 /// Paints all links of the layout in their styles, and reserves their lines.
 void paintLinks(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                 const DiagramLayout& layout);

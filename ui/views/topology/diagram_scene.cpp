@@ -48,7 +48,7 @@ bool endedInHang(const RunStore& run) {
 double highestUplinkUtilisation(const DiagramScene& scene) {
     double highest = 0;
     for (int site = 0; site < std::ssize(scene.cluster().sites); ++site)
-        highest = std::max(highest, scene.load.uplinkUtilisation(site).value_or(0));
+        highest = std::max(highest, scene.load.utilisation({NetworkLink::Kind::Uplink, site}).value_or(0));
     return highest;
 }
 
@@ -56,7 +56,7 @@ bool crossesBusiestUplink(const DiagramScene& scene, LinkId link) {
     constexpr double kAlike = 0.9;
     const ClusterLinks links = scene.links();
     const auto utilisation = [&](int rank) {
-        return scene.load.uplinkUtilisation(links.siteOf(rank)).value_or(0);
+        return scene.load.utilisation({NetworkLink::Kind::Uplink, links.siteOf(rank)}).value_or(0);
     };
     return std::max(utilisation(link.from), utilisation(link.to)) >= kAlike * highestUplinkUtilisation(scene);
 }
@@ -201,15 +201,16 @@ bool DiagramScene::isBottleneck(int rank) const {
 
 bool DiagramScene::isLimitedByUplinks() const {
     const ClusterSpec& cluster = spec().cluster;
+    const double ofFirstWorker = load.utilisation({.index = 0}).value_or(1);
     if (!cluster.sites.empty()) {
         if (bottleneck.kind == BottleneckKind::Link)
-            return highestUplinkUtilisation(*this) > 1.5 * load.sharedUtilisation(0).value_or(1);
+            return highestUplinkUtilisation(*this) > 1.5 * ofFirstWorker;
         return std::ranges::any_of(
             cluster.sites, [&](const SiteSpec& site) { return site.latencyUs > cluster.link.latencyUs; });
     }
     const bool slower = bottleneck.kind == BottleneckKind::Link
                             ? cluster.groups.gbitPerS < cluster.link.gbitPerS ||
-                                  load.uplinkUtilisation(0) > 1.5 * load.sharedUtilisation(0).value_or(1)
+                                  load.utilisation({NetworkLink::Kind::Uplink, 0}) > 1.5 * ofFirstWorker
                             : cluster.groups.latencyUs > cluster.link.latencyUs;
     return slower && crossesRacks({0, workers() - 1});
 }
@@ -221,9 +222,10 @@ bool DiagramScene::standsOut(LinkId link) const {
 
 bool DiagramScene::isBottleneck(LinkId link) const {
     const bool ownLink = link.from == link.to;
-    // A server with a mostly idle link is limited by its optimiser step instead.
+    // A server with a mostly idle link is limited by its optimiser step instead. Pushes and pulls may take
+    // turns, so a link that is never idle can have half the utilisation.
     if (bottleneck.kind == BottleneckKind::Server)
-        return ownLink && load.nicUtilisation(link.from).value_or(0) >= bottleneck.fraction / 2;
+        return ownLink && load.utilisation({.index = link.from}).value_or(0) >= bottleneck.fraction / 4;
     if (bottleneck.kind != BottleneckKind::Link && bottleneck.kind != BottleneckKind::Latency) return false;
     if (!bottleneck.rank) {
         if (!isLimitedByUplinks()) return !ownLink;

@@ -82,9 +82,12 @@ QString describeLink(const DiagramScene& scene, const DiagramLink& link) {
         const LinkTerms terms = own ? cluster.nic(from) : cluster.between(from, to);
         lines << tr("%1, %2 latency").arg(bandwidthText(terms.bytesPerSecond), latencyText(terms.latency));
     }
-    if (const auto utilisation = utilisationOf(scene, link))
-        lines << markedIfPredicted(scene,
-                                   tr("Carries data %1 of the time").arg(shortPercentText(*utilisation)));
+    if (const auto utilisation = utilisationOf(scene, link)) {
+        const QString name = linkName(scene.events().capacities().behind(link.link), scene.events());
+        lines << markedIfPredicted(
+            scene,
+            tr("%1: %2 utilisation in its busier direction").arg(name, shortPercentText(*utilisation)));
+    }
     LinkCounter sent;
     for (const auto& [id, counter] : scene.run().links()) {
         if (own ? id.from != from && id.to != from : !link.carries(id)) continue;

@@ -4,7 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "ui/views/topology/interval_metrics.h"
+#include "ui/run/store/link_rates.h"
+#include "ui/run/store/run_verdict.h"
 
 namespace rondo::ui {
 

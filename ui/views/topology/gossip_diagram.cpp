@@ -190,7 +190,7 @@ class GossipDiagram final : public Diagram {
         for (const DiagramLink& link : layout().links) {
             ArrowStyle style = arrowStyleOf(scene_, link);
             if (bridge && link.carries({bridge->a, bridge->b}) && !style.cut)
-                style = arrowStyleFor(scene_.theme, utilisationOf(scene_, link), true);
+                style = arrowStyleFor(scene_.theme, trafficFractionOf(scene_, link), true);
             style.dashed |= !link.twoWay;
             style.head = heads && link.twoWay;
             if (dense && style.colour != scene_.theme.fault) style.width = 1;

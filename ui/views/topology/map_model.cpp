@@ -274,13 +274,15 @@ bool MapModel::knowsLoad() const {
 
 std::optional<double> MapModel::uplinkUtilisation(const MapSite& site) const {
     if (!site.uplink || !knowsLoad()) return std::nullopt;
+    const auto ofUplink = [this](int index) {
+        return scene_.load.utilisation({NetworkLink::Kind::Uplink, index});
+    };
     // In a class, the machines on the host's switch are a site of the model too.
-    if (scene_.spec().runOn == RunOn::Lab) return scene_.load.uplinkUtilisation(site.index + 1);
-    if (scene_.spec().cluster.link.sharing == LinkSharing::Fair)
-        return scene_.load.uplinkUtilisation(site.index);
+    if (scene_.spec().runOn == RunOn::Lab) return ofUplink(site.index + 1);
+    if (scene_.spec().cluster.link.sharing == LinkSharing::Fair) return ofUplink(site.index);
     // With fifo, each machine of a rack has an uplink of its own.
     std::optional<double> busiest;
-    for (const int seat : site.seats) busiest = std::max(busiest, scene_.load.uplinkUtilisation(seat));
+    for (const int seat : site.seats) busiest = std::max(busiest, ofUplink(seat));
     return busiest;
 }
 

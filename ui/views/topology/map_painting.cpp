@@ -176,7 +176,8 @@ void MapDiagram::paintServerOnSwitch(QPainter& painter, LabelPlacer& labels) con
     const bool limits = scene_.bottleneck.kind == BottleneckKind::Server;
     const double y = map_.switchBox.center().y();
     const DiagramLink link{{server, server}, {map_.serverBox.right(), y}, {map_.switchBox.left(), y}};
-    std::optional<double> busy = model().knowsLoad() ? scene_.load.sharedUtilisation(server) : std::nullopt;
+    std::optional<double> busy =
+        model().knowsLoad() ? scene_.load.utilisation({.index = server}) : std::nullopt;
     QStringList wordings;
     if (const MeasuredMachine* host = scene_.machineOf(server); host && host->mbitPerS()) {
         if (host->atLeast) busy.reset();

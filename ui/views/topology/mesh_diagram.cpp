@@ -134,7 +134,7 @@ class MeshDiagram final : public Diagram {
         std::optional<Axis> axis;
         double busiest = 0;
         for (const DiagramLink& link : layout().links) {
-            const double busy = utilisationOf(scene_, link).value_or(0);
+            const double busy = trafficFractionOf(scene_, link);
             if (busy <= busiest || !scene_.isBottleneck(link.link)) continue;
             busiest = busy;
             axis = axisOf(link.link);

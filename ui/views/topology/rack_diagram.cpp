@@ -127,7 +127,7 @@ DiagramLink RackDiagram::shownUplink(const Rack& rack) const {
     uplink.twoWay = true;
     uplink.link = std::ranges::max(candidates, {}, [this](LinkId link) {
         return std::tuple(scene_.faultOf(link) != nullptr, scene_.isBottleneck(link),
-                          scene_.load.pairUtilisation(link));
+                          scene_.load.busierBytesPerSecond(link));
     });
     return uplink;
 }
@@ -198,13 +198,14 @@ void RackDiagram::paintUplinkLabel(QPainter& painter, LabelPlacer& labels,
     if (uplink == uplinks.links.end() || !hasKnownBandwidth(scene_.spec())) return;
     const ClusterLinks links = scene_.links();
     const bool shared = scene_.cluster().link.sharing == LinkSharing::Fair;
-    const LinkTerms terms = shared ? links.terms({{NetworkLink::Kind::Uplink}})
-                                   : links.between(uplink->link.from, uplink->link.to);
-    const auto utilisation = shared ? scene_.load.uplinkUtilisation(links.siteOf(uplink->link.from))
-                                    : utilisationOf(scene_, *uplink);
+    const LinkTerms terms = links.terms({{NetworkLink::Kind::Uplink}});
+    const int owner = uplink->link.from;
+    const auto utilisation =
+        scene_.load.utilisation({NetworkLink::Kind::Uplink, shared ? links.siteOf(owner) : owner});
     const QStringList wordings =
         scene_.bottleneck.kind == BottleneckKind::Latency && scene_.isBottleneck(uplink->link)
-            ? QStringList{tr("uplink %1 latency").arg(latencyText(terms.latency))}
+            ? QStringList{tr("uplink %1 latency")
+                              .arg(latencyText(links.between(owner, uplink->link.to).latency))}
             : linkWordings(tr("uplink"), terms.bytesPerSecond, utilisation, !shared);
     // Below the switch, the label may hide the uplinks.
     for (const LabelSide side : {LabelSide::Right, LabelSide::Left, LabelSide::Below})

@@ -28,11 +28,11 @@ void showVerdict(DiagramScene& scene, const RunVerdict& verdict) {
     scene.bottleneck = verdict.bottleneck;
     scene.timeSplit = verdict.timeSplit;
     scene.load = {};
-    if (!verdict.stale) scene.load = linkLoadIn(scene.run(), verdict.interval);
+    if (!verdict.stale) scene.load = LinkLoad(scene.run(), verdict.interval);
 }
 
 LinkLoad predictedLoad(const RunStore& step) {
-    return linkLoadIn(step, {0, steadyEndOf(step)});
+    return {step, {0, steadyEndOf(step)}};
 }
 
 void showPredictedStep(DiagramScene& scene, const RunStore& step, const SpeedVerdict& verdict,

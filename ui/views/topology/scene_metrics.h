@@ -1,7 +1,7 @@
 #pragma once
 
+#include "ui/run/store/run_verdict.h"
 #include "ui/views/topology/diagram_scene.h"
-#include "ui/views/topology/interval_metrics.h"
 
 namespace rondo::ui {
 

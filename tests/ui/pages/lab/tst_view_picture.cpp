@@ -126,7 +126,7 @@ class TestViewPicture final : public QObject {
         QTimer::singleShot(0, window_.get(), [&] {
             auto* dialog = qobject_cast<PictureDialog*>(QApplication::activeModalWidget());
             if (!dialog) return;
-            if (format) dialog->findChildren<QComboBox*>()[2]->setCurrentIndex(static_cast<int>(*format));
+            if (format) dialog->findChildren<QComboBox*>()[3]->setCurrentIndex(static_cast<int>(*format));
             QDir().mkpath(QStringLiteral("pictures"));
             dialog->grab().save(QStringLiteral("pictures/dialog.png"));
             fileDialogPoll.start(10);

@@ -112,7 +112,7 @@ class TestRunList final : public QObject {
             const ComparedRun run{.name = "Run " + std::to_string(i),
                                   .begun = 1'000'000'000'000 + 60'000LL * i};
             record(QString::fromStdString(run.name), run);
-            if (i != 2) recordings.noteExperiment(run.begun, i % 3 == 0 ? "Older" : "Newer\none");
+            if (i != 2) recordings.noteExperiment(run.begun, {i % 3 == 0 ? "Older" : "Newer\none"});
         }
         show();
         QCOMPARE(texts(RunListModel::Name), QStringList({"Newer one", "Run 4", "Run 1", "Older", "Run 2"}));

@@ -99,7 +99,7 @@ class TestRunNames final : public QObject {
                  QStringList({"the 1F1B pipeline", "a global batch of 32"}));
         federated.stop.rounds = 30;
         QCOMPARE(listOf(namesOfRuns(std::vector{ring, federated})),
-                 QStringList({"Ring, 250 steps", "FedAvg, 30 rounds"}));
+                 QStringList({"Ring, 240 steps", "FedAvg, 30 rounds"}));
     }
 
     void settingsWithoutEffect_areNotNamed() {

@@ -286,7 +286,7 @@ class TestSetupAdjustment final : public QObject {
         QCOMPARE(
             shown,
             QStringList(
-                {"“After step” has no effect: the run ends after 250 steps, before the fault occurs.", ""}));
+                {"“After step” has no effect: the run ends after 240 steps, before the fault occurs.", ""}));
     }
 
     void messages_useTheLabelsOfTheForm_data() {

@@ -107,9 +107,9 @@ class TestStrategyChoice final : public QObject {
             const std::int64_t batches =
                 clientsOf(spec()) ? chosenPerRound(*clientsOf(spec())) : meshOf(spec()).data;
             QCOMPARE(batches * spec().batch, 128);
-            // Four epochs have 4 × 63 steps, or 20 rounds in which a fifth of the clients train for an epoch.
+            // Four epochs have 4 × 60 steps, or 20 rounds in which a fifth of the clients train for an epoch.
             const std::int64_t steps = predict(document_->resolved()).steps.value_or(0);
-            QVERIFY2(traitsOf(spec()).trainsLocally() ? steps == 20 : steps == 248 || steps == 250,
+            QVERIFY2(traitsOf(spec()).trainsLocally() ? steps == 20 : steps == 240,
                      qPrintable(document_->name()));
         }
     }
@@ -124,10 +124,10 @@ class TestStrategyChoice final : public QObject {
                  qPrintable(document_->adjustment()));
         document_->chooseStrategy(Strategy::Federated);
         QVERIFY2(document_->adjustment().contains(
-                     "16 rounds instead of 253 steps, rounded from 25,000 to 25,600 samples"),
+                     "16 rounds instead of 243 steps, rounded from 23,938 to 24,576 samples"),
                  qPrintable(document_->adjustment()));
         document_->chooseStrategy(Strategy::Pipeline);
-        QVERIFY(spec().batch == 100 && spec().stop.steps == 250 && spec().workers == 3);
+        QVERIFY(spec().batch == 100 && spec().stop.steps == 240 && spec().workers == 3);
     }
 
     void editsUnderOneStrategy_carryOver_alsoAfterUndo() {
@@ -137,7 +137,7 @@ class TestStrategyChoice final : public QObject {
         document_->chooseStrategy(Strategy::Single);
         document_->undoStack().undo();
         document_->chooseStrategy(Strategy::Pipeline);
-        QVERIFY(spec().batch == 64 && spec().stop == StopSpec{.steps = 125});  // one epoch of 8,000 samples
+        QVERIFY(spec().batch == 64 && spec().stop == StopSpec{.steps = 120});  // one epoch of 7,680 samples
     }
 
     void dataThatNamesItsClients_givesThemToFederatedStrategiesOnly() {

@@ -108,7 +108,7 @@ class TestThisPc : public QObject {
         QVERIFY(nextSession.restore(document.text(), {}, true));
         nextSession.setWorkers(3);
         QVERIFY(nextSession.validSpec().cluster.slowMotion == 70 &&
-                nextSession.validSpec().stop.steps == 250);
+                nextSession.validSpec().stop.steps == 240);
         QVERIFY(nextSession.offer().button.startsWith("Shorten"));
         nextSession.acceptOffer();
         QVERIFY(expectedDurationOf(nextSession.resolved()).value().seconds < 60);

@@ -164,7 +164,6 @@ class tst_comparison_panel : public QObject {
     void latestRun_isShownBelowMany() {
         for (int begun = 1; begun <= 20; ++begun)
             ComparedRun{.name = std::to_string(begun), .begun = begun}.keepIn(*kept_);
-        panel_->showLatest();
         const QTableView& table = panel_->table();
         QVERIFY(table.viewport()->rect().contains(table.visualRect(table.model()->index(19, 0))));
     }

@@ -145,8 +145,8 @@ class TestPanels final : public QObject {
                          "weight_versions": [1, 1, 1, 1], "weight_delay": [0, 0, 0, 0]})";
         events.push_back(end);
         store.apply(events);
-        QCOMPARE(panel.cell("Longest stage idle", 0), QString("30.0%"));
-        QCOMPARE(panel.cell("Longest stage idle", 1), QString("27.3%"));
+        QCOMPARE(panel.cell("Longest-span bubble", 0), QString("30.0%"));
+        QCOMPARE(panel.cell("Longest-span bubble", 1), QString("27.3%"));
         QCOMPARE(panel.cell("Peak activations", 0), QString("8, 8, 8, 7"));
         QCOMPARE(panel.cell("Peak activations", 2), QString("differs"));
         QCOMPARE(panel.cell("Weight versions", 2), QString("exact"));

@@ -298,14 +298,14 @@ class TestStrategyDiagrams final : public QObject {
                  qPrintable(text()));
     }
 
-    void severalServers_countAWorkersPushAndPull() {
+    void severalServers_shareAWorkersLink() {
         RunSpec spec = specOf(ParameterServerAlgorithm{.servers = 2}, 6);
         spec.cluster.link.gbitPerS = 0.0001;
         preview(spec);
         QTRY_VERIFY(view_->utilisation({0, 6}));
-        // A step takes (N/K + 1) S/β, of which a worker transfers for 2 S/β.
-        QVERIFY2(text().contains(QRegularExpression("per worker.*(49|50)% ",
-                                                    QRegularExpression::DotMatchesEverythingOption)),
+        // A step takes (N/K + 1) S/β, of which each direction of a worker's link takes S/β.
+        QVERIFY2(text().contains(
+                     QRegularExpression("per worker.*25% ", QRegularExpression::DotMatchesEverythingOption)),
                  qPrintable(text()));
     }
 

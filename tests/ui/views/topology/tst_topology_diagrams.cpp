@@ -10,7 +10,6 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
-#include "ui/views/topology/interval_metrics.h"
 #include "ui/views/topology/rank_groups.h"
 #include "ui/views/topology/ring_diagram.h"
 #include "ui/views/topology/topology_view.h"
@@ -232,18 +231,23 @@ class tst_topology_diagrams : public QObject {
         QCOMPARE(view.grab().toImage(), honest);
     }
 
-    void utilisation_countsSimultaneousTransfersOnce() {
-        // At 1 Gbit/s, 125 kB take 1 ms.
-        const std::vector messages{transfer(0, 1, 0, 1, 125'000), transfer(1, 0, 0.5, 1.5, 125'000),
-                                   transfer(2, 1, 3, 4, 125'000)};
+    void utilisation_isTheRateInTheBusierDirection_ofAllPeers() {
+        const auto loadIn = [](const RunSpec& spec) {
+            RunStore store;
+            // At 1 Gbit/s, 125 kB take 1 ms.
+            store.apply(startOf(spec));
+            store.apply(std::vector<Event>{transfer(0, 1, 0, 1, 125'000), transfer(1, 0, 1.5, 2.5, 125'000),
+                                           transfer(2, 1, 3, 4, 125'000)});
+            return LinkLoad(store, {0, 0.01});
+        };
         RunSpec spec = clusterOf("ring", 3);
-        const LinkLoad load(LinkCapacities{spec}, messages, 0, 0.01);
-        QCOMPARE(*load.utilisation({0, 1}), 0.1);
-        QCOMPARE(*load.pairUtilisation({0, 1}), 0.15);
-        QCOMPARE(*load.nicUtilisation(1), 0.25);
+        const LinkLoad load = loadIn(spec);
+        QCOMPARE(*load.utilisation({.index = 0}), 0.1);
+        QCOMPARE(*load.utilisation({.index = 1}), 0.2);
+        QVERIFY(load.busiest()->direction == (LinkDirection{{.index = 1}, false}));
         spec.runOn = RunOn::Threads;
-        const LinkLoad real(LinkCapacities{spec}, messages, 0, 0.01);
-        QVERIFY(!real.utilisation({0, 1}));
+        const LinkLoad real = loadIn(spec);
+        QVERIFY(!real.utilisation({.index = 0}));
         QCOMPARE(real.bytesPerSecond({0, 1}), 12.5e6);
     }
 
@@ -259,7 +263,7 @@ class tst_topology_diagrams : public QObject {
         events.emplace_back(EventsDropped{{}, 80});
         thinned.apply(events);
         const auto utilisationIn = [](const RunStore& store) {
-            return linkLoadIn(store, intervalToMeasure(store, {})).utilisation({0, 1}).value_or(0);
+            return LinkLoad(store, intervalToMeasure(store, {})).utilisation({.index = 0}).value_or(0);
         };
         QVERIFY(std::abs(utilisationIn(thinned) - utilisationIn(complete)) < 0.01);
     }
@@ -282,3 +286,4 @@ RONDO_TEST(tst_topology_diagrams)
 }  // namespace tst_topology_diagrams
 
 #include "tst_topology_diagrams.moc"
+#include "ui/run/store/run_verdict.h"

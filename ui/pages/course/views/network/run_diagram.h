@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "ui/pages/course/player/stage_scene.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/views/topology/diagram.h"
-#include "ui/views/topology/interval_metrics.h"
 
 namespace rondo::ui {
 
