@@ -6,6 +6,7 @@
 #include "app/command_line/program.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
+#include "app/trainer/lasting_numbers.h"
 #include "app/trainer/run_files.h"
 #include "engine/base/atomic_file.h"
 #include "engine/events/recording_ends.h"
@@ -41,7 +42,8 @@ std::vector<std::int64_t> ranksToKill(std::vector<std::int64_t> killed, const Wo
 BranchPlan branchPlanOf(const BranchOptions& options) {
     RunPast past = pastToBranchFrom(options.settings.file, options.step);
     boost::json::value settings = toStandardJson(past.lineage.spec);
-    for (const std::string& assignment : options.settings.assignments)
+    for (const std::string& assignment :
+         assignmentsByRank(settings, options.settings.assignments, past.lineage.numbers()))
         settings = valueOrThrow(withAssignment(settings, assignment));
     BranchChoice choice{options.step, valueOrThrow(runSpecFrom(settings)),
                         ranksToKill(options.killed, past.lineage.numbers())};

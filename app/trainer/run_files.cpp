@@ -7,6 +7,7 @@
 #include "app/command_line/program.h"
 #include "app/command_line/report_text.h"
 #include "app/trainer/explain_run.h"
+#include "app/trainer/lasting_numbers.h"
 #include "app/trainer/model_file.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
@@ -42,11 +43,16 @@ std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file) {
     return std::make_shared<const Checkpoint>(*std::move(read));
 }
 
-std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& settings,
+std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& given,
                                             const CheckpointOptions& checkpoints) {
-    if (checkpoints.resume.empty()) return {load(settings), {}};
+    if (checkpoints.resume.empty()) return {load(given), {}};
     const auto saved = readCheckpointSettings(checkpoints.resume);
-    if (!saved) return {load(settings), {}};
+    if (!saved) return {load(given), {}};
+    SettingsOptions settings = given;
+    if (namesWorkers(given.assignments))
+        settings.assignments = assignmentsByRank(
+            loadUnchecked({.file = given.file, .assignments = {}}), given.assignments,
+            numbersToResume(*checkpointIn(checkpoints.resume), static_cast<int>(saved->workers)));
     if (const auto earlier = earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
         return {withCodecsOf(*saved, earlier->spec), earlier->note};
     // The folder may have had other clients under the earlier reading of its names.

@@ -104,6 +104,10 @@ class CauseWords {
             case CauseWhat::DistantLink:
                 if (part.count > 1) return several(part, "links with high latency");
                 return worker(*part.rank) + "'s latency of " + formatLatency(part.value);
+            case CauseWhat::Fault:
+                if (part.count > 1) return several(part, "faults");
+                return {"the fault of " + (clientsOf(spec_) ? "client " + std::to_string(*part.rank)
+                                                            : worker(*part.rank).text)};
             case CauseWhat::Medium:
                 return {"the shared medium of " + formatBandwidth(part.value)};
             case CauseWhat::Uplink:
@@ -190,6 +194,8 @@ class CauseWords {
                 return {"encoding and decoding the gradients is" + largest};
             case PassOverhead:
                 return {"the fixed time of each pass is" + largest};
+            case Fault:
+                return subject(part) + " is the bottleneck";
             case Bubble:
                 break;
         }

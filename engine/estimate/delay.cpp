@@ -1,5 +1,7 @@
 #include "engine/estimate/delay.h"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 namespace rondo {
@@ -14,6 +16,7 @@ BottleneckKind kindOfPart(CausePart::What what) {
         case UnevenSplit:
         case Stage:
         case CoreWait:
+        case Fault:
             return BottleneckKind::Worker;
         case SlowLink:
         case Medium:
@@ -43,11 +46,18 @@ BottleneckKind kindOfPart(CausePart::What what) {
 }  // namespace
 
 Delay Delay::of(std::vector<CausePart> parts, double stepSeconds) {
+    using enum CausePart::What;
     const CausePart first = parts.at(0);
+    const bool isOfSlowPart = std::ranges::any_of(parts, [](const CausePart& part) {
+        const std::array slow{Straggler, LargerShard, CoreWait,  SlowLink,
+                              Uplink,    DistantLink, LossyLink, Fault};
+        return part.site || std::ranges::count(slow, part.what) > 0;
+    });
     return {.kind = kindOfPart(first.what),
             .rank = first.rank,
             .stepSeconds = stepSeconds,
-            .parts = std::move(parts)};
+            .parts = std::move(parts),
+            .isOfSlowPart = isOfSlowPart};
 }
 
 }  // namespace rondo

@@ -72,7 +72,8 @@ struct CausePart {
         ServerUpdate,
         Compression,
         PassOverhead,
-        Bubble
+        Bubble,
+        Fault
     };
     What what = What::Straggler;
     std::optional<std::int32_t> rank = {};
@@ -90,6 +91,7 @@ struct Delay {
     std::optional<MinorDelay> minor = {};  ///< the largest loss, if `kind` is None
     /// What `cause` says, if dry runs have found it; the most costly part first. It is not stored.
     std::vector<CausePart> parts = {};
+    bool isOfSlowPart = false;  ///< a slow worker, link or uplink, and not an overhead of the strategy
 
     static void fields(auto& io, auto& delay) {
         io("kind", delay.kind);
@@ -97,6 +99,7 @@ struct Delay {
         io("step_seconds", delay.stepSeconds);
         io("cause", delay.cause);
         io.optional("minor", delay.minor);
+        io.optional("of_slow_part", delay.isOfSlowPart);
     }
     /// Its kind and rank follow from the first part.
     static Delay of(std::vector<CausePart> parts, double stepSeconds);

@@ -259,11 +259,15 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
         const Accumulation split = accumulation();
         const std::vector<LayerTimes> layers = world_.costs.backward(rank_, samples());
         Picoseconds pending{0};
+        const auto add = [&](Picoseconds whole) {
+            pending += split.partOf(whole, microBatch);
+            if (world_.steps.byLayer) world_.compute(rank_, std::exchange(pending, {}), Phase::BackwardInput);
+        };
         std::size_t bucket = 0;  // buckets are ordered from the last layer to the first
         for (auto layer = std::ssize(layers) - 1; layer >= 0; --layer) {
             const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
-            pending += split.partOf(times.backwardInput, microBatch);
-            if (layer >= world_.model.frozenLayers) pending += split.partOf(times.backwardWeight, microBatch);
+            add(times.backwardInput);
+            if (layer >= world_.model.frozenLayers) add(times.backwardWeight);
             for (; bucket < world_.buckets.size() && world_.buckets[bucket].completedBy >= layer; ++bucket) {
                 world_.compute(rank_, std::exchange(pending, Picoseconds{0}), Phase::BackwardInput, true);
                 ready(Bucket{static_cast<std::int32_t>(bucket)});
@@ -440,13 +444,7 @@ DryTimes DryRanks::finish() {
     return std::move(world.times);
 }
 
-namespace {
-
-/// DryNetwork can compute one ring of all workers without its N² messages. No two of them use the same
-/// direction of a NIC or of a rack's uplink, so it takes as long with fair sharing as without. Between sites,
-/// each link of the ring gets a fixed share, which holds only if there are no other messages.
-bool isLargeRingWithFixedShares(const RunSpec& spec) {
-    constexpr std::int64_t kLargeRing = 64;
+bool isRingWithFixedShares(const RunSpec& spec) {
     const ClusterSpec& cluster = spec.cluster;
     const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
     const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
@@ -455,17 +453,15 @@ bool isLargeRingWithFixedShares(const RunSpec& spec) {
     const bool sendsMore =
         !std::holds_alternative<NoCompression>(spec.compression) || (zero && spec.clipNorm);
     if (sendsMore && !cluster.sites.empty()) return false;
-    return cluster.link.sharing == LinkSharing::Fair && spec.workers > kLargeRing && isOneRing &&
-           !needsFairSharing(cluster);
+    return cluster.link.sharing == LinkSharing::Fair && isOneRing && !needsFairSharing(cluster);
 }
-
-}  // namespace
 
 std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
                                     const DrySteps& steps, std::int64_t maxCost) {
     if (traitsOf(spec).represented)
         return runDryRepresentatives(spec, std::get<ModelParallel>(algorithm), steps, maxCost);
-    if (isLargeRingWithFixedShares(spec)) {
+    constexpr std::int64_t kLargeRing = 64;
+    if (spec.workers > kLargeRing && isRingWithFixedShares(spec)) {
         RunSpec unshared = spec;
         unshared.cluster.link.setSharing(LinkSharing::Fifo);
         return runDryRanks(unshared, model, algorithm, steps, maxCost);

@@ -34,6 +34,7 @@ struct DrySteps {
     std::function<std::int64_t(int replica, std::int64_t step)> samples;
     EventSink* trace = nullptr;  ///< gets the ranks' spans and messages, if it is set
     DryHost* host = nullptr;     ///< null if the ranks have their devices to themselves
+    bool byLayer = false;        ///< each layer's backward passes are charged singly, as a slowdown needs
 };
 
 struct DryTimes {
@@ -63,6 +64,11 @@ class DryRanks {
     struct Parts;
     const std::unique_ptr<Parts> parts_;
 };
+
+/// DryNetwork can compute one ring of all workers without its N² messages. No two of them use the same
+/// direction of a NIC or of a rack's uplink, so it takes as long with fair sharing as without. Between sites,
+/// each link of the ring gets a fixed share, which holds only if there are no other messages.
+bool isRingWithFixedShares(const RunSpec& spec);
 
 /// Runs such ranks on `spec.cluster`. Empty if the run deadlocks, exceeds the longest simulated time, or
 /// costs more than `maxCost`.

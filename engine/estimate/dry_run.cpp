@@ -16,23 +16,14 @@ namespace {
 // second for the three steps that show a steady state, and up to the third for a single step.
 constexpr std::int64_t kUsualDryCost = 100'000, kSteadyDryCost = 600'000, kMaxDryCost = 1'200'000;
 
-/// With fair sharing, each message to or from a server changes the rates of all the others on its link.
-std::int64_t workPerMessage(const RunSpec& spec) {
-    constexpr std::int64_t kCheapWorkers = 64, kWorkersPerUnit = 16;
-    const bool sharesServer = spec.cluster.link.sharing == LinkSharing::Fair && serversOf(spec) > 0;
-    return sharesServer && spec.workers > kCheapWorkers ? spec.workers / kWorkersPerUnit : 1;
-}
 constexpr std::int64_t kMaxSortedSamples = 200'000;
 
 }  // namespace
 
-std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& spec,
-                                                                std::optional<std::int64_t> trainSamples) {
-    const std::int64_t global = meshOf(spec).data * spec.batch, all = trainSamples.value_or(global);
-    return [slices = plannedSlices(spec), global, all](int replica, std::int64_t step) {
-        const std::int64_t index = step % ((all + global - 1) / global);
-        return slices(replica, std::min(global, all - index * global));
-    };
+std::int64_t workPerMessage(const RunSpec& spec) {
+    constexpr std::int64_t kCheapWorkers = 64, kWorkersPerUnit = 16;
+    const bool sharesServer = spec.cluster.link.sharing == LinkSharing::Fair && serversOf(spec) > 0;
+    return sharesServer && spec.workers > kCheapWorkers ? spec.workers / kWorkersPerUnit : 1;
 }
 
 bool endsBeforeItsSlowestWorker(const RunSpec& spec, std::optional<double> seconds) {
@@ -85,10 +76,6 @@ DrySteps DryRun::firstSteps(std::int64_t count, bool evenShards) const {
         return slice(replica, index, std::min(globalBatch_, all - index * globalBatch_), evenShards);
     };
     return {0, count, samples};
-}
-
-std::optional<DryTimes> DryRun::simulateAll(bool evenShards) const {
-    return runDryRanks(spec_, model_, *simulated_, firstSteps(steps_, evenShards), kMaxDryCost);
 }
 
 std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::int64_t maxCost) const {
@@ -184,7 +171,9 @@ std::optional<DryRun::Estimate> DryRun::extrapolate(bool evenShards) {
                 longer->computing[rank] * static_cast<double>(kind.steps) / static_cast<double>(count);
     }
     if (steps_ <= *affordableSteps_ && steps_ > 1)
-        if (const auto whole = simulateAll(evenShards)) estimate.seconds = whole->seconds;
+        if (const auto whole =
+                runDryRanks(spec_, model_, *simulated_, firstSteps(steps_, evenShards), kMaxDryCost))
+            estimate.seconds = whole->seconds;
     if (steps_ == 1 && firstStep) estimate.seconds = firstStep->seconds;
     return estimate;
 }

@@ -9,9 +9,8 @@
 
 namespace rondo {
 
-/// DrySteps::samples for a run whose replicas share the data, from its first step on.
-std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& spec,
-                                                                std::optional<std::int64_t> trainSamples);
+/// With fair sharing, each message to or from a server changes the rates of all the others on its link.
+std::int64_t workPerMessage(const RunSpec& spec);
 
 /// True for an asynchronous run that may stop at an accuracy or a time limit. Its fast workers then make more
 /// steps than its slow ones. `seconds` is the time for all workers to finish their steps, if it is known.
@@ -44,6 +43,8 @@ class DryRun {
     };
     /// While all workers are busy. It is for the cluster of the latest estimate, or else the run's own.
     std::optional<AsynchronousStep> asynchronousStepSeconds(bool evenShards) const;
+    /// The first `count` steps of the run. They refer to this object.
+    DrySteps firstSteps(std::int64_t count, bool evenShards) const;
     /// The number of steps that an estimate covers.
     std::int64_t steps() const { return steps_; }
 
@@ -56,9 +57,6 @@ class DryRun {
     /// A replica's part of the `index`-th global batch of an epoch, which has `samples` samples.
     std::int64_t slice(int replica, std::int64_t index, std::int64_t samples, bool evenShards) const;
     std::optional<DryTimes> simulate(const StepKind& kind, std::int64_t count, bool evenShards) const;
-    std::optional<DryTimes> simulateAll(bool evenShards) const;
-    /// The first `count` steps of the run.
-    DrySteps firstSteps(std::int64_t count, bool evenShards) const;
 
     RunSpec spec_;
     const ModelPlan& model_;

@@ -1,13 +1,14 @@
 #include "engine/estimate/joint_delay.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace rondo {
 
 std::optional<JointCause> findJointCause(std::size_t suspects, double stepSeconds, double notable,
                                          const StepSecondsAfterRepairs& stepSecondsAfter) {
     constexpr double kMostOfGain = 0.75, kNegligible = 0.02;
-    if (suspects < 2) return std::nullopt;
+    if (suspects == 0) return std::nullopt;
     std::vector<bool> repaired(suspects, true);
     const double best = stepSecondsAfter(repaired), possibleGain = stepSeconds - best;
     if (possibleGain < notable * stepSeconds) return std::nullopt;
@@ -29,10 +30,12 @@ std::optional<JointCause> findJointCause(std::size_t suspects, double stepSecond
         repaired[suspect] = true;
         joint.suspects.push_back(suspect);
         joint.stepSeconds = stepSeconds - stepSecondsAfter(repaired);
-        if (joint.stepSeconds >= std::min(stepSeconds / 2, kMostOfGain * possibleGain))
-            return joint.suspects.size() > 1 ? std::optional(joint) : std::nullopt;
+        if (joint.stepSeconds >= std::min(stepSeconds / 2, kMostOfGain * possibleGain)) return joint;
     }
-    return std::nullopt;
+    // Each of them hides behind the others even when they are repaired, as two faults of one link do.
+    joint.suspects.resize(suspects);
+    std::iota(joint.suspects.begin(), joint.suspects.end(), 0);
+    return JointCause{joint.suspects, possibleGain};
 }
 
 }  // namespace rondo

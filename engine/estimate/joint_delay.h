@@ -16,9 +16,8 @@ struct JointCause {
 using StepSecondsAfterRepairs = std::function<double(const std::vector<bool>&)>;
 
 /// Two slow links hide each other: repairing either one gains little. This repairs the suspects cumulatively,
-/// and returns the fewest that explain half of the step, or most of what all of them cost. Empty if one is
-/// enough, or if all of them cost less than the fraction `notable`. It simulates at most two repairs for each
-/// suspect.
+/// and returns the fewest that explain half of the step, or most of what all of them cost. Empty if all of
+/// them cost less than the fraction `notable`. It simulates at most two repairs for each suspect.
 std::optional<JointCause> findJointCause(std::size_t suspects, double stepSeconds, double notable,
                                          const StepSecondsAfterRepairs& stepSecondsAfter);
 

@@ -42,7 +42,7 @@ struct Prediction {
     };
     std::optional<Totals> totals;
 
-    // A run adds these two when it starts, for the diagnosis of its bottleneck (results/diagnosis.h).
+    // A run adds these two when it starts, for the diagnosis of its bottleneck (diagnosis/diagnosis.h).
     std::optional<Delay> delay;         ///< the longest one in a simulated cluster
     std::optional<std::int64_t> cores;  ///< that all ranks share
     std::vector<std::string> machines;  ///< the names of machines or clients, by rank; not stored in JSON

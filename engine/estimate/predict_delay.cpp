@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
 #include <memory>
 #include <numeric>
 #include <utility>
@@ -23,12 +24,6 @@ namespace {
 using DelayKind = BottleneckKind;
 using Suspected = CausePart::What;
 constexpr double kUnlimitedRate = 1e12;  ///< in Gbit/s or GFLOP/s
-
-/// A part of a cluster that may cost time.
-struct SuspectPart {
-    CausePart part;
-    std::function<void(ClusterSpec&)> repair;
-};
 
 /// One property that overrides can change, for every worker. Higher values are better.
 class WorkerProperty {
@@ -99,11 +94,139 @@ Delay delayBy(const CausePart& part, double stepSeconds) {
     return Delay::of({part}, stepSeconds);
 }
 
+/// The workers and links of a cluster that are worse than typical ones, and how to repair them.
+struct ClusterParts {
+    static constexpr std::size_t kUsuallySingly = 3;
+
+    ClusterParts(const RunSpec& spec, const RealMachines& real, std::size_t singly)
+        : spec_(spec),
+          real_(real),
+          singly_(singly),
+          speed_(spec, 1, [](const WorkerOverride& own) { return own.speed; }),
+          bandwidth_(spec, spec.cluster.link.gbitPerS,
+                     [&](const WorkerOverride& own) { return slowerDirection(own, spec.cluster); }),
+          latency_(spec, -spec.cluster.link.latencyUs, [&](const WorkerOverride& own) {
+              return -own.latencyUs.value_or(spec.cluster.link.latencyUs);
+          }) {}
+
+    /// With the second NIC, if there is one.
+    double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
+    std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
+
+    ClusterSpec repairedExcept(const WorkerProperty* kept) const {
+        ClusterSpec cluster = spec_.cluster;
+        cluster.overrides.clear();
+        for (std::int64_t worker = 0; worker < spec_.workers; ++worker) {
+            const auto value = [&](const WorkerProperty& property) {
+                // A slow worker with a smaller part of the batch holds up nobody.
+                const bool keeps = &property == kept || (&property == &speed_ && keepsSpeeds_);
+                return keeps ? property.of(worker) : property.repaired(worker);
+            };
+            cluster.overrides.push_back({worker, value(speed_), -value(latency_), value(bandwidth_)});
+        }
+        for (const WorkerOverride& own : spec_.cluster.overrides) {
+            WorkerOverride& repaired = cluster.overrides[static_cast<std::size_t>(own.worker)];
+            repaired.relayed = own.relayed;
+            repaired.secondSwitch = own.secondSwitch;
+            if (!own.downGbitPerS) continue;
+            repaired.downGbitPerS = std::max(own.downGbitPerS, repaired.gbitPerS);
+            repaired.gbitPerS = std::max(own.gbitPerS.value_or(cluster.link.gbitPerS), *repaired.gbitPerS);
+        }
+        return cluster;
+    }
+    CausePart slowWorker(std::int32_t rank) const {
+        return {Suspected::Straggler, rank, speed_.typical() / speed_.of(rank)};
+    }
+    CausePart slowLink(std::int32_t rank) const {
+        return {Suspected::SlowLink, rank, nicRate(bandwidth_.of(rank))};
+    }
+    CausePart distantLink(std::int32_t rank) const {
+        return {Suspected::DistantLink, rank, -latency_.of(rank) * 1e-6};
+    }
+    CausePart serverLink() const {
+        return {Suspected::ServerLink, firstServer(),
+                nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster))};
+    }
+    CausePart uplink() const { return {Suspected::Uplink, std::nullopt, spec_.cluster.groups.gbitPerS}; }
+    CausePart allLinks() const { return {Suspected::AllLinks, std::nullopt, nicRate(bandwidth_.typical())}; }
+
+    /// The worst outliers one by one and the rest together, which bounds the number of dry runs.
+    void suspectOutliers(std::vector<SuspectPart>& suspects, const WorkerProperty& property,
+                         CausePart (ClusterParts::*partOf)(std::int32_t) const,
+                         const std::function<void(WorkerOverride&)>& repairOne) const {
+        const std::vector<std::int32_t> outliers = property.outliers();
+        for (std::size_t first = 0, end = 0; first < outliers.size(); first = end) {
+            end = first < singly_ ? first + 1 : outliers.size();
+            const std::vector group(outliers.begin() + static_cast<std::ptrdiff_t>(first),
+                                    outliers.begin() + static_cast<std::ptrdiff_t>(end));
+            CausePart part = (this->*partOf)(group.front());
+            part.count = std::ssize(group);
+            const auto repair = [group, repairOne](ClusterSpec& cluster) {
+                for (const std::int32_t rank : group) {
+                    const auto own = std::ranges::find(cluster.overrides, rank, &WorkerOverride::worker);
+                    repairOne(own != cluster.overrides.end()
+                                  ? *own
+                                  : cluster.overrides.emplace_back(WorkerOverride{rank}));
+                }
+            };
+            suspects.push_back({part, repair});
+        }
+    }
+
+    std::vector<SuspectPart> suspects() const {
+        std::vector<SuspectPart> all;
+        const auto repaired = std::make_shared<const ClusterSpec>(repairedExcept(nullptr));
+        const auto repairedOf = [repaired](const WorkerOverride& own) {
+            return repaired->overrides[static_cast<std::size_t>(own.worker)];
+        };
+        if (!keepsSpeeds_ || (splitsBySpeed_ && singly_ > kUsuallySingly))
+            suspectOutliers(all, speed_, &ClusterParts::slowWorker,
+                            [typical = speed_.typical()](WorkerOverride& own) { own.speed = typical; });
+        suspectOutliers(all, bandwidth_, &ClusterParts::slowLink, [=](WorkerOverride& own) {
+            own.gbitPerS = repairedOf(own).gbitPerS;
+            own.downGbitPerS = repairedOf(own).downGbitPerS;
+        });
+        suspectOutliers(all, latency_, &ClusterParts::distantLink,
+                        [=](WorkerOverride& own) { own.latencyUs = repairedOf(own).latencyUs; });
+        if (traits_.servers > 0 && !real_.serverLinkIsLowerBound)
+            all.push_back({serverLink(), [](ClusterSpec& one) {
+                               one.serverLink = {one.serverLink.latencyUs, kUnlimitedRate};
+                           }});
+        if (const auto medium = spec_.cluster.mediumGbitPerS)
+            all.push_back({{Suspected::Medium, std::nullopt, *medium},
+                           [](ClusterSpec& one) { one.mediumGbitPerS.reset(); }});
+        if (hasUplinks(spec_.cluster))
+            all.push_back({uplink(), [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
+        const std::vector<SiteLink> ofSites = busiestSiteLinks(spec_);
+        for (const CausePart& part : partsOfSiteLinks(ofSites)) {
+            std::vector<SiteLink> links = ofSites;
+            std::erase_if(links, [&](const SiteLink& link) {
+                return link.part.what != part.what || (part.count == 1 && link.part.site != part.site);
+            });
+            all.push_back({part, [links](ClusterSpec& one) {
+                               one = withFasterSiteLinks(one, links, kUnlimitedFactor);
+                           }});
+        }
+        return all;
+    }
+
+    const RunSpec& spec_;
+    const RealMachines& real_;
+    const std::size_t singly_;
+    const AlgorithmTraits traits_ = traitsOf(spec_);
+    const bool splitsBySpeed_ = spec_.batchSplit == BatchSplit::Speed;
+    /// A real stage's measured speed depends on its layers as much as on its machine.
+    const bool keepsSpeeds_ = splitsBySpeed_ || (!real_.names.empty() && traits_.mesh.pipeline > 1);
+    const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
+};
+
 /// Compares the cluster with a repaired one, in which no worker is worse than a typical one. An outlier costs
 /// what it adds to the repaired cluster, so that two outliers can't hide each other. Latency, bandwidth and
 /// the bubble cost what the repaired cluster would gain without them, unless a straggler hides them. If no
 /// single part explains the step, several are named together.
-class WhatIf {
+class WhatIf : ClusterParts {
+    static constexpr std::int64_t kLargeCluster = 64;
+
   public:
     using MakeDryRun = std::function<DryRun(const RunSpec&)>;
     using PredictRound = std::function<std::optional<double>(const RunSpec&)>;
@@ -111,19 +234,12 @@ class WhatIf {
     /// `predictRound` stands in for the dry run if the workers host federated clients.
     WhatIf(const RunSpec& spec, const ModelPlan& model, MakeDryRun makeDryRun, PredictRound predictRound,
            bool unevenShards, const RealMachines& real)
-        : spec_(spec),
-          real_(real),
+        : ClusterParts(spec, real, spec.workers > kLargeCluster ? 0 : kUsuallySingly),
           modelBytes_(4 * static_cast<double>(model.trainedParameters())),
           makeDryRun_(std::move(makeDryRun)),
           predictRound_(std::move(predictRound)),
           dryRun_(traits_.hasClients() ? nullptr : new DryRun(makeDryRun_(spec))),
-          unevenShards_(unevenShards && dryRun_),
-          speed_(spec, 1, [](const WorkerOverride& own) { return own.speed; }),
-          bandwidth_(spec, spec.cluster.link.gbitPerS,
-                     [&](const WorkerOverride& own) { return slowerDirection(own, spec.cluster); }),
-          latency_(spec, -spec.cluster.link.latencyUs, [&](const WorkerOverride& own) {
-              return -own.latencyUs.value_or(spec.cluster.link.latencyUs);
-          }) {}
+          unevenShards_(unevenShards && dryRun_) {}
 
     std::optional<Delay> longestDelay() {
         auto actual = estimateOn(spec_.cluster);
@@ -189,31 +305,6 @@ class WhatIf {
     double perStep(double seconds) const {
         return dryRun_ ? seconds / static_cast<double>(dryRun_->steps()) : seconds;
     }
-    /// With the second NIC, if there is one.
-    double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
-    std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
-
-    ClusterSpec repairedExcept(const WorkerProperty* kept) const {
-        ClusterSpec cluster = spec_.cluster;
-        cluster.overrides.clear();
-        for (std::int64_t worker = 0; worker < spec_.workers; ++worker) {
-            const auto value = [&](const WorkerProperty& property) {
-                // A slow worker with a smaller part of the batch holds up nobody.
-                const bool keeps = &property == kept || (&property == &speed_ && keepsSpeeds_);
-                return keeps ? property.of(worker) : property.repaired(worker);
-            };
-            cluster.overrides.push_back({worker, value(speed_), -value(latency_), value(bandwidth_)});
-        }
-        for (const WorkerOverride& own : spec_.cluster.overrides) {
-            WorkerOverride& repaired = cluster.overrides[static_cast<std::size_t>(own.worker)];
-            repaired.relayed = own.relayed;
-            repaired.secondSwitch = own.secondSwitch;
-            if (!own.downGbitPerS) continue;
-            repaired.downGbitPerS = std::max(own.downGbitPerS, repaired.gbitPerS);
-            repaired.gbitPerS = std::max(own.gbitPerS.value_or(cluster.link.gbitPerS), *repaired.gbitPerS);
-        }
-        return cluster;
-    }
     /// Seconds per step by which that cluster is faster than the repaired one.
     double gain(const ClusterSpec& cluster) {
         const auto estimate = estimateOn(cluster, true);
@@ -244,100 +335,18 @@ class WhatIf {
         return std::min(withoutStraggler, perStep(repairedSeconds_ - estimate->seconds) + stragglerSeconds_);
     }
 
-    CausePart slowWorker(std::int32_t rank) const {
-        return {Suspected::Straggler, rank, speed_.typical() / speed_.of(rank)};
-    }
-    CausePart slowLink(std::int32_t rank) const {
-        return {Suspected::SlowLink, rank, nicRate(bandwidth_.of(rank))};
-    }
-    CausePart distantLink(std::int32_t rank) const {
-        return {Suspected::DistantLink, rank, -latency_.of(rank) * 1e-6};
-    }
-    CausePart serverLink() const {
-        return {Suspected::ServerLink, firstServer(),
-                nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster))};
-    }
-    CausePart uplink() const { return {Suspected::Uplink, std::nullopt, spec_.cluster.groups.gbitPerS}; }
-    CausePart allLinks() const { return {Suspected::AllLinks, std::nullopt, nicRate(bandwidth_.typical())}; }
-
-    /// With an override for every worker.
-    ClusterSpec actualCluster() const {
-        ClusterSpec cluster = spec_.cluster;
-        cluster.overrides.clear();
-        for (std::int64_t worker = 0; worker < spec_.workers; ++worker) cluster.overrides.push_back({worker});
-        for (const WorkerOverride& own : spec_.cluster.overrides)
-            cluster.overrides[static_cast<std::size_t>(own.worker)] = own;
-        return cluster;
-    }
-
-    /// The worst outliers one by one and the rest together, which bounds the number of dry runs.
-    void suspectOutliers(std::vector<SuspectPart>& suspects, const WorkerProperty& property,
-                         CausePart (WhatIf::*partOf)(std::int32_t) const,
-                         const std::function<void(WorkerOverride&)>& repairOne) const {
-        constexpr std::int64_t kLargeCluster = 64;
-        const std::vector<std::int32_t> outliers = property.outliers();
-        const std::size_t singly = spec_.workers > kLargeCluster ? 0 : 3;
-        for (std::size_t first = 0, end = 0; first < outliers.size(); first = end) {
-            end = first < singly ? first + 1 : outliers.size();
-            const std::vector group(outliers.begin() + static_cast<std::ptrdiff_t>(first),
-                                    outliers.begin() + static_cast<std::ptrdiff_t>(end));
-            CausePart part = (this->*partOf)(group.front());
-            part.count = std::ssize(group);
-            suspects.push_back({part, [group, repairOne](ClusterSpec& cluster) {
-                                    for (const std::int32_t rank : group)
-                                        repairOne(cluster.overrides[static_cast<std::size_t>(rank)]);
-                                }});
-        }
-    }
-
-    std::vector<SuspectPart> suspects() const {
-        std::vector<SuspectPart> all;
-        const auto repairedOf = [repaired = repairedExcept(nullptr).overrides](const WorkerOverride& own) {
-            return repaired[static_cast<std::size_t>(own.worker)];
-        };
-        if (!keepsSpeeds_)
-            suspectOutliers(all, speed_, &WhatIf::slowWorker,
-                            [=](WorkerOverride& own) { own.speed = repairedOf(own).speed; });
-        suspectOutliers(all, bandwidth_, &WhatIf::slowLink, [=](WorkerOverride& own) {
-            own.gbitPerS = repairedOf(own).gbitPerS;
-            own.downGbitPerS = repairedOf(own).downGbitPerS;
-        });
-        suspectOutliers(all, latency_, &WhatIf::distantLink,
-                        [=](WorkerOverride& own) { own.latencyUs = repairedOf(own).latencyUs; });
-        if (traits_.servers > 0 && !real_.serverLinkIsLowerBound)
-            all.push_back({serverLink(), [](ClusterSpec& one) {
-                               one.serverLink = {one.serverLink.latencyUs, kUnlimitedRate};
-                           }});
-        if (const auto medium = spec_.cluster.mediumGbitPerS)
-            all.push_back({{Suspected::Medium, std::nullopt, *medium},
-                           [](ClusterSpec& one) { one.mediumGbitPerS.reset(); }});
-        if (hasUplinks(spec_.cluster))
-            all.push_back({uplink(), [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
-        const std::vector<SiteLink> ofSites = busiestSiteLinks(spec_);
-        for (const CausePart& part : partsOfSiteLinks(ofSites)) {
-            std::vector<SiteLink> links = ofSites;
-            std::erase_if(links, [&](const SiteLink& link) {
-                return link.part.what != part.what || (part.count == 1 && link.part.site != part.site);
-            });
-            all.push_back({part, [links](ClusterSpec& one) {
-                               one = withFasterSiteLinks(one, links, kUnlimitedFactor);
-                           }});
-        }
-        return all;
-    }
-
     std::optional<Delay> jointDelay() {
         constexpr double kNotableGain = 0.3;
         const std::vector<SuspectPart> all = suspects();
         const auto joint = findJointCause(all.size(), perStep(actualSeconds_), kNotableGain,
                                           [&](const std::vector<bool>& repaired) {
-                                              ClusterSpec cluster = actualCluster();
+                                              ClusterSpec cluster = spec_.cluster;
                                               for (std::size_t i = 0; i < all.size(); ++i)
                                                   if (repaired[i]) all[i].repair(cluster);
                                               const auto estimate = estimateOn(cluster);
                                               return perStep(estimate ? estimate->seconds : actualSeconds_);
                                           });
-        if (!joint) return std::nullopt;
+        if (!joint || joint->suspects.size() < 2) return std::nullopt;
         std::vector<CausePart> parts;
         parts.reserve(joint->suspects.size());
         for (const std::size_t suspect : joint->suspects) parts.push_back(all[suspect].part);
@@ -488,18 +497,11 @@ class WhatIf {
         return delayBy(stage, std::max(0.0, gain(cluster)));
     }
 
-    const RunSpec& spec_;
-    const RealMachines& real_;
-    const AlgorithmTraits traits_ = traitsOf(spec_);
-    const bool splitsBySpeed_ = spec_.batchSplit == BatchSplit::Speed;
-    /// A real stage's measured speed depends on its layers as much as on its machine.
-    const bool keepsSpeeds_ = splitsBySpeed_ || (!real_.names.empty() && traits_.mesh.pipeline > 1);
     const double modelBytes_;
     const MakeDryRun makeDryRun_;
     const PredictRound predictRound_;
     const std::unique_ptr<DryRun> dryRun_;
     const bool unevenShards_;
-    const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
     bool endsEarly_ = false;
     double batchesPerStep_ = 1;  ///< below 1 if a step is the fastest worker's, and the others lag
     double actualSeconds_ = 0, repairedSeconds_ = 0;
@@ -508,6 +510,10 @@ class WhatIf {
 };
 
 }  // namespace
+
+std::vector<SuspectPart> suspectsIn(const RunSpec& spec, const RealMachines& real) {
+    return ClusterParts(spec, real, std::numeric_limits<std::size_t>::max()).suspects();
+}
 
 std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, std::int64_t trainSamples,
                                   std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps,

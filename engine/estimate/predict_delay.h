@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <span>
 
 #include "engine/estimate/cause_words.h"
@@ -7,6 +8,14 @@
 #include "engine/spec/run_spec.h"
 
 namespace rondo {
+
+/// A part of a cluster that may cost time.
+struct SuspectPart {
+    CausePart part;
+    std::function<void(ClusterSpec&)> repair;
+};
+/// Each worker that is worse than a typical one, and the shared links.
+std::vector<SuspectPart> suspectsIn(const RunSpec& spec, const RealMachines& real);
 
 /// Finds the property of a simulated cluster that costs a run the most time, by dry runs that add or remove
 /// one property at a time: slow workers, slow NICs, latency, bandwidth, and a pipeline's bubble. With shaped

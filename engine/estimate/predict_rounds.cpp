@@ -52,8 +52,11 @@ class RoundDelays {
                 std::ranges::max_element(lost, {}, [](const auto& entry) { return entry.second; })->first;
             const std::string who = worst < std::ssize(titles) ? titles[static_cast<std::size_t>(worst)]
                                                                : "client " + std::to_string(worst);
-            longest.consider({kind, static_cast<std::int32_t>(worst), sum / rounds,
-                              "Rounds wait for clients with " + reason + ", especially " + who});
+            longest.consider({.kind = kind,
+                              .rank = static_cast<std::int32_t>(worst),
+                              .stepSeconds = sum / rounds,
+                              .cause = "Rounds wait for clients with " + reason + ", especially " + who,
+                              .isOfSlowPart = true});
         };
         stragglers(slowDevices_, BottleneckKind::Worker, "slower devices or more samples");
         stragglers(slowLinks_, BottleneckKind::Link, "slow links");

@@ -8,9 +8,9 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/preview/step_preview.h"
 #include "engine/results/metrics.h"
 #include "engine/results/predicted_report.h"
-#include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {

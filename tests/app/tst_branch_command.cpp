@@ -51,6 +51,23 @@ class TestBranchCommand : public QObject {
             QCOMPARE(sha(call(QStringList{"branch", at("run.json")} + changes)), sha(other));
     }
 
+    void newFaultsAndOverrides_nameWorkersByTheirLastingNumbers() {
+        const QStringList run{"run", at("run.json"), "--set", "run_on=processes", "--json"};
+        const Outcome parent =
+            call(run + QStringList{"--set", R"(faults=[{"kind":"kill","worker":0,"at_step":2}])", "--set",
+                                   "stop.steps=6", "--checkpoint", at("lost.ckpt")});
+        QVERIFY2(parent.code == 0, qPrintable(parent.err));
+        const QStringList resume =
+            run + QStringList{"--resume", at("lost.ckpt"), "--set", "workers=2", "--set"};
+        const Outcome slowed =
+            call(resume + QStringList{R"(faults=[{"kind":"slow","worker":2,"at_step":7,"factor":2}])"});
+        QVERIFY2(slowed.code == 0, qPrintable(slowed.err));
+        QCOMPARE(slowed.json()["faults"].toArray().last().toObject()["worker"].toInt(), 2);
+        const Outcome lost =
+            call(resume + QStringList{R"(faults=[{"kind":"slow","worker":0,"at_step":7,"factor":2}])"});
+        QVERIFY2(lost.code == 2 && lost.err.contains("worker 0 was lost"), qPrintable(lost.err));
+    }
+
     void badInput_isRefused_andTheParentSurvives() {
         const qint64 size = QFileInfo(at("a.rondo")).size();
         for (const QStringList& more :

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "engine/data/data_files.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
 #include "ui/views/timeline/timeline_view.h"

@@ -60,7 +60,10 @@ class TestBatchSplit : public QObject {
         QCOMPARE(events[0].samples, (std::vector<std::int32_t>{32, 32, 64, 128}));
         QVERIFY(equal.report.batchSizes.empty() && eventsOfKind<BatchDivided>(equal.events).empty());
         QCOMPARE(equal.report.bottleneck.kind, BottleneckKind::Worker);
-        QCOMPARE(speed.report.bottleneck.kind, BottleneckKind::None);
+        // Nobody waits any more, but faster devices would still save time.
+        QVERIFY(speed.report.bottleneck.isCost &&
+                speed.report.bottleneck.fraction < equal.report.bottleneck.fraction);
+        QVERIFY(speed.report.bottleneck.remark.starts_with("The batch is split by speed"));
     }
 
     // Each epoch ends with a smaller batch, and the slowest worker gets no samples.

@@ -13,7 +13,7 @@
 #include "engine/model/language_model_plan.h"
 #include "engine/model/named_models.h"
 #include "engine/planner/plan_text.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/checkpoint/weights_file.h"
 #include "tests/support/exhaustive.h"

@@ -2,7 +2,7 @@
 // such clusters.
 #include <boost/json/parse.hpp>
 
-#include "engine/results/diagnosis.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/results/simulated_class.h"
 #include "engine/results/step_formula.h"
 #include "engine/training/coordinator/class_findings.h"
@@ -233,8 +233,9 @@ class TestNetworkCapacities : public QObject {
         const Prediction prediction = predictOnClass({}, run, measured, {});
         const auto diagnosis = [&](double factor) {
             return diagnose(
-                run.spec(), prediction,
-                {.seconds = factor * 4 / 3 * kTransfer, .steps = 1, .computing = {1e-4, 1e-4, 1e-4}});
+                {run.spec(),
+                 prediction,
+                 {.seconds = factor * 4 / 3 * kTransfer, .steps = 1, .computing = {1e-4, 1e-4, 1e-4}}});
         };
         QCOMPARE(diagnosis(1.1).rank, 1);
         QVERIFY(!diagnosis(10).rank && diagnosis(10).cause.starts_with("Communication takes longer"));

@@ -2,8 +2,8 @@
 #include <QTest>
 
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/diagnosis.h"
 #include "engine/results/step_meters.h"
 #include "engine/training/ranks/pacer.h"
 #include "tests/support/test_main.h"
@@ -65,8 +65,9 @@ class TestPacer : public QObject {
         const Prediction prediction{.stepSeconds = 0.1, .delay = Delay{}, .cores = 2};
         const auto verdictAt = [&](double step) {
             return diagnose(
-                spec, prediction,
-                {.seconds = 10 * step, .steps = 10, .computing = {0.9, 0.9, 0.9, 0.9}, .coreWait = 0});
+                {spec,
+                 prediction,
+                 {.seconds = 10 * step, .steps = 10, .computing = {0.9, 0.9, 0.9, 0.9}, .coreWait = 0}});
         };
         QCOMPARE(verdictAt(0.105).text().find("PC"), std::string::npos);
         QVERIFY(verdictAt(0.115).remark.starts_with("This PC barely keeps up"));
@@ -79,15 +80,15 @@ class TestPacer : public QObject {
         spec.algorithm = PipelineAlgorithm{{.microBatches = 1}};
         MeasuredInterval measured{
             .seconds = 1, .steps = 10, .computing = {0.2, 0.2, 0.2, 0.3}, .coreWait = 0.02};
-        QCOMPARE(diagnose(spec, {.cores = 2}, measured).kind, BottleneckKind::Bubble);
+        QCOMPARE(diagnose({spec, {.cores = 2}, measured}).kind, BottleneckKind::Bubble);
         measured.coreWait.reset();
-        QCOMPARE(diagnose(spec, {.cores = 2}, measured).kind, BottleneckKind::Bubble);
+        QCOMPARE(diagnose({spec, {.cores = 2}, measured}).kind, BottleneckKind::Bubble);
     }
 
     void afterAWorkerHasLeft_theStragglerKeepsItsNumber() {
         const MeasuredInterval measured{
             .seconds = 1, .steps = 10, .computing = {0.2, 0.9, 0.2}, .places = {0, 2, 3}};
-        const Bottleneck found = diagnose(ringOnProcesses(), {}, measured);
+        const Bottleneck found = diagnose({ringOnProcesses(), {}, measured});
         QCOMPARE(found.rank, std::optional(2));
         QVERIFY2(found.cause.starts_with("Worker 2 is a straggler"), found.cause.c_str());
     }

@@ -8,7 +8,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"

@@ -3,7 +3,7 @@
 #include <QTest>
 #include <random>
 
-#include "engine/results/costliest_cause.h"
+#include "engine/diagnosis/costliest_cause.h"
 #include "engine/training/coordinator/period_cutter.h"
 #include "tests/support/test_main.h"
 
@@ -37,7 +37,9 @@ std::vector<double> stepsOf(std::initializer_list<std::pair<int, double>> parts)
 
 PeriodCause periodWith(BottleneckKind kind, std::optional<int> rank, double fraction, double seconds,
                        int first, int last) {
-    return {{kind, rank, fraction, rank ? "A slow link." : "All links."}, seconds, first, last, 3};
+    Bottleneck found{kind, rank, fraction, rank ? "A slow link." : "All links."};
+    found.isCost = true;
+    return {found, seconds, first, last, 3};
 }
 
 }  // namespace
@@ -87,6 +89,15 @@ class TestRunPeriods : public QObject {
                  "the whole run's time.");
     }
 
+    void sumOfPeriods_isACostOnlyIfEachHasOne() {
+        using enum BottleneckKind;
+        std::vector periods{periodWith(Link, 1, 0.75, 4, 1, 2), periodWith(Link, 1, 0.8, 10, 31, 35)};
+        QVERIFY(costliestCause(periods, 20, "step", "machine").isCost);
+        periods.front().found.isCost = false;
+        const Bottleneck found = costliestCause(periods, 20, "step", "machine");
+        QVERIFY(!found.isCost && found.remark.ends_with("takes 55% of the whole run's time."));
+    }
+
     void shortPeriod_doesNotSpeakForTheRun() {
         using enum BottleneckKind;
         std::vector periods{periodWith(Link, 1, 0.9, 1, 1, 3), periodWith(None, {}, 0, 19, 4, 99)};
@@ -102,7 +113,7 @@ class TestRunPeriods : public QObject {
             periodWith(BottleneckKind::Link, {}, 0.5, 8, 1, 20),
             {{BottleneckKind::Recovery, {}, 1, "Recovery took 12 s."}, 12, 7, 7}};
         QCOMPARE(costliestCause(periods, 20, "step", "worker").text(),
-                 "Recovery took 12 s. This costs 60% of the whole run's time.");
+                 "Recovery took 12 s. This takes 60% of the whole run's time.");
     }
 };
 

@@ -316,8 +316,9 @@ class TestSites : public QObject {
             R"( cluster.sites=[] cluster.device_gflops=1 cluster.overrides=[{"worker":3,"name":"laptop","speed":0.1}])";
         QTest::newRow("a named machine") << laptop << "laptop is a straggler"
                                          << " cluster.overrides.0.speed=1";
-        QTest::newRow("a named client") << kFedAvg + " algorithm.clients=4" + laptop << "especially laptop"
-                                        << " cluster.overrides.0.speed=1";
+        QTest::newRow("a named client")
+            << kFedAvg + " algorithm.clients=4" + laptop << "laptop is a straggler"
+            << " cluster.overrides.0.speed=1";
     }
     void verdict_namesTheCause() {
         QFETCH(const QString, changes);

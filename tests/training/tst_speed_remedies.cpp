@@ -4,9 +4,9 @@
 #include <cmath>
 
 #include "engine/data/data_files.h"
+#include "engine/preview/step_preview.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/results/step_formula.h"
-#include "engine/results/step_preview.h"
 #include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/exhaustive.h"

@@ -2,7 +2,7 @@
 #include <QTest>
 
 #include "engine/data/data_files.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/results/time_shares.h"
 #include "tests/support/runs/every_algorithm.h"
 #include "tests/support/runs/traced_run.h"

@@ -2,8 +2,8 @@
 #include <QTest>
 
 #include "engine/base/platform/cores.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/diagnosis.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/random_runs.h"
 #include "tests/support/test_main.h"
@@ -167,21 +167,21 @@ class TestUnequalClusters final : public QObject {
         Prediction prediction;
         prediction.cores = 2;
         MeasuredInterval measured{.seconds = 10, .steps = 100, .computing = {4, 4.5, 6, 4}};
-        QVERIFY(diagnose(spec, prediction, measured).cause.ends_with("was not measured."));
+        QVERIFY(diagnose({spec, prediction, measured}).cause.ends_with("was not measured."));
         measured.coreWait = 0.4;
-        QCOMPARE(diagnose(spec, prediction, measured).kind, BottleneckKind::Cpu);
-        QCOMPARE(diagnose(spec, prediction, measured).fraction, 0.4);
+        QCOMPARE(diagnose({spec, prediction, measured}).kind, BottleneckKind::Cpu);
+        QCOMPARE(diagnose({spec, prediction, measured}).fraction, 0.4);
 
         measured.computing = {2, 2, 9, 2};
         measured.faults = {{.stamp = {.rank = Rank{2}}, .factor = 4.5}};
-        QCOMPARE(diagnose(spec, prediction, measured).rank, std::optional(2));
+        QCOMPARE(diagnose({spec, prediction, measured}).rank, std::optional(2));
         measured.faults.clear();
         prediction.cores = 8;
         measured.coreWait = 0;
-        QCOMPARE(diagnose(spec, prediction, measured).kind, BottleneckKind::Worker);
-        QCOMPARE(diagnose(spec, prediction, measured).rank, std::optional(2));
+        QCOMPARE(diagnose({spec, prediction, measured}).kind, BottleneckKind::Worker);
+        QCOMPARE(diagnose({spec, prediction, measured}).rank, std::optional(2));
         measured.computing = {9, 9.2, 9, 9.1};
-        QCOMPARE(diagnose(spec, prediction, measured).kind, BottleneckKind::None);
+        QCOMPARE(diagnose({spec, prediction, measured}).kind, BottleneckKind::None);
     }
 
     void survivorOfAKilledWorker_isNoStraggler() {

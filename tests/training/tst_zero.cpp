@@ -11,7 +11,7 @@
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/step_cost.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/traced_run.h"

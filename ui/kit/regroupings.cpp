@@ -45,7 +45,7 @@ void paintRegroupings(QPainter& painter, const RunStore& store, const std::funct
     double free = area.left();
     for (const auto& [x, label] : visible) {
         const double width = metrics.horizontalAdvance(label) + 6;
-        const double left = x + 2 + width <= area.right() ? x + 2 : x - 1 - width;
+        const double left = x + 2 + width <= area.right() ? x + 2 : std::max(area.left(), x - 1 - width);
         if (!labelled || left < free) continue;
         paintPlate(painter, QRectF(left, area.bottom() - metrics.height() - 1, width, metrics.height()),
                    label, theme);

@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "engine/estimate/dry_run.h"
+#include "engine/algorithms/planned_steps.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -19,6 +19,15 @@ RunSpec specOnDevices(const JobsPlan& plan, int job, const Placement& placement)
             {.worker = static_cast<std::int64_t>(worker),
              .speed = plan.speedOn(job, plan.cluster.typeOf(placement[worker]))});
     return withoutAttackAndDefence(std::move(spec));
+}
+
+/// DrySteps::samples for a run whose replicas share the data, from its first step on.
+auto sharedDataSlices(const RunSpec& spec, std::optional<std::int64_t> trainSamples) {
+    const std::int64_t global = meshOf(spec).data * spec.batch, all = trainSamples.value_or(global);
+    return [slices = plannedSlices(spec), global, all](int replica, std::int64_t step) {
+        const std::int64_t index = step % ((all + global - 1) / global);
+        return slices(replica, std::min(global, all - index * global));
+    };
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/data/client_split.h"
-#include "engine/results/diagnosis.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/training/branch/branch.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"
@@ -131,7 +131,8 @@ void delayClock(Checkpoint& checkpoint, Picoseconds delay) {
                 count = std::max<std::int64_t>(0, count + delay.count());
 }
 
-Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const Report& report,
+Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run,
+                         std::span<const std::int64_t> amounts, const Report& report,
                          const Prediction& prediction) {
     const int servers = serversOf(report.spec), workers = static_cast<int>(report.spec.workers);
     const WorkerNumbers numbers = numbersToResume(start, workers);
@@ -144,12 +145,6 @@ Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const 
                            .steps = report.steps - start.stepsDone,
                            .faults = faultsByRank(report, numbers),
                            .coreWait = report.coreWait};
-    const auto killsSince = [&since](const FaultHappened& fault) {
-        return fault.kind == FaultKind::Kill && secondsOf(fault.stamp.at) >= since.begin;
-    };
-    if (ranksAreProcesses(report.spec) && !clientsOf(report.spec) &&
-        std::ranges::any_of(since.faults, killsSince))
-        return diagnose(report, prediction);
     // In both lists the servers follow the workers of the largest world.
     const auto addRank = [&](std::ptrdiff_t now, std::ptrdiff_t then) {
         double& computing = since.computing.emplace_back();
@@ -168,7 +163,10 @@ Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const 
     for (int left = servers; left > 0; --left)
         addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
     Bottleneck found =
-        diagnose(run, prediction, since, {}, timeSharesOf(run.spec(), since, {}), endedAsPlanned(report));
+        diagnose({.spec = run.spec(),
+                  .prediction = prediction,
+                  .measured = since,
+                  .finished = FinishedSteps{run, amounts, endedAsPlanned(report), start.stepsDone}});
     if (found.rank && !clientsOf(report.spec))
         found.rank = found.kind == BottleneckKind::Server ? static_cast<int>(report.phases.size()) - servers
                                                           : numbers.numberOf(*found.rank);

@@ -27,7 +27,8 @@ void endDroppedFaults(Checkpoint& checkpoint, const RunSpec& next);
 void delayClock(Checkpoint& checkpoint, Picoseconds delay);
 
 /// The bottleneck of the steps that a run made after it resumed from `start`.
-Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run, const Report& report,
+Bottleneck diagnoseSince(const Checkpoint& start, const ResolvedRun& run,
+                         std::span<const std::int64_t> amounts, const Report& report,
                          const Prediction& prediction);
 
 }  // namespace rondo

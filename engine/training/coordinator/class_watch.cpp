@@ -4,7 +4,7 @@
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/probe/transfer_slice.h"
 #include "engine/estimate/dry_run.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/results/time_shares.h"
 #include "engine/results/verdict_remedies.h"
 

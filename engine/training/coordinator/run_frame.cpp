@@ -24,13 +24,13 @@
 #include "engine/data/dataset.h"
 #include "engine/data/image_transforms.h"
 #include "engine/data/schema_text.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/fifo_warning.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/model/worker_threads.h"
 #include "engine/quantization/float_model.h"
-#include "engine/results/diagnosis.h"
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
@@ -48,6 +48,7 @@
 #include "engine/training/checkpoint/start_weights.h"
 #include "engine/training/checkpoint/tensor_file.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "engine/training/coordinator/run_periods.h"
 #include "engine/training/live/live_model.h"
 #include "engine/training/ranks/client_registry.h"
 #include "engine/training/ranks/distillation.h"
@@ -541,10 +542,13 @@ TrainingResult RunFrame::end() {
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
     const ResolvedRun resolved =
         data_ ? ResolvedRun(spec_, {data_->train.shape, data_->train.size()}) : ResolvedRun(spec_, {});
-    result_.report.bottleneck = forked || !numbers_.areIndices()
-                                    ? diagnoseSince(*resumed_, resolved, result_.report, prediction_)
-                                    : diagnose(resolved, prediction_, result_.report);
-    if (periodBottleneck_) result_.report.bottleneck = *periodBottleneck_;
+    const auto amounts = traits_.hasClients() ? split_.amounts() : own_.amounts();
+    if (periodBottleneck_)
+        result_.report.bottleneck = *periodBottleneck_;
+    else if (forked || !numbers_.areIndices())
+        result_.report.bottleneck = diagnoseSince(*resumed_, resolved, amounts, result_.report, prediction_);
+    else
+        result_.report.bottleneck = diagnose(result_.report, prediction_, &resolved, amounts);
     if (classStepRatio_) result_.report.predicted[kClassStepRatioKey] = *classStepRatio_;
     if (options_.phones) {
         result_.report.timeSplit.clear();

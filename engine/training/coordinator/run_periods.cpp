@@ -1,12 +1,14 @@
 #include "engine/training/coordinator/run_periods.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <functional>
 
+#include "engine/base/platform/cores.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/predict_delay.h"
-#include "engine/results/diagnosis.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -40,7 +42,7 @@ bool hasCommonSteps(const AlgorithmTraits& traits) {
 }  // namespace
 
 RunPeriods::RunPeriods(RunContext& run, const Prediction& prediction, std::span<const std::int64_t> amounts)
-    : run_(run), traits_(traitsOf(run.spec)), class_(run, prediction, amounts) {}
+    : run_(run), traits_(traitsOf(run.spec)), amounts_(amounts), class_(run, prediction, amounts) {}
 
 void RunPeriods::beginWorld(const WorldStart& start) {
     if (gap_) {
@@ -202,10 +204,18 @@ PeriodCause RunPeriods::diagnosePeriod(const Period& period, const Report& repor
         const double began = secondsOf(fault.stamp.at);
         return began >= steps.end.runSeconds || began + fault.seconds < steps.begin.runSeconds;
     });
-    const Prediction prediction = period.machines ? class_.simulate(*period.machines).prediction
-                                                  : predictionFor(period.run, period.numbers);
-    Bottleneck found = rondo::diagnose(period.run, prediction, measured, {}, timeSharesOf(spec, measured, {}),
-                                       isLast && endedAsPlanned(report));
+    const auto [machines, prediction] =
+        period.machines ? class_.simulate(*period.machines)
+                        : ClassWatch::Update{{}, predictionFor(period.run, period.numbers)};
+    const bool hasAmounts = traits_.hasClients() || std::ssize(amounts_) == spec.workers;
+    const FinishedSteps finished{period.run,
+                                 hasAmounts ? amounts_ : amounts_.first(0),
+                                 isLast && endedAsPlanned(report),
+                                 steps.begin.stepsDone,
+                                 {},
+                                 machines};
+    Bottleneck found =
+        rondo::diagnose({.spec = spec, .prediction = prediction, .measured = measured, .finished = finished});
     if (period.machines) addCaveat(found, prediction, period.machines->evidence);
     if (found.rank)
         found.rank = *found.rank < spec.workers ? period.numbers.at(static_cast<std::size_t>(*found.rank))
@@ -233,11 +243,21 @@ std::optional<Bottleneck> RunPeriods::diagnose(Report& report, const Prediction&
         causes.insert(causes.end(), interruptions_.begin(), interruptions_.end());
         found = costliestCause(causes, report.seconds, stepNoun(), isClass ? "machine" : "worker");
     } else {
-        found = rondo::diagnose(report, prediction);
+        found = rondo::diagnose(report, prediction, &class_.lastSnapshot().run, amounts_);
         addCaveat(found, prediction, class_.lastSnapshot().evidence);
     }
     class_.addRemedies(report, found, prediction);
     return found;
+}
+
+std::optional<std::int64_t> sharedCores(const RunSpec& spec) {
+    if (spec.runOn == RunOn::Virtual || spec.runOn == RunOn::Lab) return std::nullopt;
+    if (spec.runOn == RunOn::Gloo) {
+        // A launcher such as torchrun may have spread the ranks over several machines.
+        const char *world = std::getenv("WORLD_SIZE"), *local = std::getenv("LOCAL_WORLD_SIZE");
+        if (world && (!local || std::string_view(local) != world)) return std::nullopt;
+    }
+    return platform::usableCores();
 }
 
 }  // namespace rondo

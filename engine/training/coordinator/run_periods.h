@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "engine/results/costliest_cause.h"
+#include "engine/diagnosis/costliest_cause.h"
 #include "engine/training/coordinator/class_watch.h"
 #include "engine/training/coordinator/period_cutter.h"
 #include "engine/training/coordinator/world.h"
@@ -56,6 +56,7 @@ class RunPeriods {
 
     RunContext& run_;
     const AlgorithmTraits traits_;
+    const std::span<const std::int64_t> amounts_;
     ClassWatch class_;
     Period world_;  ///< the present one, without steps
     std::vector<MemberId> workers_;
@@ -65,5 +66,8 @@ class RunPeriods {
     std::vector<PeriodCause> interruptions_;
     bool isCut_ = false;
 };
+
+/// The number of cores that all ranks share; empty if they are simulated or on several machines.
+std::optional<std::int64_t> sharedCores(const RunSpec& spec);
 
 }  // namespace rondo

@@ -274,8 +274,11 @@ std::vector<Section> sections() {
               "`pass_overhead`, `recovery` or `none`."},
              {"bottleneck.rank", "integer", "", "The straggler, or the rank with the slow link.",
               "null if no single rank is the cause"},
+             {"bottleneck.is_cost", "boolean", "",
+              "True if `fraction` is the time that the run saves without the cause, as found by repeating or "
+              "simulating it. False if it is a share of the time that was measured."},
              {"bottleneck.fraction", "number", "0 to 1",
-              "The fraction of the run's time that the cause costs. In a serving run, the utilisation of the "
+              "A fraction of the run's time; see `is_cost`. In a serving run, the utilisation of the "
               "saturated resource. A replica that could still enlarge its batches cheaply is not saturated."},
              {"bottleneck.text", "string", "",
               "The diagnosis in words, made of the next three keys. The wording may change between "
@@ -592,6 +595,9 @@ std::vector<Section> sections() {
               "absent if no single rank is the cause"},
              {"predicted.delay.step_seconds", "number", "s", "Time that the cause costs in an average step."},
              {"predicted.delay.cause", "string", "", "The cause in words."},
+             {"predicted.delay.of_slow_part", "boolean", "",
+              "The cause is a slow worker, link or uplink, and not an overhead of the strategy.",
+              "absent if false"},
              {"predicted.delay.minor", "object", "", "The largest overhead of a run without a bottleneck.",
               "only if `kind` is `none` and it takes at least 1% of the time"},
              {"predicted.delay.minor.kind", "string", "", "As `predicted.delay.kind`."},

@@ -54,6 +54,7 @@ inline Prediction fullPrediction() {
     prediction.memory = fullMemoryReport();
     prediction.sentPerStep = {100, 200};
     prediction.messagesPerStep = 2;
+    prediction.delay->isOfSlowPart = true;
     return prediction;
 }
 

@@ -30,6 +30,11 @@ QStringList statusWithProgress(const QString& state, const RunStore& store) {
     return {state + QStringLiteral(" · ") + progress, progress.front().toUpper() + progress.mid(1), state};
 }
 
+/// For a state that matters more than the progress.
+QStringList stateBeforeProgress(const QString& state, const RunStore& store) {
+    return leadingParts(statusWithProgress(state, store).front());
+}
+
 bool isOnProcesses(const RunStore& store) {
     return store.spec().runOn == RunOn::Processes && !isOutside(store.spec());
 }
@@ -85,7 +90,7 @@ QStringList endedStatus(const RunController& controller, const RunStore& store) 
 
 QStringList idleStatus(const RunController& controller, const RunStore& store) {
     if (store.ended()) return endedStatus(controller, store);
-    if (store.hasRun()) return leadingParts(statusWithProgress(tr("Interrupted"), store).front());
+    if (store.hasRun()) return stateBeforeProgress(tr("Interrupted"), store);
     if (!controller.watching()) return {tr("Ready")};
     if (controller.watcher().state() != JoinProcess::State::Joined)
         return {tr("Connecting to the class"), tr("Connecting")};
@@ -108,9 +113,9 @@ QStringList runStatus(const RunController& controller, const RunStore& store, co
         case State::Running:
             return runningStatus(controller, store, series);
         case State::Paused:
-            return statusWithProgress(series + tr("Paused"), store);
+            return stateBeforeProgress(series + tr("Paused"), store) << tr("Paused");
         case State::Stopping:
-            return statusWithProgress(tr("Stopping"), store);
+            return stateBeforeProgress(tr("Stopping"), store);
         case State::Idle:
             break;
     }

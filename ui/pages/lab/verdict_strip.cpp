@@ -35,7 +35,9 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     connect(&sideBySide_, &QAction::triggered, this, &VerdictStrip::showSideBySide);
     connect(button_, &RemedyButton::chosen, &parts_.comparison, &Comparison::runRemedy);
     connect(button_, &RemedyButton::simulationWanted, &parts_.comparison, &Comparison::simulateClass);
-    connect(&parts_.comparison, &Comparison::pairFinished, &parts_.pair, &RunPair::showKept);
+    // A short run begins and ends in one change of the store, and the beginning of a run closes the pair.
+    connect(&parts_.comparison, &Comparison::pairFinished, &parts_.pair, &RunPair::showKept,
+            Qt::QueuedConnection);
     connect(&parts_.kept, &KeptRuns::changed, this, &VerdictStrip::compareRuns);
     connect(&parts_.answers, &ExampleAnswers::changed, this, &VerdictStrip::compareRuns);
     const auto hideAttack = [this] {

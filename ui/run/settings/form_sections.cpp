@@ -155,6 +155,7 @@ std::size_t formOrderOf(std::string_view path) {
 }
 
 Section sectionOf(std::string_view path) {
+    if (isWithin(path, "cluster.groups")) return Section::All;  // the Map has sites instead of racks
     const std::size_t index = formOrderOf(path);
     return index < std::size(kFormGroups) ? kFormGroups[index].second : Section::All;
 }

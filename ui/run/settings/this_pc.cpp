@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/run_size.h"
 #include "engine/base/platform/cores.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/settings/validate.h"
 
 namespace rondo::ui {

@@ -5,7 +5,7 @@
 #include <numeric>
 #include <utility>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "ui/run/sources/event_pump.h"
 #include "ui/run/store/run_forks.h"
 

@@ -3,7 +3,7 @@
 #include <QPainter>
 #include <mutex>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "ui/kit/themed.h"
 
 namespace rondo::ui {

@@ -11,7 +11,7 @@
 
 namespace rondo::ui {
 
-/// What engine/results/step_preview.h says about some settings.
+/// What engine/preview/step_preview.h says about some settings.
 struct PredictedStep {
     ResolvedRun run;
     RunStore events;  ///< empty if no step can be predicted

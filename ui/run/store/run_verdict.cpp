@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/results/diagnosis.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/lane_sums.h"
 #include "ui/run/store/local_steps.h"
@@ -79,8 +79,8 @@ void diagnoseFromSpans(RunVerdict& verdict, const RunStore& store) {
     const Prediction* renewed =
         store.renewedPredictionAt(std::nextafter(verdict.interval.end, verdict.interval.begin));
     measured->interval.isPredictedAgain = renewed || store.spec().runOn == RunOn::Lab;
-    verdict.bottleneck = diagnose(store.resolved(), renewed ? *renewed : store.prediction(),
-                                  measured->interval, measured->present, verdict.shares);
+    verdict.bottleneck = diagnose({store.spec(), renewed ? *renewed : store.prediction(), measured->interval,
+                                   measured->present, verdict.shares});
 }
 
 void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& report) {

@@ -5,8 +5,8 @@
 #include <cmath>
 
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/preview/step_preview.h"
 #include "engine/results/answer.h"
-#include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"

@@ -9,7 +9,7 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/model/large/plan_estimate.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "ui/kit/curve_quantity.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"

@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/control/world_settings.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/toast.h"
 #include "ui/run/store/fault_times.h"

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <vector>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 
 namespace rondo::ui {
 

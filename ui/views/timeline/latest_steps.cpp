@@ -5,7 +5,7 @@
 #include <ranges>
 #include <utility>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/spec/origin_traits.h"
 
 namespace rondo::ui {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/option_labels.h"
 #include "ui/run/sources/preview_job.h"

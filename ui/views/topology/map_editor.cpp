@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
@@ -147,7 +147,7 @@ Qt::CursorShape MapEditor::drag(const QMouseEvent& event) {
         Q_EMIT changed();
         return Qt::CrossCursor;
     }
-    if (!move_) move_.emplace();
+    if (!move_) move_ = Move{};
     move_->pointer = point;
     aimAt(newSiteArea_.contains(point) ? std::optional(SiteMove::kNewSite) : diagram_->siteAt(point));
     return Qt::ClosedHandCursor;
@@ -192,7 +192,7 @@ bool MapEditor::takeKey(const QKeyEvent& event) {
         select(diagram_->layout().neighbourTowards(from, arrow->second),
                event.modifiers() & Qt::ShiftModifier);
     } else if (key == Qt::Key_G && canEdit() && !seats_.empty()) {
-        move_.emplace();
+        move_ = Move{};
         aimAt(diagram_->model().siteOf(*seats_.begin()).index);
     } else if (key == Qt::Key_S) {
         selectNextSite();

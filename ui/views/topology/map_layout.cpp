@@ -71,7 +71,7 @@ class MapArranger {
         std::vector<MapLayout::Box> boxes = before.boxes;
         std::size_t seated = 0, kept = 0;
         for (MapLayout::Box& box : boxes) {
-            const std::vector<int>& seats = model_.sites()[static_cast<std::size_t>(box.site + 1)].seats;
+            const std::vector<int>& seats = model_.sites()[static_cast<std::size_t>(box.site) + 1].seats;
             if (std::ssize(seats) > std::int64_t{box.columns} * box.rows) return false;
             seated += box.positions.size();
             std::erase_if(box.positions,

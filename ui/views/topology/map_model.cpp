@@ -80,7 +80,7 @@ void MapModel::findMeasuredSites() {
     if (std::ranges::any_of(machines_, isApart))
         sites_.push_back({0, tr("Behind one uplink"), {}, rateOf(measured.uplinkMbitPerS)});
     // A machine is looked for by its name. Those that join later come last, so that no other has to move.
-    QCollator collator(QLocale(QLocale::English));
+    QCollator collator{QLocale(QLocale::English)};
     collator.setNumericMode(true);
     std::vector<std::pair<QString, int>> named;
     RankNames names = scene_.names();

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/serving/arrivals.h"
 #include "engine/serving/saturation.h"
 #include "engine/settings/validate.h"

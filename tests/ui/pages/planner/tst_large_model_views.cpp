@@ -2,7 +2,7 @@
 #include <QTest>
 
 #include "engine/data/data_files.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"

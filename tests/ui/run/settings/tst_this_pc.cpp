@@ -2,7 +2,7 @@
 #include <QTest>
 #include <cmath>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/places.h"

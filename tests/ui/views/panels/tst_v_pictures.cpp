@@ -3,7 +3,7 @@
 #include <QDir>
 #include <QTest>
 
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"

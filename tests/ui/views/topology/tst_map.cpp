@@ -4,7 +4,7 @@
 #include "engine/base/random.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "engine/spec/link_sharing.h"
 #include "tests/support/runs/chosen_seed.h"
 #include "tests/support/test_main.h"

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "engine/data/data_files.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"

@@ -7,7 +7,7 @@
 #include "engine/data/data_files.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/exports/run_export.h"
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/kit/memory_bar.h"

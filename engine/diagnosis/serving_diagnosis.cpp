@@ -1,12 +1,11 @@
-#include "engine/results/serving_diagnosis.h"
-
 #include <algorithm>
-#include <cctype>
 #include <map>
 
+#include "engine/base/phrases.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/serving/saturation.h"
 #include "engine/serving/serving_parts.h"
 
@@ -50,9 +49,7 @@ class ServingDiagnosis {
         return shape.tensor > 1 ? "rank" : "replica";
     }
     std::string workerName(std::int32_t rank) const {
-        std::string name = noun() + " " + std::to_string(rank);
-        name.front() = static_cast<char>(std::toupper(name.front()));
-        return name;
+        return capitalised(noun()) + ' ' + std::to_string(rank);
     }
 
     Bottleneck saturatedWorkers() const {
@@ -126,10 +123,9 @@ class ServingDiagnosis {
 
 }  // namespace
 
-Bottleneck diagnoseServing(const RunSpec& spec, const Prediction& prediction,
-                           const MeasuredInterval& measured, const ServingFigures& figures,
-                           std::span<const LinkReport> traffic) {
-    return ServingDiagnosis(spec, measured, figures).result(prediction, traffic);
+Bottleneck diagnoseServing(const DiagnosisInput& input) {
+    return ServingDiagnosis(input.spec, input.measured, input.serving)
+        .result(input.prediction, input.traffic);
 }
 
 }  // namespace rondo

@@ -1,4 +1,4 @@
-#include "engine/results/step_preview.h"
+#include "engine/preview/step_preview.h"
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
@@ -8,10 +8,10 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/plain_number.h"
+#include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_quickly.h"
 #include "engine/estimate/predict_rounds.h"
-#include "engine/results/diagnosis.h"
 #include "engine/results/step_trace.h"
 #include "engine/serving/queue_theory.h"
 #include "engine/settings/run_spec_json.h"
@@ -61,7 +61,7 @@ SpeedVerdict diagnoseTrace(const RunSpec& spec, const Prediction& prediction, co
         measured.computing.push_back(rank.compute);
     }
     const TimeShares shares = timeSharesOf(spec, measured, split);
-    return {diagnose(spec, prediction, measured, split, shares), shares, split};
+    return {diagnose({spec, prediction, measured, split, shares, {}, true}), shares, split};
 }
 
 /// Without a trace, the prediction's `delay` is all there is to judge by.
@@ -69,7 +69,8 @@ SpeedVerdict diagnoseDelay(const RunSpec& spec, const Prediction& prediction) {
     const auto seconds = meanStepSeconds(prediction);
     if (!seconds || !prediction.delay) return {};
     const MeasuredInterval step{.seconds = *seconds, .steps = 1};
-    return {diagnose(spec, prediction, step), timeSharesOf(spec, step, {})};
+    return {diagnose({.spec = spec, .prediction = prediction, .measured = step, .isPredicted = true}),
+            timeSharesOf(spec, step, {})};
 }
 
 void previewTraining(RunPreview& preview, const ResolvedRun& run) {
@@ -142,8 +143,10 @@ void previewRounds(RunPreview& preview, const ResolvedRun& run) {
         spec.cluster.clientsOnWorkers
             ? predictDelay(spec, run.model(), *run.data().trainSamples, {}, preview.prediction.steps)
             : rounds->delay;
-    preview.verdict.bottleneck =
-        diagnose(spec, preview.prediction, {.seconds = rounds->roundSeconds, .steps = 1});
+    preview.verdict.bottleneck = diagnose({.spec = spec,
+                                           .prediction = preview.prediction,
+                                           .measured = {.seconds = rounds->roundSeconds, .steps = 1},
+                                           .isPredicted = true});
 }
 
 void previewServing(RunPreview& preview, const ResolvedRun& run) {

@@ -1,4 +1,4 @@
-#include "engine/results/costliest_cause.h"
+#include "engine/diagnosis/costliest_cause.h"
 
 #include <algorithm>
 #include <vector>
@@ -91,20 +91,25 @@ Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSecond
     found.firstStep = shown.firstStep;
     found.lastStep = shown.lastStep;
     const std::string share = formatPercent(found.fraction) + " of the whole run's time.";
+    // A sum of periods is a cost only if each of them has one.
+    const auto isCost = [](const SharedCause& cause) {
+        return std::ranges::all_of(cause.periods, [](const PeriodCause* one) { return one->found.isCost; });
+    };
+    found.isCost = isCost(first);
+    const std::string verb = found.isCost ? " costs " : " takes ";
     if (first.isInterruption()) {
         found.cost = first.periods.size() == 1
-                         ? "This costs " + share
+                         ? "This takes " + share
                          : "With " + counted(first.periods.size() - 1, "similar interruption") +
-                               ", this costs " + share;
+                               ", this takes " + share;
     } else {
         // The figures in the text are those of one period.
         found.addRemark("This describes " + stepsOfCause({{&shown}}, step) +
                         (membersChange ? ", with " + counted(shown.workers, worker) : "") + '.');
         if (found.kind != BottleneckKind::None)
-            found.addRemark((first.periods.size() > 1
-                                 ? "In " + stepsOfCause(first, step) + ", the same cause costs "
-                                 : "It costs ") +
-                            share);
+            found.addRemark(
+                (first.periods.size() > 1 ? "In " + stepsOfCause(first, step) + ", the same cause" : "It") +
+                verb + share);
     }
     // What all workers pay all the time is no news beside a fault.
     for (const SharedCause& other : std::span(causes).subspan(1)) {
@@ -112,7 +117,8 @@ Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSecond
         const bool hasCulprit = minor.rank || (leading && leading->rank) || other.isInterruption();
         if (!isNotable(other) || !hasCulprit) continue;
         const std::string when = other.isInterruption() ? "" : " in " + stepsOfCause(other, step);
-        found.addRemark("Another cause costs " + formatPercent(shareOf(other)) + when + ": " + minor.cause);
+        found.addRemark((isCost(other) ? "Another cause costs " : "Another cause takes ") +
+                        formatPercent(shareOf(other)) + when + ": " + minor.cause);
         break;
     }
     return found;

@@ -1,8 +1,7 @@
-#include "engine/results/training_diagnosis.h"
+#include "engine/diagnosis/diagnosis.h"
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cmath>
 #include <map>
 #include <numeric>
@@ -15,7 +14,9 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/diagnosis/repeated_cause.h"
 #include "engine/estimate/longest_delay.h"
+#include "engine/estimate/predict_delay.h"
 #include "engine/planner/plan_text.h"
 
 namespace rondo {
@@ -31,10 +32,8 @@ std::string othersWait(std::int64_t count) {
 }
 
 /// The name of a machine or client keeps its spelling.
-std::string startingSentence(std::string name) {
-    if (name.starts_with("worker ") || name.starts_with("client "))
-        name.front() = static_cast<char>(std::toupper(name.front()));
-    return name;
+std::string startingSentence(const std::string& name) {
+    return name.starts_with("worker ") || name.starts_with("client ") ? capitalised(name) : name;
 }
 
 std::string overheadName(const MinorDelay& delay, const std::string& worker) {
@@ -64,9 +63,9 @@ bool isPartOfComputation(const MinorDelay& delay) {
 }
 
 /// `who` and `peer` are named as within a sentence; `peer` is empty for a client, which has only one link.
-std::string describeFault(const FaultHappened& fault, std::string who, const std::string& peer) {
+std::string describeFault(const auto& fault, std::string who, const std::string& peer) {
     const std::string link = peer.empty() ? "The link of " + who : "The link between " + who + " and " + peer;
-    who = startingSentence(std::move(who));
+    who = startingSentence(who);
     switch (fault.kind) {
         case FaultKind::CutLink:
             return link + " was cut";
@@ -84,42 +83,33 @@ std::string describeFault(const FaultHappened& fault, std::string who, const std
 /// Weighs the possible causes of one interval of a training run. All times are seconds per step.
 class TrainingDiagnosis {
   public:
-    TrainingDiagnosis(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                      std::span<const TimeSplit> split, const TimeShares& shares,
-                      std::optional<FaultCosts> replayed)
-        : spec_(spec),
-          traits_(traitsOf(spec)),
-          prediction_(prediction),
-          measured_(measured),
-          split_(split),
-          shares_(shares),
-          replayed_(std::move(replayed)),
-          steps_(static_cast<double>(measured.steps)),
-          step_(measured.seconds / steps_),
+    explicit TrainingDiagnosis(const DiagnosisInput& input)
+        : input_(input),
+          steps_(static_cast<double>(measured_.steps)),
+          step_(measured_.seconds / steps_),
           longest_(step_) {
         // After workers have joined or left, their number is no longer that of the settings.
-        const auto workers = std::ssize(measured.computing) - traits_.servers;
+        const auto workers = std::ssize(measured_.computing) - traits_.servers;
         for (std::ptrdiff_t rank = 0; rank < std::max<std::ptrdiff_t>(1, workers); ++rank)
             computing_.push_back(computingOf(static_cast<std::size_t>(rank)));
-        busiest_ = std::min(step_, std::ranges::max(computing_));
+        sorted_ = computing_;
+        std::ranges::sort(sorted_);
+        busiest_ = std::min(step_, sorted_.back());
+        median_ = sorted_[(sorted_.size() - 1) / 2];
     }
 
     Bottleneck result() {
-        double explained = considerFaults();
-        // The measured speeds of a class include the effect of its faults.
-        const bool repeatsFault =
-            simulatesClass() && explained > 0 && prediction_.delay->kind == BottleneckKind::Worker;
+        const std::optional<RepeatedCause> repeated = findRepeatedCause(input_);
+        double explained = repeated ? considerRepeated(*repeated) : considerSeenFaults();
         const bool outrunsSimulation = simulatesClass() && step_ < *predictedStep() / 2;
         const bool hasDelay = prediction_.delay && predictionHolds();
-        if (hasDelay && !repeatsFault && !outrunsSimulation) {
-            consider(limitedToIdleTime(*prediction_.delay), Source::Simulation);
-            explained += prediction_.delay->stepSeconds;
-        }
+        if (hasDelay && !outrunsSimulation)
+            explained += considerPredicted(repeated ? delayBeside(*repeated) : *prediction_.delay);
         if (const double lag = lagBehindPace(); lag >= kLagAsCause * step_) return cannotKeepUp(lag);
         const double coreWait = idlesByDesign() ? 0 : considerCoreWait(step_ - explained);
         const bool waitsUnmeasured = sharesCores() && !measured_.coreWait;
         if (simulatesClass() && !outrunsSimulation) {
-            if (traits_.mesh.pipeline == 1) considerStraggler(0);
+            if (traits_.mesh.pipeline == 1 && !repeated) considerStraggler(0);
             considerUnexplained(explained);
         } else if (!waitsUnmeasured && (!hasModelledTimes(spec_) || !hasDelay)) {
             // A stage's time depends on when it gets a core at least as much as on its layers.
@@ -133,42 +123,116 @@ class TrainingDiagnosis {
             found.remark.empty())
             found.remark = "The stages also wait for a core, because this PC is busy.";
         if (lagBehindPace() >= kLagAsRemark * step_)
-            found.remark = "This PC barely keeps up with the chosen speeds, which costs " +
+            found.remark = "This PC barely keeps up with the chosen speeds, which takes " +
                            formatPercent(lagBehindPace() / step_) + '.';
         return found;
     }
 
   private:
     static constexpr double kLagAsCause = 0.2, kLagAsRemark = 0.1;
-    enum class Source { Measurement, Simulation, Fault };
+    enum class Source { Measurement, Simulation, Repetition };
 
     void consider(Delay delay, Source source = Source::Measurement) {
-        if (source == Source::Fault) longestFault_.consider(delay);
+        // A large cost that was verified says more than a share that was only seen.
+        constexpr double kLargeCost = 0.2;
+        const bool isOutranked =
+            source_ == Source::Repetition && longest_.delay().stepSeconds >= kLargeCost * step_;
+        if (isOutranked && delay.isOfSlowPart) return;
         if (longest_.consider(std::move(delay))) source_ = source;
+    }
+
+    /// Returns the time that all of its suspects cost together.
+    double considerRepeated(const RepeatedCause& cause) {
+        if (cause.parts.empty()) return 0;
+        Delay delay = Delay::of(cause.parts, cause.cost * step_);
+        const auto isSamePart = [](const CausePart& a, const CausePart& b) {
+            return std::tie(a.what, a.rank, a.count, a.site) == std::tie(b.what, b.rank, b.count, b.site);
+        };
+        const bool onlyFaults = std::ranges::count(cause.parts, CausePart::What::Fault, &CausePart::what) ==
+                                std::ssize(cause.parts);
+        const bool beginsWithFault = cause.parts.front().what == CausePart::What::Fault;
+        const FaultKind leading = beginsWithFault ? cause.faults.front().kind : FaultKind::Slow;
+        if (leading == FaultKind::CutLink || leading == FaultKind::DegradeLink)
+            delay.kind = BottleneckKind::Link;
+        // The prediction's words include what a class has measured.
+        if (prediction_.delay &&
+            std::ranges::is_permutation(cause.parts, prediction_.delay->parts, isSamePart)) {
+            delay = *prediction_.delay;
+            delay.stepSeconds = cause.cost * step_;
+        } else if (onlyFaults) {
+            const FaultSpec& first = cause.faults.front();
+            const std::string struck = namesOfStruck(cause.faults);
+            const bool isOne = cause.faults.size() == 1;
+            delay.cause = isOne ? describeFault(first, struck, peerOf(first.peer.value_or(kNone)))
+                                : "The faults of " + struck + " slow down the run together";
+            if (cause.cost >= thresholdOf(delay))
+                passedOver_ =
+                    (isOne ? "The fault of " + struck + " costs " : "The faults of " + struck + " cost ") +
+                    formatPercent(cause.cost) + '.';
+        } else {
+            RealMachines real;
+            for (std::int32_t rank = 0; !prediction_.machines.empty() && rank < spec_.workers; ++rank)
+                real.names.push_back(nameOf(rank));
+            delay.cause = startingSentence(describeCause(cause.parts, cause.simulated, real));
+        }
+        // The ranks of a federated run are its clients, which need not match the workers.
+        if (clientsOf(spec_) && !beginsWithFault && spec_.runOn != RunOn::Lab &&
+            clientsOf(spec_)->clients != spec_.workers)
+            delay.rank.reset();
+        if (!onlyFaults && cause.cost >= thresholdOf({}))
+            passedOver_ = "Another cause costs " + formatPercent(cause.cost) + ": " + delay.cause + '.';
+        consider(std::move(delay), Source::Repetition);
+        return cause.costOfAll * step_;
+    }
+
+    /// The prediction has only its longest delay. If that is a suspect which costs less, another may be
+    /// longer.
+    Delay delayBeside(const RepeatedCause& cause) const {
+        constexpr double kTolerance = 0.03;
+        const Delay& predicted = *prediction_.delay;
+        if (!predicted.isOfSlowPart) return predicted;
+        if (cause.cost >= predicted.stepSeconds / step_ - kTolerance) return {};
+        const auto& [run, amounts] = std::tie(input_.finished->run, input_.finished->amounts);
+        const RealMachines real =
+            spec_.runOn == RunOn::Lab ? RealMachines{prediction_.machines} : RealMachines{};
+        const std::int64_t samples = run.data().trainSamples.value_or(0);
+        return predictDelay(cause.repaired, run.model(), samples, amounts, measured_.steps, real)
+            .value_or(Delay{});
+    }
+
+    double considerPredicted(Delay delay) {
+        const bool isEstimate = delay.isOfSlowPart && !input_.isPredicted;
+        if (!input_.isPredicted && delay.minor && delay.minor->rank &&
+            delay.minor->kind != BottleneckKind::Server)
+            delay.minor.reset();
+        consider(limitedToIdleTime(delay), isEstimate ? Source::Measurement : Source::Simulation);
+        return delay.stepSeconds;
     }
 
     Bottleneck longestCause(bool outrunsSimulation) {
         if (!longest_.found() && shares_.bubble) considerBubble(*shares_.bubble * step_);
         if (!longest_.found()) return withoutBottleneck();
         const Delay& delay = longest_.delay();
-        const double fraction = fractionOf(delay.kind, delay.stepSeconds);
-        Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.',
-                         effectOf(delay, fraction) + '.'};
-        found.isSimulated = source_ == Source::Simulation;
+        const bool isSeen = source_ == Source::Measurement && delay.isOfSlowPart;
+        const double estimate = fractionOf(delay.kind, delay.stepSeconds);
+        const auto [fraction, effect] =
+            isSeen ? seenEffectOf(delay) : std::pair(estimate, effectOf(delay, estimate));
+        Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.', effect + '.'};
+        found.isSimulated = prediction_.delay && delay.cause == prediction_.delay->cause;
+        found.isCost = source_ != Source::Measurement && delay.kind != BottleneckKind::Bubble;
         if (delay.kind == BottleneckKind::Worker && !traits_.lockStep() && !traits_.hasClients() &&
             !spec_.stop.accuracy && !spec_.stop.seconds && measured_.faults.empty())
             found.remark = sharesBudget(spec_)
                                ? "Nobody waits for it: the faster workers take over some of its steps."
                                : "Nobody waits for it, but every worker has the same number of steps, so it "
                                  "finishes alone.";
+        if (spec_.batchSplit == BatchSplit::Speed && source_ == Source::Repetition &&
+            !waitingOfOthers(delay) && delay.kind == BottleneckKind::Worker && measured_.faults.empty())
+            found.remark = "The batch is split by speed, so only a faster device would save this time.";
         if (outrunsSimulation)
             found.remark =
                 "The run is much faster than its simulation, so the measured links may be out of date.";
-        if (const Delay& fault = longestFault_.delay(); longestFault_.found() && source_ != Source::Fault)
-            found.remark = (replayed_ && replayed_->named.size() > 1
-                                ? "The faults of " + namesOfStruck(replayed_->named) + " cost "
-                                : "The fault of " + nameOf(*fault.rank) + " costs ") +
-                           formatPercent(fault.stepSeconds / step_) + '.';
+        if (source_ != Source::Repetition && !passedOver_.empty()) found.remark = passedOver_;
         return found;
     }
 
@@ -203,10 +267,10 @@ class TrainingDiagnosis {
         const bool joined = !measured_.places.empty() && place >= spec_.workers;
         return "worker " + std::to_string(place - (joined ? traits_.servers : 0));
     }
-    std::string peerOf(const FaultHappened& fault) const {
-        if (traits_.hasClients() || fault.peer.value == kNone) return {};
-        const std::int64_t server = fault.peer.value - spec_.workers;
-        if (server < 0 || server >= traits_.servers) return nameOf(fault.peer.value);
+    std::string peerOf(std::int64_t peer) const {
+        if (traits_.hasClients() || peer == kNone) return {};
+        const std::int64_t server = peer - spec_.workers;
+        if (server < 0 || server >= traits_.servers) return nameOf(static_cast<std::int32_t>(peer));
         return traits_.servers == 1 ? "the server" : "server " + std::to_string(server);
     }
 
@@ -264,7 +328,7 @@ class TrainingDiagnosis {
                 std::nullopt,
                 std::min(1.0, lag / step_),
                 "This PC cannot keep up with the chosen speeds.",
-                "That costs " + percentOfTime(std::min(1.0, lag / step_)) + '.',
+                "That takes " + percentOfTime(std::min(1.0, lag / step_)) + '.',
                 spec_.cluster.shaped ? "Raise the slow-motion factor, or use fewer workers."
                                      : "Lower the device speed, or use fewer workers."};
     }
@@ -338,17 +402,14 @@ class TrainingDiagnosis {
     }
 
     std::string effectOf(const Delay& delay, double fraction) const {
-        // A pipeline's stages wait even without a straggler, so their waiting is not its cost.
-        if (const auto waiting = traits_.mesh.pipeline == 1 ? waitingOfOthers(delay) : std::nullopt)
-            return othersWait(std::ssize(computing_) - 1) + " for " + percentOfTime(*waiting) +
-                   ", and computation and transfers take the other " + formatPercent(1 - *waiting);
+        if (const auto waiting = waitingOfOthers(delay)) return waitingSentence(*waiting);
         // The gain from bandwidth is less than the time in transfers, which includes their latency.
-        const bool bandwidth =
-            delay.kind == BottleneckKind::Link && !delay.rank && source_ == Source::Simulation;
+        const bool bandwidth = delay.kind == BottleneckKind::Link && !delay.rank && !delay.isOfSlowPart;
         // Workers' waits for a core overlap in ways that only roughly add up.
         constexpr double kMostOfStep = 0.75;
-        if (delay.kind == BottleneckKind::Cpu && fraction > kMostOfStep) return "This costs most of the time";
+        if (delay.kind == BottleneckKind::Cpu && fraction > kMostOfStep) return "This takes most of the time";
         const char* lead = bandwidth ? "Limited bandwidth costs " : "This costs ";
+        if (source_ == Source::Measurement) lead = "This takes ";
         std::string cost =
             (delay.kind == BottleneckKind::Bubble ? "It takes " : lead) + percentOfTime(fraction);
         // The cost of a straggler or of shared cores is itself time spent in computation.
@@ -359,11 +420,47 @@ class TrainingDiagnosis {
                formatPercent(*shares_.compute) + remainder;
     }
 
+    std::string waitingSentence(double waiting) const {
+        return othersWait(std::ssize(computing_) - 1) + " for " + percentOfTime(waiting) +
+               ", and computation and transfers take the other " + formatPercent(1 - waiting);
+    }
+
+    /// What was measured of a slow part whose cost is unknown, as a fraction of the time and in words.
+    std::pair<double, std::string> seenEffectOf(const Delay& delay) const {
+        if (const auto waiting = waitingOfOthers(delay)) return {*waiting, waitingSentence(*waiting)};
+        const auto said = [this](double seconds, const char* lead) {
+            const double fraction = std::clamp(seconds / step_, 0.0, 1.0);
+            return std::pair(fraction, lead + percentOfTime(fraction));
+        };
+        if (const auto lasted = faultSeconds_.find(delay.cause); lasted != faultSeconds_.end())
+            return said(lasted->second, "That lasted for ");
+        if (delay.cause.starts_with("Rounds wait"))
+            return said(delay.stepSeconds, "The wait after each round's median client takes ");
+        if (traits_.hasClients() && !split_.empty()) {
+            double transfer = 0, all = 0;
+            for (const TimeSplit& client : split_.first(split_.size() - 1)) {
+                transfer += client.transfer;
+                all += client.transfer + client.compute;
+            }
+            return {transfer / all,
+                    "Transfers take " + formatPercent(transfer / all) + " of the clients' work"};
+        }
+        if (delay.kind != BottleneckKind::Worker || !delay.rank)
+            return said(step_ - busiest_, "Transfers and waiting take ");
+        const double own = computingOf(indexOf(Rank{*delay.rank}));
+        if (!waitsForSlowest()) return said(own, "It computes for ");
+        return said(own - median_, "The others wait for it for ");
+    }
+    /// A pipeline's stages wait even without a straggler.
+    bool waitsForSlowest() const {
+        return traits_.lockStep() && traits_.mesh.pipeline == 1 && !traits_.hasClients();
+    }
+
     /// The fraction of the time for which the others wait, if one worker holds them all up about equally.
     std::optional<double> waitingOfOthers(const Delay& delay) const {
         const std::size_t workers = computing_.size();
-        if (!delay.rank || delay.kind == BottleneckKind::Server || traits_.hasClients() ||
-            !traits_.lockStep() || workers < 2 || split_.size() < workers)
+        if (!delay.rank || delay.kind == BottleneckKind::Server || !waitsForSlowest() || workers < 2 ||
+            split_.size() < workers)
             return std::nullopt;
         double min = 1, max = 0, sum = 0;
         for (std::size_t rank = 0; rank < workers; ++rank) {
@@ -383,92 +480,49 @@ class TrainingDiagnosis {
     }
 
     /// "worker 1 and worker 3"; of many, their number.
-    std::string namesOfStruck(std::span<const FaultHappened> faults) const {
+    std::string namesOfStruck(std::span<const FaultSpec> faults) const {
         constexpr std::size_t kMaxNamed = 4;
         std::set<Rank> ranks;
-        for (const FaultHappened& fault : faults) ranks.insert(fault.stamp.rank);
-        if (ranks.size() > kMaxNamed) return counted(ranks.size(), "worker");
+        for (const FaultSpec& fault : faults) ranks.insert(Rank{static_cast<std::int32_t>(fault.worker)});
+        if (ranks.size() > kMaxNamed)
+            return counted(ranks.size(), traits_.hasClients() ? "client" : "worker");
         std::vector<std::string> names;
         names.reserve(ranks.size());
         for (const Rank rank : ranks) names.push_back(nameOf(rank.value));
         return joinedWithAnd(names);
     }
 
-    Delay delayOf(std::span<const FaultHappened> faults, double seconds) const {
-        const FaultHappened& first = faults.front();
-        return {first.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
-                first.stamp.rank.value, seconds,
-                faults.size() == 1
-                    ? describeFault(first, nameOf(first.stamp.rank.value), peerOf(first))
-                    : "The faults of " + namesOfStruck(faults) + " slow down the run together"};
-    }
-
-    /// True if the measured speeds of a class show this fault, so that their dry run has found its cost.
-    bool isInSimulation(const FaultHappened& fault) const {
-        return simulatesClass() && fault.kind == FaultKind::Slow && measured_.faults.size() == 1 &&
-               costOf(fault) > 0 && prediction_.delay->kind == BottleneckKind::Worker &&
-               prediction_.delay->rank == fault.stamp.rank.value;
-    }
-
-    /// An upper bound of the time that a fault costs, where no dry run can answer.
-    double costOf(const FaultHappened& fault) const {
-        const double began = secondsOf(fault.stamp.at), end = measured_.begin + measured_.seconds;
-        if (began >= end || began + fault.seconds < measured_.begin) return 0;
-        const double active =
-            (std::min(end, began + fault.seconds) - std::max(measured_.begin, began)) / steps_;
-        // The phases of a federated run are those of its workers, but its time split is by client.
-        const std::size_t rank = indexOf(fault.stamp.rank);
-        const double own =
-            traits_.hasClients() && rank < split_.size() ? split_[rank].compute / steps_ : computingOf(rank);
-        const double transferring = step_ - (traits_.hasClients() ? own : busiest_);
-        switch (fault.kind) {
-            case FaultKind::Slow: {
-                const double slowed = std::min(active, own) * (1 - 1 / std::max(1.0, fault.factor));
-                // Measured speeds move the slow worker's samples to the others.
-                const bool rebalances = spec_.batchSplit == BatchSplit::Speed && !hasModelledCompute(spec_);
-                return rebalances ? std::clamp(own - std::ranges::min(computing_), 0.0, slowed) : slowed;
-            }
-            case FaultKind::DegradeLink:
-                return std::min(active, transferring) * (1 - 1 / std::max(1.0, fault.factor));
-            case FaultKind::CutLink:
-                return std::min(active, transferring);
-            case FaultKind::Pause:
-                return active;
-            case FaultKind::Restart:
-                return active + own / (steps_ + 1);
-            case FaultKind::Kill:
-                break;
-        }
-        return 0;
-    }
-
-    /// Returns the time that all faults cost together.
-    double considerFaults() {
+    /// A fault is a candidate by how long it lasted, as far as the measured times show such a loss. Returns
+    /// the time of all candidates.
+    double considerSeenFaults() {
         // In real time nothing says whether a round has waited for the client of a fault.
         if (traits_.hasClients() && spec_.runOn != RunOn::Virtual) return 0;
-        if (replayed_) {
-            if (replayed_->named.empty()) return 0;
-            const Delay delay = delayOf(replayed_->named, replayed_->ofNamed * step_);
-            consider(delay, Source::Fault);
-            return replayed_->ofAll * step_;
-        }
-        std::map<std::pair<Rank, FaultKind>, Delay> delays;
-        double all = 0;
+        const double lost = step_ - (simulatesClass() ? 0 : predictedStep().value_or(0));
+        std::map<std::string, Delay> delays;
         for (const FaultHappened& fault : measured_.faults) {
-            Delay& delay = delays[{fault.stamp.rank, fault.kind}];
-            const double cost =
-                isInSimulation(fault) ? limitedToIdleTime(*prediction_.delay).stepSeconds : costOf(fault);
-            delay = delayOf({&fault, 1}, delay.stepSeconds + cost);
-            all += cost;
+            const double began = secondsOf(fault.stamp.at);
+            const double lasted = std::min(measured_.begin + measured_.seconds, began + fault.seconds) -
+                                  std::max(measured_.begin, began);
+            if (fault.kind == FaultKind::Kill || !(lasted > 0)) continue;
+            const std::string cause =
+                describeFault(fault, nameOf(fault.stamp.rank.value), peerOf(fault.peer.value));
+            double shown = std::min(lost, faultSeconds_[cause] += lasted / steps_);
+            if (fault.peer.value != kNone) shown = std::min(shown, step_ - busiest_);
+            if (fault.kind == FaultKind::Slow && waitsForSlowest())
+                shown = std::min(shown, computingOf(indexOf(fault.stamp.rank)) - median_);
+            delays[cause] = {
+                .kind = fault.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
+                .rank = fault.stamp.rank.value,
+                .stepSeconds = std::max(0.0, shown),
+                .cause = cause,
+                .isOfSlowPart = true};
         }
-        // In simulated time the run without faults is known, so faults can't cost more than the difference.
-        const double lost = std::max(
-            0.0, step_ - (simulatesClass() || !predictionHolds() ? 0 : prediction_.stepSeconds.value_or(0)));
-        for (auto& [key, delay] : delays) {
-            delay.stepSeconds = std::min(delay.stepSeconds, lost);
-            consider(delay, Source::Fault);
+        double all = 0;
+        for (const auto& [cause, delay] : delays) {
+            all += delay.stepSeconds;
+            if (delay.stepSeconds >= thresholdOf(delay) * step_) consider(delay);
         }
-        return std::min(all, lost);
+        return std::min(all, std::max(0.0, lost));
     }
 
     /// Waiting for a core counts as computing, so a difference of up to `coreWait` means nothing.
@@ -476,20 +530,21 @@ class TrainingDiagnosis {
         // Federated workers take the next client whenever they are free, so none holds up the others.
         if (computing_.size() < 2 || traits_.hasClients() || longest_.delay().kind == BottleneckKind::Worker)
             return;
-        std::vector<double> sorted = computing_;
-        std::ranges::sort(sorted);
-        const auto awaited = std::max<std::int64_t>(1, std::ssize(sorted) - traits_.backupWorkers);
-        const double slowest = sorted[static_cast<std::size_t>(awaited - 1)];
-        const double median = sorted[static_cast<std::size_t>(awaited - 1) / 2];
+        // A worker that has outlived another has computed longer.
+        if (std::ranges::count(measured_.faults, FaultKind::Kill, &FaultHappened::kind) > 0) return;
+        const auto awaited = std::max<std::int64_t>(1, std::ssize(sorted_) - traits_.backupWorkers);
+        const double slowest = sorted_[static_cast<std::size_t>(awaited - 1)];
+        const double median = sorted_[static_cast<std::size_t>(awaited - 1) / 2];
         // Smaller differences arise by chance on real machines.
         if (median <= 0 || slowest - coreWait < 1.3 * median) return;
         const std::int32_t rank = placeOf(std::ranges::find(computing_, slowest) - computing_.begin());
         const std::string factor = roundedNumber(slowest / median, 2);
-        consider({BottleneckKind::Worker, rank, slowest - median,
-                  startingSentence(nameOf(rank)) + " is a straggler that " +
+        Delay delay = Delay::of({{CausePart::What::Straggler, rank}}, slowest - median);
+        delay.cause = startingSentence(nameOf(rank)) + " is a straggler that " +
                       (spec_.batchSplit == BatchSplit::Speed
                            ? "needs " + factor + "× as long as the others for its part of the batch"
-                           : "computes " + factor + "× slower than the others")});
+                           : "computes " + factor + "× slower than the others");
+        consider(delay);
     }
 
     /// `seconds`: in which even the busiest worker doesn't compute, for no reason found so far.
@@ -512,27 +567,43 @@ class TrainingDiagnosis {
                       "Communication between the workers is the largest overhead"});
     }
 
-    const RunSpec& spec_;
-    const AlgorithmTraits traits_;
-    const Prediction& prediction_;
-    const MeasuredInterval& measured_;
-    const std::span<const TimeSplit> split_;  ///< by rank; may be empty
-    const TimeShares shares_;
-    const std::optional<FaultCosts> replayed_;
+    const DiagnosisInput& input_;
+    const RunSpec& spec_ = input_.spec;
+    const AlgorithmTraits traits_ = traitsOf(spec_);
+    const Prediction& prediction_ = input_.prediction;
+    const MeasuredInterval& measured_ = input_.measured;
+    const std::span<const TimeSplit> split_ = input_.split;
+    const TimeShares shares_ = input_.shares;
     const double steps_, step_;
     LongestDelay longest_;
     Source source_ = Source::Measurement;  ///< of the longest
-    LongestDelay longestFault_{step_};     ///< is named even if another cause costs more
-    std::vector<double> computing_;        ///< by worker
-    double busiest_ = 0;
+    std::string passedOver_;               ///< a cost that is stated even if another cause takes longer
+    std::map<std::string, double> faultSeconds_;  ///< by cause
+    std::vector<double> computing_, sorted_;      ///< by worker
+    double busiest_ = 0, median_ = 0;
 };
 
 }  // namespace
 
-Bottleneck diagnoseTraining(const RunSpec& spec, const Prediction& prediction,
-                            const MeasuredInterval& measured, std::span<const TimeSplit> split,
-                            const TimeShares& shares, std::optional<FaultCosts> replayed) {
-    return TrainingDiagnosis(spec, prediction, measured, split, shares, std::move(replayed)).result();
+Bottleneck diagnose(const DiagnosisInput& input) {
+    const MeasuredInterval& measured = input.measured;
+    if (serves(input.spec) && measured.seconds > 0) return diagnoseServing(input);
+    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.cause = "No steps have been timed."};
+    return TrainingDiagnosis(input).result();
+}
+
+Bottleneck diagnose(const Report& report, const Prediction& prediction, const ResolvedRun* run,
+                    std::span<const std::int64_t> amounts) {
+    DiagnosisInput input{report.spec, prediction, intervalOf(report), report.timeSplit};
+    input.serving = report.serving.value_or(ServingFigures{});
+    input.traffic = report.links;
+    const std::int64_t samples = std::llround(report.samplesPerSecond * report.seconds);
+    if (run) input.finished = {*run, amounts, endedAsPlanned(report), 0, samples, report.measuredClass};
+    return diagnose(input);
+}
+
+bool endedAsPlanned(const Report& report) {
+    return report.status == RunState::Finished && !report.spec.stop.accuracy && !report.spec.stop.seconds;
 }
 
 }  // namespace rondo

@@ -1,0 +1,21 @@
+#pragma once
+
+#include "engine/diagnosis/diagnosis.h"
+
+namespace rondo {
+
+/// The slow workers, slow links, uplinks and faults that have cost some steps most.
+struct RepeatedCause {
+    std::vector<CausePart> parts = {};   ///< the most costly first; empty if none has cost anything
+    std::vector<FaultSpec> faults = {};  ///< one for each of its faults
+    double cost = 0,
+           costOfAll = 0;  ///< the fractions of the time saved without them, and without all suspects
+    RunSpec simulated, repaired = {};  ///< with and without all suspects
+};
+
+/// Repeats the steps, and again without some of the suspects. Those of one worker are tried together, and
+/// those that hide each other are named together. Empty if nothing is suspect, if the repetition does not
+/// take as long as the steps did, or if it is too expensive.
+std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input);
+
+}  // namespace rondo
