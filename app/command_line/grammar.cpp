@@ -648,6 +648,18 @@ void addClasses(Grammar& cli) {
     cli.option("--ssh COMMAND", host.ssh, "The SSH command for --hosts, such as \"ssh -F config\"")
         ->capture_default_str()
         ->needs(hosts);
+    cli.option(
+           "--start-without-slow SECONDS", host.startWithoutAfter,
+           "Start without the last few machines if they need this much longer than the others to download "
+           "the data. They join later")
+        ->check(CLI::Range(0.0, 86400.0))
+        ->excludes(phones);
+    cli.option(
+           "--wait-for-machines SECONDS", host.waitSeconds,
+           "How long to wait for a machine that the run cannot continue without. Default: 600, or 60 if no "
+           "worker is left")
+        ->check(CLI::Range(1, 86400))
+        ->excludes(phones);
     cli.option("--save-simulation FILE", host.simulation,
                "Write settings that simulate this run on the measured links and speeds")
         ->excludes(phones);

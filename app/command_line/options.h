@@ -111,6 +111,8 @@ struct HostOptions {
     std::string simulation;  ///< file for settings that simulate the measured class
     std::string hosts;       ///< file with the machines to start workers on
     std::string ssh = "ssh";
+    std::optional<double> startWithoutAfter;
+    std::optional<std::int64_t> waitSeconds;  ///< for a machine that the run cannot continue without
 };
 /// Starts workers for the window (engine/training/messages/launch_status.h).
 struct StartWorkersOptions {

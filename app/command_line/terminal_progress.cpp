@@ -163,6 +163,8 @@ void TerminalProgress::showMember(const MemberChanged& member) {
         shown = Clock::now();
         news = member.name + " is " + member.detail;
     }
+    if (member.detail == kProofDetail || member.detail.starts_with(kHeldBackDetail))
+        news = member.name + " is " + member.detail;
     const bool gone =
         member.state == State::Lost || member.state == State::Left || member.state == State::Removed;
     const auto before = std::exchange(members_[member.member], {member.state, news});

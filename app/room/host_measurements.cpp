@@ -17,7 +17,7 @@ double megabitsOf(double bytesPerSecond) {
 }
 
 void setLink(MeasuredMachine& machine, const LinkEstimate& link) {
-    machine.secondSwitch = link.secondSwitch;
+    if (link.site) machine.site = static_cast<std::int64_t>(*link.site);
     if (link.peerRoundTrip > 0) machine.peerRoundTripMs = std::min(1e6, 1e3 * link.peerRoundTrip);
     if (link.up <= 0 || link.down <= 0) return;
     machine.upMbitPerS = megabitsOf(link.up);
@@ -54,7 +54,7 @@ std::map<MemberId, int> numberComputers(const std::vector<net::MemberInfo>& memb
 
 std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) {
     std::vector<MemberId> members;
-    std::vector<double> roundTrips;
+    std::vector<net::MemberInfo> infos;
     std::string older;
     for (const net::MemberInfo& member : host_.roster()) {
         if (!member.present() || std::ranges::count(workers, member.member) == 0) continue;
@@ -63,10 +63,23 @@ std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const 
             continue;
         }
         members.push_back(member.member);
-        roundTrips.push_back(roundTripSeconds(member));
+        infos.push_back(member);
     }
+    const std::map<MemberId, int> computers = numberComputers(infos, kFirstServer);
+    std::vector<int> computerOfRank(members.size());
+    std::ranges::transform(members, computerOfRank.begin(), [&](MemberId one) { return computers.at(one); });
+    const auto measure = [&](const ProbeRank& host, std::span<const double> roundTrips) {
+        const ProbeResult result = leadProbe(host, roundTrips, computerOfRank);
+        std::vector<MemberId> ranks = members;
+        ranks.push_back(kFirstServer);
+        const std::int64_t relayed = relayedBytes_();
+        const std::lock_guard lock(mutex_);
+        present_->links.setProbe(ranks, result.network);
+        present_->overhead.probe = result.bytes;
+        present_->relayedBefore = relayed;
+    };
     try {
-        if (!members.empty()) probe(members, roundTrips, stop);
+        if (!members.empty()) probe(members, stop, measure);
     } catch (const CommError& error) {
         if (stop.stop_requested()) return {};
         std::vector<MemberId> remaining;
@@ -81,9 +94,13 @@ std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const 
     return older.empty() ? "" : "An older Rondo cannot measure its link: " + older + ".";
 }
 
-void HostWorkerPool::probe(std::vector<MemberId> members, std::span<const double> roundTrips,
-                           const std::stop_token& stop) {
-    const std::vector<MemberId> workers = members;
+void HostWorkerPool::probe(const std::vector<MemberId>& workers, const std::stop_token& stop,
+                           ProbeWork lead) {
+    std::vector<double> roundTrips(workers.size());
+    for (const net::MemberInfo& member : host_.roster())
+        if (const auto rank = std::ranges::find(workers, member.member); rank != workers.end())
+            roundTrips[static_cast<std::size_t>(rank - workers.begin())] = roundTripSeconds(member);
+    std::vector<MemberId> members = workers;
     members.push_back(kFirstServer);
     const auto ranks = static_cast<int>(members.size());
     std::vector<BeginWorld> world(members.size());
@@ -100,15 +117,8 @@ void HostWorkerPool::probe(std::vector<MemberId> members, std::span<const double
     });
     for (std::size_t rank = 0; rank < workers.size(); ++rank)
         host_.send(workers[rank], rankFrame(RankCommand(world[rank]), kProbeWorld));
-    ProbeResult result;
-    connectProbe(listener_, host_.relayFor(kFirstServer, world.back().rank), world.back(), stop,
-                 [&](const ProbeRank& host) { result = leadProbe(host, roundTrips); });
-
-    const std::int64_t relayed = relayedBytes_();
-    const std::lock_guard lock(mutex_);
-    present_->links.setProbe(members, result.network);
-    present_->overhead.probe = result.bytes;
-    present_->relayedBefore = relayed;
+    connectProbe(listener_, host_.relayFor(kProber, world.back().rank), world.back(), stop,
+                 [&](const ProbeRank& host) { lead(host, roundTrips); });
 }
 
 void HostWorkerPool::recordTransfers(MemberId own, std::span<const TransferSlice> transfers) {
@@ -167,13 +177,19 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const 
     MeasuredClass measured{.overhead = present.overhead};
     measured.overhead.relaying = relayed - present.relayedBefore;
     measured.overhead.data = data;
-    const std::vector<LinkFinding> links = present.links.estimate(computers, window);
+    std::set<MemberId> frozen;
+    for (const auto& [member, fraction] : present.standstills)
+        if (fraction >= MachineFindings::kLongStandstill) frozen.insert(member);
+    const NetworkFindings network = present.links.estimate(computers, window, frozen);
+    const std::vector<LinkFinding>& links = network.machines;
     const auto linkOf = [&](MemberId member) {
         return links[static_cast<std::size_t>(computers.at(member))];
     };
     const auto findingsOf = [&](MemberId member) {
         const LinkFinding link = linkOf(member);
-        MachineFindings findings{.packetLoss = link.loss, .coreWait = present.coreWaits[member]};
+        MachineFindings findings{.packetLoss = link.loss,
+                                 .coreWait = present.coreWaits[member],
+                                 .standstill = present.standstills[member]};
         if (link.slowSince) findings.slowSince = *link.slowSince * kTransferSlice;
         for (const auto& [other, computer] : computers)
             if (computer == link.onlyPeer)
@@ -184,7 +200,8 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const 
     std::vector<MachineFindings> findings;
     setLink(measured.host, links.back().link);
     if (const auto medium = present.links.medium()) measured.mediumMbitPerS = megabitsOf(*medium);
-    if (const auto uplink = present.links.uplink()) measured.uplinkMbitPerS = megabitsOf(*uplink);
+    for (const SharedUplink& uplink : network.uplinks)
+        measured.sites.push_back({megabitsOf(uplink.bytesPerSecond), uplink.isCertain});
     for (const MemberId worker : workers) {
         const net::MemberInfo& member = roster[worker];
         MeasuredMachine machine{.name = member.name,
@@ -199,6 +216,7 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const 
         }
         measured.machines.push_back(std::move(machine));
     }
+    measured.sortSites();
     findings.push_back(findingsOf(kFirstServer));
     return {std::move(measured), std::move(findings)};
 }

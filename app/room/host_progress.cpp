@@ -65,7 +65,8 @@ void HostWorkerPool::endDownload(MemberId member) {
     if (!present_ || present_->downloads.erase(member) == 0) return;
     host_.send(member, rankFrame(RankCommand(EndWorld{kDownloadWorld, false, {}}), kDownloadWorld));
     showDownload(member, std::nullopt);
-    inbox_.post({member, MemberJoined{}});
+    for (const net::MemberInfo& info : host_.roster())
+        if (info.member == member) admit(info);
 }
 
 void HostWorkerPool::showDownload(MemberId member, std::optional<int> percent) {
@@ -82,11 +83,13 @@ void HostWorkerPool::samplesSent(MemberId member, std::optional<int> percent) {
     showDownload(member, percent);
 }
 
-std::vector<MemberId> HostWorkerPool::downloading() {
+std::vector<MemberId> HostWorkerPool::preparing() {
     const std::lock_guard lock(mutex_);
     std::vector<MemberId> members;
-    if (present_)
-        for (const auto& [member, quietBeats] : present_->downloads) members.push_back(member);
+    if (!present_) return members;
+    for (const auto& [member, quietBeats] : present_->downloads) members.push_back(member);
+    for (const Admissions::Candidate& candidate : present_->admissions.candidates())
+        if (!candidate.hasFailedProof) members.push_back(candidate.member);
     return members;
 }
 
@@ -113,6 +116,7 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
     if (progress.transfers.size() <= net::Progress::kMaxTransfers)
         recordTransfers(member, progress.transfers);
     if (progress.coreWait > 0) present_->coreWaits[member] = std::min(1.0, progress.coreWait);
+    if (progress.standstill > 0) present_->standstills[member] = std::min(1.0, progress.standstill);
 }
 
 std::int64_t HostWorkerPool::pulseOf(MemberId member) {

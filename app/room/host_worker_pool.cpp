@@ -98,8 +98,15 @@ void HostWorkerPool::runBegins(std::uint32_t run) {
 }
 
 void HostWorkerPool::runEnds() {
+    std::jthread prover = [this] {
+        const std::lock_guard lock(mutex_);
+        return std::move(prover_);
+    }();
+    prover = {};
     {
         const std::lock_guard lock(mutex_);
+        for (const Admissions::Candidate& candidate : present_->admissions.candidates())
+            host_.setDetail(candidate.member, {});
         while (!present_->downloads.empty()) endDownload(present_->downloads.begin()->first);
         traffic_.clear();
         present_.reset();
@@ -237,6 +244,10 @@ void HostWorkerPool::gone(const net::MemberInfo& member) {
     traffic_.erase(member.member);
     if (!present_) return;
     present_->downloads.erase(member.member);
+    present_->admissions.remove(member.member);
+    if (present_->rankOf.contains(member.member) && present_->absent.insert(member.member).second &&
+        how == How::Lost && !wasSuspended())
+        present_->admissions.noteFailure(member.name, "it was lost during a step", now());
     inbox_.post({member.member, MemberLost{member.detail.empty() ? "disconnected" : member.detail, how}});
 }
 
@@ -287,7 +298,7 @@ std::optional<std::string> HostWorkerPool::explainRefusal(MemberId member, const
 std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) {
     if (auto why = leaveOutIfUnfit(member)) return why;
     const std::lock_guard lock(mutex_);
-    if (present_ && !beginDownload(member)) inbox_.post({member.member, MemberJoined{}});
+    if (present_ && !beginDownload(member)) admit(member);
     return std::nullopt;
 }
 
@@ -312,7 +323,10 @@ std::vector<MemberId> HostWorkerPool::workers() {
     }
     for (const net::MemberInfo& member : roster)
         if (isReady(member) && isFit(member)) ids.push_back(member.member);
-    for (const MemberId member : downloading()) std::erase(ids, member);
+    const std::lock_guard lock(mutex_);
+    std::erase_if(ids, [this](MemberId member) {
+        return present_ && (present_->downloads.contains(member) || present_->admissions.holds(member));
+    });
     return ids;
 }
 
@@ -410,10 +424,12 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
         present.ranks = static_cast<int>(world.size());
         present.mostRanks = std::max(present.mostRanks, present.ranks);
         present.rankOf.clear();
+        present.absent.clear();
         present.serverLinks.clear();
         present.stalls.emplace(quietReports_);
         present.tallies.clear();
         present.coreWaits.clear();
+        present.standstills.clear();
         present.pulses.clear();
         for (std::size_t i = 0; i < world.size(); ++i) {
             world[i].generation = present.world;
@@ -451,7 +467,7 @@ void HostWorkerPool::order(MemberId member, RankCommand order) {
 }
 
 std::chrono::seconds HostWorkerPool::startMember(std::optional<MemberId> lost) {
-    if (!local_) return returnWithin_;
+    if (!local_) return replaceWithin_;
     if (lost && processOf(*lost) > 0) {
         endProcess(*lost);  // it may only be frozen
         local_->restart(nameOf(*lost));
@@ -487,6 +503,10 @@ void HostWorkerPool::endProcess(MemberId member) {
 std::chrono::seconds HostWorkerPool::returnTimeout() {
     // Local workers and Gloo ranks dial again only if the host was suspended.
     return (!local_ && !store_) || wasSuspended() ? returnWithin_ : std::chrono::seconds(0);
+}
+
+std::chrono::seconds HostWorkerPool::replacementTimeout() {
+    return local_ || store_ ? returnTimeout() : replaceWithin_;
 }
 
 bool HostWorkerPool::wasSuspended() {

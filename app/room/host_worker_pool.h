@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <condition_variable>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -8,6 +9,7 @@
 #include <set>
 #include <thread>
 
+#include "app/room/admissions.h"
 #include "app/room/fork_server.h"
 #include "app/room/link_record.h"
 #include "app/room/sample_transfer.h"
@@ -79,7 +81,8 @@ class HostWorkerPool final : public WorkerPool {
     void arrange(std::span<const MemberId> members, std::span<BeginWorld> world) override;
     std::string offer(std::shared_ptr<const Dataset> data) override;
     void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
-    std::vector<MemberId> downloading() override;
+    std::vector<MemberId> preparing() override;
+    void expectTransfers(std::int64_t modelBytes) override;
     std::string probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) override;
     ClassEvidence describe(std::span<const MemberId> workers, const EvidenceWindow& window) override;
     Nanoseconds silenceOf(MemberId member, Nanoseconds since) override;
@@ -92,6 +95,9 @@ class HostWorkerPool final : public WorkerPool {
     bool startsMembers() override { return local_ != nullptr; }
     std::chrono::seconds startMember(std::optional<MemberId> lost) override;
     std::chrono::seconds returnTimeout() override;
+    std::chrono::seconds replacementTimeout() override;
+    /// By default, it is `returnWithin`.
+    void setReplacementTimeout(std::chrono::seconds timeout) { replaceWithin_ = timeout; }
     bool wasSuspended() override;
     MemberAbilities abilitiesOf(MemberId member) override;
     std::vector<WorkerCores> coresOf(std::span<const MemberId> workers) override;
@@ -127,11 +133,20 @@ class HostWorkerPool final : public WorkerPool {
     /// Tells each rank how many share its computer, and how it reaches those that it `connects` with.
     void addPeers(std::span<const MemberId> members, std::span<BeginWorld> world,
                   FunctionRef<bool(int, int)> connects);
-    void probe(std::vector<MemberId> members, std::span<const double> roundTrips,
-               const std::stop_token& stop);
+    using ProbeWork = FunctionRef<void(const ProbeRank& host, std::span<const double> roundTrips)>;
+    /// Connects these workers for a probe, and calls `lead`. One at a time. Throws CommError.
+    void probe(const std::vector<MemberId>& workers, const std::stop_token& stop, ProbeWork lead);
+    // On the thread that proves the candidates' links.
+    std::optional<Admissions::Candidate> awaitCandidate(const std::stop_token& stop);
+    void prove(Admissions::Candidate candidate, const std::stop_token& stop);
 
     // With the mutex held.
     void tally(MemberId member, const Event& event);
+    /// Announces a member that has the samples, at once or after it has proved its link.
+    void admit(const net::MemberInfo& member);
+    void showAdmission(MemberId member, const std::string& name);
+    /// True if a worker is gone, and no world has begun without it.
+    bool isWaitingForMachine() const;
     /// False if the member needs no samples before it gets a rank.
     bool beginDownload(const net::MemberInfo& member);
     void endDownload(MemberId member);
@@ -147,6 +162,8 @@ class HostWorkerPool final : public WorkerPool {
     void applyToPeer(MemberId member, const FaultHappened& fault);
     /// Ids of the host's members count from 1, those of servers from here.
     static constexpr MemberId kFirstServer = 1u << 31;
+    /// The host's rank in a probe, which may run beside the servers.
+    static constexpr MemberId kProber = kFirstServer - 1;
 
     net::Host& host_;
     WorkerInbox& inbox_;
@@ -155,6 +172,7 @@ class HostWorkerPool final : public WorkerPool {
     net::PeerListener listener_;
     const std::shared_ptr<const GlooStore> store_;
     const std::chrono::seconds returnWithin_;
+    std::chrono::seconds replaceWithin_ = returnWithin_;
     const int quietReports_;
     LocalWorkers* local_ = nullptr;
     const net::HostPlace* place_ = nullptr;
@@ -190,12 +208,15 @@ class HostWorkerPool final : public WorkerPool {
         std::map<MemberId, std::size_t> transitions;    ///< events of that class, which are kept
         std::optional<BeginWorld> download;             ///< makes a member fetch the samples
         std::map<MemberId, int> downloads;              ///< with the heartbeats since their last progress
-        std::optional<StallDetector> stalls;            ///< none once it has found a dead link in this world
+        std::int64_t modelBytes = 0;
+        Admissions admissions;
+        std::set<MemberId> absent;            ///< the members of this world that are gone, or have been
+        std::optional<StallDetector> stalls;  ///< none once it has found a dead link in this world
         std::map<Rank, std::shared_ptr<net::LinkMonitor>> serverLinks;
         std::set<std::pair<MemberId, MemberId>> relayed;  ///< pairs whose link has died
 
         LinkRecord links;  ///< the host is its first server
-        std::map<MemberId, double> coreWaits;
+        std::map<MemberId, double> coreWaits, standstills;
         struct Pulses {
             std::int64_t reported = 0, ofTraffic = 0;
         };
@@ -207,6 +228,8 @@ class HostWorkerPool final : public WorkerPool {
         std::int64_t relayedBefore = 0;
     };
     std::optional<Present> present_;
+    std::condition_variable_any candidatesChanged_;
+    std::jthread prover_;  ///< during a training run in a class
 };
 
 }  // namespace rondo::cli

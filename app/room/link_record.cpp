@@ -1,6 +1,8 @@
 #include "app/room/link_record.h"
 
 #include <algorithm>
+#include <limits>
+#include <numeric>
 
 namespace rondo::cli {
 
@@ -15,24 +17,67 @@ void LinkRecord::setProbe(std::span<const net::MemberId> members, const NetworkE
         probeLosses_[{members[static_cast<std::size_t>(ends.first)],
                       members[static_cast<std::size_t>(ends.second)]}] = counts;
     medium_ = estimate.medium;
-    uplink_ = estimate.uplink;
+    uplinks_ = estimate.uplinks;
+}
+
+void LinkRecord::setProof(net::MemberId member, const LinkProof& proof, net::MemberId host, int flows) {
+    constexpr double kClearlySlower = 0.6, kAsymmetric = 1.5;
+    const LinkEstimate ofHost = probed(host);
+    // The link is the limit only if neither the host's link nor a shared one can be.
+    const auto isLimit = [&](const ProbeFlow& flow) {
+        const auto mayExplain = [&](double shared) {
+            return flow.bytesPerSecond >= kClearlySlower * shared / flows;
+        };
+        return flow.saturated && !mayExplain(std::min(ofHost.up, ofHost.down)) &&
+               !(medium_ && mayExplain(*medium_)) &&
+               std::ranges::none_of(uplinks_, mayExplain, &SharedUplink::bytesPerSecond);
+    };
+    const ProbeFlow &up = proof.up.fastest, &down = proof.down.fastest;
+    const auto& [slower, faster] = std::ranges::minmax(up, down, {}, &ProbeFlow::bytesPerSecond);
+    LinkEstimate& link = probed_[member];
+    if (isLimit(slower)) {
+        const bool differ = faster.bytesPerSecond > kAsymmetric * slower.bytesPerSecond;
+        const double both = std::midpoint(up.bytesPerSecond, down.bytesPerSecond);
+        link = {differ ? up.bytesPerSecond : both, differ ? down.bytesPerSecond : both, false};
+    } else if (link.up == 0 || link.up < faster.bytesPerSecond) {
+        std::vector<LinkEstimate> all;
+        all.reserve(probed_.size());
+        for (const auto& [other, known] : probed_) all.push_back(known);
+        // A low bound would be taken for a slow link.
+        const double bound = 2 * faster.bytesPerSecond >= typicalLinkRate(all) ? faster.bytesPerSecond : 0;
+        link = {.up = bound, .down = bound, .site = link.site};
+        if (bound > 0) link.reached = std::array{up.bytesPerSecond, down.bytesPerSecond};
+    }
+}
+
+void LinkRecord::beginDisturbance(Nanoseconds now) {
+    disturbances_[now / kTransferSlice] = std::numeric_limits<std::int64_t>::max();
+}
+
+void LinkRecord::endDisturbance(Nanoseconds now) {
+    constexpr std::int64_t kSlicesToDrain = 2;
+    disturbances_.rbegin()->second = now / kTransferSlice + kSlicesToDrain;
 }
 
 void LinkRecord::add(net::MemberId from, net::MemberId to, const TransferSlice& transfer) {
+    const auto later = disturbances_.upper_bound(transfer.slice);
+    if (later != disturbances_.begin() && transfer.slice <= std::prev(later)->second) return;
     if (transfers_.size() == kMaxRecordedTransfers) transfers_.pop_front();
     transfers_.push_back({from, to, transfer});
 }
 
-std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>& computers,
-                                              const EvidenceWindow& window) {
-    NetworkEstimate probe{{}, medium_, {}, uplink_};
+NetworkFindings LinkRecord::estimate(const std::map<net::MemberId, int>& computers,
+                                     const EvidenceWindow& window, const std::set<net::MemberId>& frozen) {
+    NetworkEstimate probe{{}, medium_, {}, uplinks_};
     for (const auto& [member, computer] : computers) {
         probe.machines.resize(std::max(probe.machines.size(), static_cast<std::size_t>(computer) + 1));
         // Workers on one computer have shared its link in some rounds.
         LinkEstimate& link = probe.machines[static_cast<std::size_t>(computer)];
         const auto own = probed_.find(member);
-        if (own != probed_.end() && own->second.up + own->second.down >= link.up + link.down)
-            link = own->second;
+        if (own == probed_.end()) continue;
+        const auto site = std::max(link.site, own->second.site);
+        if (own->second.up + own->second.down >= link.up + link.down) link = own->second;
+        link.site = site;
     }
     probe.machines.back() = probed(computers.rbegin()->first);
     const auto crossesNetwork = [&](net::MemberId from, net::MemberId to) {
@@ -45,16 +90,16 @@ std::vector<LinkFinding> LinkRecord::estimate(const std::map<net::MemberId, int>
     const std::int64_t first = window.begin / kTransferSlice, last = window.end / kTransferSlice;
     std::vector<TransferSlice> slices;
     for (const auto& [from, to, slice] : transfers_)
-        if (crossesNetwork(from, to) && slice.slice >= first && slice.slice <= last)
+        if (crossesNetwork(from, to) && !frozen.contains(from) && !frozen.contains(to) &&
+            slice.slice >= first && slice.slice <= last)
             slices.push_back(
                 {slice.slice, computers.at(from), computers.at(to), slice.relayed, slice.counts});
     std::ranges::stable_sort(slices, {}, &TransferSlice::slice);
-    std::vector<LinkFinding> findings =
-        estimateFromTraffic(probe, slices, window.latestChange / kTransferSlice);
+    NetworkFindings findings = estimateFromTraffic(probe, slices, window.latestChange / kTransferSlice);
     // A link that is slow from the first of these transfers on may have been so before.
     constexpr std::int64_t kFirstSlices = 20;
     for (const auto& [member, computer] : computers) {
-        std::optional<std::int64_t>& since = findings[static_cast<std::size_t>(computer)].slowSince;
+        std::optional<std::int64_t>& since = findings.machines[static_cast<std::size_t>(computer)].slowSince;
         if (since && *since < slices.front().slice + kFirstSlices && slowSince_.contains(member))
             since = std::min(*since, slowSince_.at(member));
         slowSince_.erase(member);

@@ -1,5 +1,6 @@
 #include "app/room/rank_transport.h"
 
+#include "engine/algorithms/topology.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/settings/run_spec_json.h"
@@ -26,20 +27,37 @@ std::unique_ptr<RankNetwork> overGloo(const BeginWorld& world, int worldSize, co
     return makeGlooNetwork(place, std::move(now), stop);
 }
 
-/// For each pair of ranks the one that dials publishes it.
-void publishRoutes(const net::WsNetwork& network, const BeginWorld& world, Nanoseconds now,
-                   EventSink& events) {
-    for (const PeerPlace& peer : world.peers) {
-        const net::PeerRoute& route = network.routes().at(peer.rank);
-        if (!peer.dial || (route.sameComputer && !route.relayed)) continue;
-        RouteChosen chosen;
-        chosen.stamp.run = world.run;
-        chosen.stamp.rank = world.rank;
-        chosen.stamp.at = now;
-        chosen.peer = peer.rank;
-        chosen.relayed = route.relayed;
-        events.publish(chosen);
+/// The peers with which the strategy does not let this rank exchange messages.
+std::set<Rank> unusedPeers(RunSpec spec, const BeginWorld& world) {
+    std::set<Rank> unused;
+    if (world.rank.value >= spec.workers) return unused;
+    for (const PeerPlace& peer : world.peers)
+        if (peer.rank.value < spec.workers) unused.insert(peer.rank);
+    if (!serves(spec) && serversOf(spec) > 0) return unused;
+    const auto keepPartners = [&] {
+        for (const auto& [from, to] :
+             topologyOf(spec, (world.peers.size() + 2) * (world.peers.size() + 2)).links)
+            if (from == world.rank || to == world.rank) unused.erase(from == world.rank ? to : from);
+    };
+    keepPartners();
+    auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+    if (!allReduce || allReduce->collective != Collective::Auto) return unused;
+    for (const Collective candidate :
+         {Collective::Ring, Collective::Tree, Collective::HalvingDoubling, Collective::Hierarchical}) {
+        allReduce->collective = candidate;
+        keepPartners();
     }
+    return unused;
+}
+
+/// For each pair of ranks the one that should dial publishes it.
+void publishRoute(const PeerPlace& peer, const net::PeerRoute& route, const Stamp& stamp, EventSink& events) {
+    if (!peer.dial || (route.sameComputer && !route.relayed)) return;
+    RouteChosen chosen;
+    chosen.stamp = stamp;
+    chosen.peer = peer.rank;
+    chosen.relayed = route.relayed;
+    events.publish(chosen);
 }
 
 /// The same for all ranks of a world, and for no other world, since no two listeners have rank 0's port.
@@ -79,11 +97,21 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     plan.slowMotion = slowMotionOf(*spec);
     plan.stop = std::move(stop);
     plan.relay = std::move(place.relay);
+    if (place.expectsRelay) {
+        plan.reverseAfter = std::chrono::milliseconds(200);
+        plan.relayAfter = std::chrono::milliseconds(600);
+    }
     plan.progress = std::move(place.progress);
     if (spec->runOn == RunOn::Lab) plan.clockOffset = place.clockOffset;
+    // Ranks that share a link table learn from their connections that all others have opened it.
+    if (plan.linkTable.empty()) plan.deferred = unusedPeers(*spec, world);
+    plan.routeChosen = [peers = world.peers, run = world.run, own = world.rank, runTime = plan.now,
+                        &events = place.events](Rank peer, const net::PeerRoute& route) {
+        publishRoute(*std::ranges::find(peers, peer, &PeerPlace::rank), route,
+                     {.run = run, .rank = own, .at = runTime()}, events);
+    };
     auto network = net::connectWorld(place.listener, plan);
     place.connected(network->monitor());
-    publishRoutes(*network, world, plan.now(), place.events);
     return network;
 }
 
@@ -121,6 +149,10 @@ void connectProbe(net::PeerListener& listener, std::optional<net::RelayAccess> r
     for (const auto& [peer, route] : network->routes())
         if (route.relayed ? peer != host && world.rank != host : route.sameComputer)
             own.indirect.insert(peer.value);
+    own.reachesWorkersByRelayOnly =
+        peers.size() > 1 && std::ranges::all_of(network->routes(), [host](const auto& entry) {
+            return entry.first == host || entry.second.relayed;
+        });
     work(own);
     network->leave();
 }

@@ -45,6 +45,7 @@ struct RankPlace {
     /// Called once the rank is connected, unless that is over Gloo.
     std::function<void(std::shared_ptr<net::LinkMonitor>)> connected;
     Nanoseconds clockOffset{0};  ///< this computer's clock minus the host's
+    bool expectsRelay = false;   ///< the probe has reached no other worker directly
 };
 
 /// Connects a rank with its peers: over WebSockets, or over Gloo if the world names a store. Throws

@@ -76,6 +76,7 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
     events_.emplace(std::move(sinks));
     pool_ = std::make_unique<HostWorkerPool>(*host_, inbox_, *events_, options_.gloo, options_.returnWithin,
                                              options_.quietReports);
+    if (options_.replaceWithin) pool_->setReplacementTimeout(*options_.replaceWithin);
     pool_->countRelayedBytesBy([this] { return relay_->figures().bytes; });
 }
 

@@ -26,7 +26,9 @@ class Room {
         /// Gets RespondentsChanged, VoteCast and PhonesChanged, which neither viewers nor recordings may
         /// have. May be null.
         EventSink* votes = nullptr;
-        std::chrono::seconds returnWithin = HostWorkerPool::kReturnWithin;  ///< for workers that a run needs
+        std::chrono::seconds returnWithin = HostWorkerPool::kReturnWithin;  ///< if no worker is left
+        /// For a machine that the remaining workers cannot continue without. By default, it is the same.
+        std::optional<std::chrono::seconds> replaceWithin = {};
         int quietReports = StallDetector::kQuietReports;  ///< until a link counts as stalled
     };
     /// `events` gets the events of members and runs; it must outlive the room.

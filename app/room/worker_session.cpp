@@ -13,6 +13,7 @@
 #include "engine/base/functions.h"
 #include "engine/base/platform/core_wait_watch.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/platform/freeze_watch.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
 #include "engine/settings/run_spec_json.h"
@@ -203,6 +204,8 @@ class WorkerSession::Session {
             .controlMessage =
                 [this](const net::ControlMessage& message) {
                     if (const auto* rename = std::get_if<net::Rename>(&message)) return renamed(rename->name);
+                    if (const auto* relayed = std::get_if<net::Relayed>(&message))
+                        return listener().awaitedAtRelay(*relayed);
                     if (std::holds_alternative<net::KeepWaiting>(message)) ++hostProgress_;
                     samples_.received(message);
                     confirmDownload();
@@ -222,9 +225,10 @@ class WorkerSession::Session {
             links_ = std::move(links);
             linksGeneration_ = world.generation;
             coreWait_.emplace();
+            if (!freezes_ && hostReadsStandstills_ && spec && spec->runOn == RunOn::Lab) freezes_.emplace();
         };
         return connectRank({listener(), options_.url.host, relay(), options_.byRelayOnly, events_,
-                            [this] { return hostProgress_.load(); }, connected, clockOffset()},
+                            [this] { return hostProgress_.load(); }, connected, clockOffset(), isIsolated_},
                            world, std::move(now), std::move(stop));
     }
     void sendProgress(std::int64_t controlBytes) {
@@ -241,6 +245,8 @@ class WorkerSession::Session {
             if (progress.transfers.size() > net::Progress::kMaxTransfers) progress.transfers.clear();
             if (training_) progress.coreWait = coreWait_->fraction();
         }
+        if (freezes_ && training_) progress.standstill = freezes_->fraction();
+        if (!training_) freezes_.reset();
         if (hostReadsPulse_) progress.pulse = pulse_.read();
         member_.send(progress);
     }
@@ -333,6 +339,7 @@ class WorkerSession::Session {
                               Announcement(options_.software).has(kAddressesCapability);
         hostReadsTransfers_ = Announcement(welcome.software).has(kTransfersCapability);
         hostReadsArrivals_ = Announcement(welcome.software).has(kArrivalsCapability);
+        hostReadsStandstills_ = Announcement(welcome.software).has(kStandstillCapability);
         hostReadsPulse_ = Announcement(welcome.software).has(kPulseCapability);
         hostReadsProcessor_ = Announcement(welcome.software).has(kProcessorCapability) &&
                               Announcement(options_.software).has(kProcessorCapability);
@@ -424,8 +431,10 @@ class WorkerSession::Session {
             for (PeerPlace& peer : world->peers) peer.host.clear();
         probe_ = std::jthread([this, world = std::move(*world)](const std::stop_token& stop) {
             try {
-                connectProbe(listener(), relay(), world, stop,
-                             [](const ProbeRank& own) { followProbe(own); });
+                connectProbe(listener(), relay(), world, stop, [this](const ProbeRank& own) {
+                    isIsolated_ = own.reachesWorkersByRelayOnly;
+                    followProbe(own);
+                });
             } catch (
                 const std::exception&) {  // NOLINT(bugprone-empty-catch): the host notices and reports it
             }
@@ -503,9 +512,11 @@ class WorkerSession::Session {
     std::condition_variable changed_;
     bool joined_ = false;
     std::atomic<bool> training_ = false;
+    std::atomic<bool> isIsolated_ = false;  ///< from the other workers, in the latest probe
     std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
                       hostReadsCoreWait_ = false, hostReadsAddresses_ = false,
-                      hostReadsRunningFigures_ = false, hostReadsProcessor_ = false;
+                      hostReadsRunningFigures_ = false, hostReadsProcessor_ = false,
+                      hostReadsStandstills_ = false;
     std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
     bool hostFollowsProgress_ = false, hostReadsTransfers_ = false, hostReadsArrivals_ = false,
          hostReadsPulse_ = false,
@@ -515,6 +526,7 @@ class WorkerSession::Session {
     std::shared_ptr<net::LinkMonitor> links_;  ///< of the last world that was connected
     std::uint32_t linksGeneration_ = 0;
     std::optional<platform::CoreWaitWatch> coreWait_;  ///< since that world was connected
+    std::optional<platform::FreezeWatch> freezes_;     ///< while it trains in a class
     std::optional<JoinStatus> lastRank_;               ///< none before the first world; the io thread's
     std::optional<net::MemberEnd> end_;
     std::string dataSha256_;           ///< of the last world

@@ -25,7 +25,8 @@ class SshConnection {
     /// without it.
     static constexpr const char* kOptions =
         " -T -x -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=24 -o "
-        "RemoteCommand=none -o ExitOnForwardFailure=no ";
+        "RemoteCommand=none -o ExitOnForwardFailure=no -o LogLevel=INFO -o ConnectionAttempts=1 "
+        "-o StdinNull=no -o ForkAfterAuthentication=no ";
     /// How often a connection is tried in a row after passing failures.
     static constexpr int kMaxTries = 5;
 

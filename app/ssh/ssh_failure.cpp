@@ -18,6 +18,7 @@ void SshDiagnosis::note(const std::string& line) {
     constexpr const char* kNotForwarded =
         "the gateway cannot reach it; check its name, and that it is switched on";
     constexpr const char* kClosed = "it has closed the connection before the login";
+    constexpr const char* kMisconfigured = "ssh cannot start; check the SSH command and its configuration";
     // If several lines match, the earliest entry decides.
     static constexpr Known kKnown[]{
         {"HOST IDENTIFICATION HAS CHANGED", Denied,
@@ -27,6 +28,14 @@ void SshDiagnosis::note(const std::string& line) {
         {"System is going down", Unreachable, "it is shutting down"},
         {"Permission denied (", Denied, kRefused},
         {"Too many authentication failures", Denied, kRefused},
+        {"Unable to negotiate", Denied, "its SSH server and your client have no method in common"},
+        {"bad configuration options", Denied, kMisconfigured},
+        {"Bad configuration option", Denied, kMisconfigured},
+        {"Can't open user config file", Denied, kMisconfigured},
+        {"Bad owner or permissions", Denied, kMisconfigured},
+        {"usage: ssh", Denied, kMisconfigured},
+        {": not found", Denied, kMisconfigured},
+        {": command not found", Denied, kMisconfigured},
         // Where machines announce their own names, a name only exists while its machine is on.
         {"Could not resolve hostname", Unreachable,
          "its name is unknown; check the spelling, and that it is switched on"},
@@ -68,7 +77,7 @@ void SshDiagnosis::loggedIn() {
 void SshDiagnosis::checkTunnel(int port) const {
     for (const std::string& line : refusedTunnels_)
         if (line.ends_with(' ' + std::to_string(port)))
-            throw SshEnded("it does not allow a tunnel", SshEnded::Cause::Passing, line);
+            throw SshEnded("it does not allow a tunnel", SshEnded::Cause::NoTunnel, line);
 }
 
 SshEnded SshDiagnosis::failure(bool hasAnswered) const {
@@ -76,7 +85,8 @@ SshEnded SshDiagnosis::failure(bool hasAnswered) const {
     if (known_ && !(hasAnswered && known_->cause == SshEnded::Cause::Passing))
         return {known_->reason, known_->cause, knownLine_};
     if (loggedIn_) return {"its SSH connection was lost", SshEnded::Cause::Unreachable, lastOutput_};
-    return {"SSH could not log in", SshEnded::Cause::Unknown, lastOutput_};
+    return {"SSH could not log in", hasAnswered ? SshEnded::Cause::Unusable : SshEnded::Cause::Unknown,
+            lastOutput_};
 }
 
 }  // namespace rondo::cli

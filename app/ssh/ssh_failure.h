@@ -13,6 +13,8 @@ struct SshEnded : std::runtime_error {
         Passing,      ///< such as a busy server; another connection may succeed at once
         Unreachable,  ///< the machine may come back
         Denied,       ///< only the user can change that
+        Unusable,     ///< Rondo's worker does not run there, or the login may have been refused
+        NoTunnel,     ///< the port was taken, or the machine allows no tunnel
         Unknown
     };
     SshEnded(const std::string& reason, Cause why, std::string output = {})

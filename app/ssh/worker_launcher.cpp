@@ -34,13 +34,12 @@ std::uint16_t randomTunnelPort() {
 /// Only the user's own command is shell text. The destination is an argument, and follows "--".
 std::vector<std::string> sshArguments(const ListedHost& machine, const net::Url& host,
                                       std::uint16_t tunnelPort) {
-    std::vector<std::string> arguments;
-    if (machine.port != 0) arguments = {"-p", std::to_string(machine.port)};
+    std::vector<std::string> arguments{"-o", "SessionType=default"};
+    if (machine.port != 0) arguments.insert(arguments.end(), {"-p", std::to_string(machine.port)});
     if (tunnelPort != 0) {
         const std::string tunnel =
             "127.0.0.1:" + std::to_string(tunnelPort) + ":[" + host.host + "]:" + std::to_string(host.port);
-        // At a lower level, ssh would not say that the tunnel was refused.
-        arguments.insert(arguments.end(), {"-o", "LogLevel=INFO", "-R", tunnel});
+        arguments.insert(arguments.end(), {"-o", "ClearAllForwardings=no", "-R", tunnel});
     }
     arguments.insert(arguments.end(), {"--", machine.destination, "sh"});
     return arguments;
@@ -193,12 +192,13 @@ class WorkerLauncher::Attempt {
             const bool mayBeBlocked = dialling && joined == 0 && tunnelPort_ == 0;
             const auto line = ssh_.nextMessage(mayBeBlocked ? kDirectJoinTimeout : kScriptTimeout);
             if (line && line->starts_with(kExited))
-                throw SshEnded(crashReason(*line), SshEnded::Cause::Unknown);
+                throw SshEnded(crashReason(*line), SshEnded::Cause::Unusable);
             const auto status = parseJoinStatus(line.value_or(""));
             if (!line || (status && status->kind == JoinStatus::Kind::Over)) {
                 if (mayBeBlocked) return false;
-                throw SshEnded("its worker could not join: " + (line ? status->why : "no response"),
-                               SshEnded::Cause::Unknown);
+                throw SshEnded(
+                    "its worker could not join: " + (line ? status->why : "no response"),
+                    line && !status->mayRetry ? SshEnded::Cause::Unusable : SshEnded::Cause::Unknown);
             }
             dialling = true;
             if (status && status->kind == JoinStatus::Kind::Joined) ++joined;
@@ -305,12 +305,14 @@ LaunchStatus WorkerLauncher::runOnce(Job& job) {
             ready = attempt.startWorkers();
             if (ready) return attempt.awaitEnd();
         } catch (const SshEnded& ended) {
-            if (ended.cause == Cause::Passing && !ready && ++tries <= SshConnection::kMaxTries) {
+            const bool mayPass = ended.cause == Cause::Passing || ended.cause == Cause::NoTunnel;
+            if (mayPass && !ready && ++tries <= SshConnection::kMaxTries) {
                 std::this_thread::sleep_for(std::chrono::milliseconds(std::random_device()() % 1000));
                 continue;
             }
             const bool mayReturn =
-                ended.cause == Cause::Unreachable || (job.wasReady && ended.cause != Cause::Denied);
+                ended.cause != Cause::Denied &&
+                (job.wasReady || (ended.cause != Cause::Unusable && ended.cause != Cause::NoTunnel));
             std::string reason = ended.what();
             if (!job.wasReady && !job.unreachable.empty())
                 reason.insert(0, "it cannot reach " + net::hostField(job.unreachable.front()) + ", and ");

@@ -66,6 +66,7 @@ void EngineRoom::openNow(const OpenRoom& command) {
     const auto listen = net::readListenAddress(command.listen);
     if (!listen) return report(notOpen(listen.error()));
     options.votes = &window_;
+    options.returnWithin = kUntilStopped;
     options.placeChanged = [this](const net::HostPlace& place) { report(placeOf(place)); };
     options.host.address = listen->host;
     options.host.port = listen->port;

@@ -75,6 +75,7 @@ bool EngineService::carryOut(const ControlCommand& command) {
             },
             [&](const InjectFault& command) { return inject(command.fault), true; },
             [&](const StartWorker& command) { return startWorker(command.worker), true; },
+            [&](const SkipDownloads&) { return steer(&RunControl::skipDownloads); },
             [&](const WriteCheckpoint& command) { return save(command.file), true; },
             [&](const WriteModel& command) { return saveModel(command), true; },
             [&](const AskModel& command) { return inference_.predict(command), true; },

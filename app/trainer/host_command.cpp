@@ -138,6 +138,7 @@ int hostCommand(const HostOptions& options) {
     const net::Url listen = checked(options, spec);
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
+    training.startWithoutAfter = options.startWithoutAfter;
     const KeptRoom kept(listen.host, listen.port);
     const KeptRoom::Kept own = codeOf(options, kept);
     for (const std::string& setting : hosted.leftOut)
@@ -168,6 +169,9 @@ int hostCommand(const HostOptions& options) {
         opening.host.code = own.code;
         opening.host.identity = own.identity;
         opening.viewers = true;
+        constexpr std::chrono::minutes kTimeToReboot{10};
+        if (options.waitSeconds) opening.returnWithin = std::chrono::seconds(*options.waitSeconds);
+        opening.replaceWithin = options.waitSeconds ? opening.returnWithin : kTimeToReboot;
         // Unless they are turned off, the progress lines announce a departure and what follows from it.
         opening.log = [quiet = options.output.quiet](const std::string& line) {
             if (quiet || !tellsOfDeparture(line)) std::fprintf(stderr, "%s\n", line.c_str());

@@ -170,8 +170,9 @@ class TrainingDiagnosis {
                     (isOne ? "The fault of " + struck + " costs " : "The faults of " + struck + " cost ") +
                     formatPercent(cause.cost) + '.';
         } else {
-            RealMachines real;
-            for (std::int32_t rank = 0; !prediction_.machines.empty() && rank < spec_.workers; ++rank)
+            RealMachines real = cause.machines;
+            for (auto rank = static_cast<std::int32_t>(real.names.size());
+                 !prediction_.machines.empty() && rank < spec_.workers; ++rank)
                 real.names.push_back(nameOf(rank));
             delay.cause = startingSentence(describeCause(cause.parts, cause.simulated, real));
         }
@@ -193,10 +194,8 @@ class TrainingDiagnosis {
         if (!predicted.isOfSlowPart) return predicted;
         if (cause.cost >= predicted.stepSeconds / step_ - kTolerance) return {};
         const auto& [run, amounts] = std::tie(input_.finished->run, input_.finished->amounts);
-        const RealMachines real =
-            spec_.runOn == RunOn::Lab ? RealMachines{prediction_.machines} : RealMachines{};
         const std::int64_t samples = run.data().trainSamples.value_or(0);
-        return predictDelay(cause.repaired, run.model(), samples, amounts, measured_.steps, real)
+        return predictDelay(cause.repaired, run.model(), samples, amounts, measured_.steps, cause.machines)
             .value_or(Delay{});
     }
 
@@ -449,6 +448,8 @@ class TrainingDiagnosis {
             return said(step_ - busiest_, "Transfers and waiting take ");
         const double own = computingOf(indexOf(Rank{*delay.rank}));
         if (!waitsForSlowest()) return said(own, "It computes for ");
+        if (own - median_ < delay.stepSeconds / 2)
+            return said(step_ - busiest_, "Transfers and waiting take ");
         return said(own - median_, "The others wait for it for ");
     }
     /// A pipeline's stages wait even without a straggler.

@@ -290,7 +290,8 @@ std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input) {
         const double seconds = replay.secondsWith(spec),
                      tolerance = real.runOn == RunOn::Virtual ? 0.01 : 0.15;
         if (!(std::abs(seconds / input.measured.seconds - 1) <= tolerance)) return std::nullopt;
-        return searchCause(replay, {.simulated = std::move(spec)}, std::move(suspects), seconds);
+        return searchCause(replay, {.simulated = std::move(spec), .machines = machines}, std::move(suspects),
+                           seconds);
     } catch (const std::runtime_error&) {
         return std::nullopt;  // the budget is spent, a fault ends the run, or a model needs missing data
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "engine/diagnosis/diagnosis.h"
+#include "engine/estimate/cause_words.h"
 
 namespace rondo {
 
@@ -8,9 +9,9 @@ namespace rondo {
 struct RepeatedCause {
     std::vector<CausePart> parts = {};   ///< the most costly first; empty if none has cost anything
     std::vector<FaultSpec> faults = {};  ///< one for each of its faults
-    double cost = 0,
-           costOfAll = 0;  ///< the fractions of the time saved without them, and without all suspects
-    RunSpec simulated, repaired = {};  ///< with and without all suspects
+    double cost = 0, costOfAll = 0;      ///< the fractions saved without them, and without all suspects
+    RunSpec simulated, repaired = {};    ///< with and without all suspects
+    RealMachines machines = {};
 };
 
 /// Repeats the steps, and again without some of the suspects. Those of one worker are tried together, and

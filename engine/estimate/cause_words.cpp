@@ -68,23 +68,34 @@ class CauseWords {
         if (hasSeveralServerLinks()) return {"the servers' " + formatBandwidth(gbitPerS) + " links"};
         return {"the server's " + formatBandwidth(gbitPerS) + " link"};
     }
-    CausePhrase uplink(double gbitPerS) const {
+    std::string namesOf(std::span<const std::int64_t> ranks) const {
         constexpr std::size_t kMaxNamed = 4;
+        if (ranks.size() > kMaxNamed) return counted(ranks.size(), isReal() ? "machine" : "worker");
+        std::vector<std::string> names;
+        for (const std::int64_t rank : ranks) names.push_back(worker(static_cast<std::int32_t>(rank)).text);
+        return joinedWithAnd(names);
+    }
+    CausePhrase uplink(double gbitPerS) const {
         const std::string rate = "the " + formatBandwidth(gbitPerS);
-        std::vector<std::string> behind;
+        std::vector<std::int64_t> behind;
         for (const WorkerOverride& own : spec_.cluster.overrides)
-            if (own.secondSwitch) behind.push_back(worker(static_cast<std::int32_t>(own.worker)).text);
-        if (behind.empty()) return {rate + " links between the racks"};
-        if (behind.size() > kMaxNamed) behind = {counted(behind.size(), isReal() ? "machine" : "worker")};
-        return {rate + " uplink to the switch of " + joinedWithAnd(behind)};
+            if (own.secondSwitch) behind.push_back(own.worker);
+        return {rate + (behind.empty() ? " links between the racks"
+                                       : " uplink to the switch of " + namesOf(behind))};
+    }
+    bool isUncertain(const CausePart& part) const {
+        const auto last = part.count > 1 ? std::ssize(spec_.cluster.sites) - 1 : part.site.value_or(kNone);
+        return real_.certainSites && part.site && last >= real_.certainSites;
     }
     CausePhrase linkOfSite(const CausePart& part) const {
         const bool isUplink = part.what == CauseWhat::Uplink;
         const std::string rate = part.value > 0 ? "the " + formatBandwidth(part.value) : "the";
         if (part.count > 1)
             return {rate + (isUplink ? " uplinks of " : " shared media of ") + counted(part.count, "site")};
-        return {rate + (isUplink ? " uplink of " : " shared medium of ") +
-                spec_.cluster.sites.at(static_cast<std::size_t>(part.site.value_or(kNone))).name};
+        const SiteSpec& site = spec_.cluster.sites.at(static_cast<std::size_t>(part.site.value_or(kNone)));
+        if (isUncertain(part)) return {"the slow traffic of " + namesOf(site.workers)};
+        if (real_.certainSites) return {rate + " uplink to the switch of " + namesOf(site.workers)};
+        return {rate + (isUplink ? " uplink of " : " shared medium of ") + site.name};
     }
     /// "3 slow links", or "3 more slow links" after a single one.
     CausePhrase several(const CausePart& part, const char* noun) const {
@@ -159,6 +170,9 @@ class CauseWords {
             case CoreWait:
                 return worker(*part.rank) + " is a straggler that waits for a CPU core for " +
                        formatPercent(part.value) + " of the time";
+            case Standstill:
+                return worker(*part.rank) + " is a straggler that stands still for " +
+                       formatPercent(part.value) + " of the time";
             case SlowLink:
                 return slowLink(part) + " is the bottleneck";
             case LossyLink:
@@ -217,6 +231,10 @@ class CauseWords {
     std::string notesOnLinks() const {
         constexpr int kMaxClauses = 2;
         std::string text;
+        if (std::ranges::any_of(parts_, [this](const CausePart& part) { return isUncertain(part); }))
+            text =
+                "; the measurements cannot tell whether these machines share a slow uplink, or each has a "
+                "slow link";
         for (int rank = 0, clauses = 0; rank < std::ssize(real_.links) && clauses < kMaxClauses; ++rank) {
             const LinkNotes notes = notesOf(rank);
             const CausePart* named = partWithLinkOf(rank);

@@ -24,7 +24,8 @@ struct RealMachines {
     bool linksAreLowerBounds = false, serverLinkIsLowerBound = false;
     /// What workers without names are called after others have left; empty if each has its rank as number.
     std::vector<std::int32_t> numbers = {};
-    std::vector<LinkNotes> links = {};  ///< by rank, and then the host's; may be empty
+    std::vector<LinkNotes> links = {};                ///< by rank, and then the host's; may be empty
+    std::optional<std::ptrdiff_t> certainSites = {};  ///< set if the sites were measured; the others follow
 };
 
 /// Delay::cause for these parts of the cluster that `spec` simulates.

@@ -16,16 +16,9 @@ BottleneckKind kindOfPart(CausePart::What what) {
         case UnevenSplit:
         case Stage:
         case CoreWait:
+        case Standstill:
         case Fault:
             return BottleneckKind::Worker;
-        case SlowLink:
-        case Medium:
-        case Uplink:
-        case AllLinks:
-        case LossyLink:
-        case Hub:
-        case Relay:
-            return BottleneckKind::Link;
         case ServerLink:
         case SaturatedServerLink:
         case ServerUpdate:
@@ -38,9 +31,10 @@ BottleneckKind kindOfPart(CausePart::What what) {
         case PassOverhead:
             return BottleneckKind::PassOverhead;
         case Bubble:
-            break;
+            return BottleneckKind::Bubble;
+        default:
+            return BottleneckKind::Link;
     }
-    return BottleneckKind::Bubble;
 }
 
 }  // namespace
@@ -49,7 +43,7 @@ Delay Delay::of(std::vector<CausePart> parts, double stepSeconds) {
     using enum CausePart::What;
     const CausePart first = parts.at(0);
     const bool isOfSlowPart = std::ranges::any_of(parts, [](const CausePart& part) {
-        const std::array slow{Straggler, LargerShard, CoreWait,  SlowLink,
+        const std::array slow{Straggler, LargerShard, CoreWait,  Standstill, SlowLink,
                               Uplink,    DistantLink, LossyLink, Fault};
         return part.site || std::ranges::count(slow, part.what) > 0;
     });

@@ -56,7 +56,9 @@ struct CausePart {
         LargerShard,
         UnevenSplit,  ///< what a split of the batch by speed leaves of a straggler
         Stage,        ///< with `value` times the average work
-        CoreWait,     ///< for the fraction `value` of the time
+        // These last for the fraction `value` of the time.
+        CoreWait,
+        Standstill,
         // These have a bandwidth of `value` Gbit/s.
         SlowLink,
         ServerLink,

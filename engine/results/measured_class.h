@@ -17,7 +17,7 @@ struct MeasuredMachine {
     std::optional<double> roundTripMs = {};
     std::optional<double> gflops = {};  ///< what it achieved on this run's model
     bool relayed = false;
-    bool secondSwitch = false;  ///< it reaches the host through MeasuredClass::uplinkMbitPerS
+    std::optional<std::int64_t> site = {};       ///< an index into MeasuredClass::sites
     std::optional<double> peerRoundTripMs = {};  ///< to other workers, whereas `roundTripMs` is to the host
 
     /// The slower direction.
@@ -35,6 +35,12 @@ struct MeasuredMachine {
     }
 };
 
+/// Machines that reach the host and all others through one slow uplink.
+struct MeasuredSite {
+    double mbitPerS = 1;
+    bool isCertain = true;  ///< otherwise they are slow together, which may also be due to their own links
+};
+
 /// The bytes that a run sent besides its payload.
 struct OverheadBytes {
     std::int64_t data = 0, evaluations = 0, relaying = 0, states = 0, events = 0, probe = 0;
@@ -45,29 +51,46 @@ struct MeasuredClass {
     std::vector<MeasuredMachine> machines;  ///< by rank; empty outside a class
     MeasuredMachine host;                   ///< only its link
     std::optional<double> mediumMbitPerS;   ///< that all machines share
-    std::optional<double> uplinkMbitPerS;   ///< between two switches
+    std::vector<MeasuredSite> sites;        ///< the certain ones first, and of those the slowest
     OverheadBytes overhead;
     std::vector<std::string> remedies;  ///< that a simulation of the class found for the run's bottleneck
 
     std::vector<std::string> names() const;
+    /// Restores the order of the sites, and drops those without a machine.
+    void sortSites();
+    /// "Site 1", or "Slow together" if it is not certain.
+    std::string nameOfSite(std::size_t site) const;
     bool hasLinks() const { return !machines.empty() && host.mbitPerS(); }
 
     /// The report's keys (base/json/json_fields.h).
     static void fields(auto& io, auto& all) {
+        constexpr bool kReads = std::remove_reference_t<decltype(io)>::reads;
+        io.objects("measured_sites", all.sites, [](auto& item, auto& site) {
+            item("mbit_per_s", site.mbitPerS, 1e-3, 1e9);
+            item("certain", site.isCertain);
+        });
+        // `uplink_mbit_per_s` and `second_switch` describe the slowest site. Older reports have only these.
+        std::optional<double> slowest;
+        if (!all.sites.empty() && all.sites.front().isCertain) slowest = all.sites.front().mbitPerS;
+        io("uplink_mbit_per_s", slowest, 1e-3, 1e9);
+        if constexpr (kReads)
+            if (slowest && all.sites.empty()) all.sites.push_back({*slowest});
         io.objects("machines", all.machines, [&](auto& item, auto& machine) {
             item("name", machine.name);
-            if constexpr (!std::remove_reference_t<decltype(item)>::reads)
-                item("rank", &machine - all.machines.data());
+            if constexpr (!kReads) item("rank", &machine - all.machines.data());
             MeasuredMachine::linkFields(item, machine);
             item("round_trip_ms", machine.roundTripMs, 0.0, 1e6);
             item("gflops", machine.gflops, 1e-3, 1e9);
             item("relayed", machine.relayed);
-            item("second_switch", machine.secondSwitch);
+            item.defaulted("site", machine.site, 0, std::ssize(all.sites) - 1);
+            bool isInSlowest = slowest && machine.site == 0;
+            item("second_switch", isInSlowest);
+            if constexpr (kReads)
+                if (isInSlowest && slowest) machine.site = 0;
             item("peer_round_trip_ms", machine.peerRoundTripMs, 0.0, 1e6);
         });
         io.object("host_link", [&](auto& link) { MeasuredMachine::linkFields(link, all.host); });
         io("medium_mbit_per_s", all.mediumMbitPerS, 1e-3, 1e9);
-        io("uplink_mbit_per_s", all.uplinkMbitPerS, 1e-3, 1e9);
         io.object("overhead_bytes", [&](auto& bytes) {
             bytes("data", all.overhead.data);
             bytes("evaluations", all.overhead.evaluations);

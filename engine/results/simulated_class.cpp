@@ -84,7 +84,6 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
     for (WorkerOverride& own : cluster.overrides) {
         const MeasuredMachine& machine = measured.machines[static_cast<std::size_t>(own.worker)];
         own.relayed = machine.relayed;
-        own.secondSwitch = machine.secondSwitch && measured.uplinkMbitPerS && cluster.sites.empty();
         if (std::abs(latencyOf(machine) - latency) > kNoticeableUs &&
             differBy(kLatencyNoise, latencyOf(machine), latency))
             own.latencyUs = settingValue(latencyOf(machine));
@@ -100,10 +99,27 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
         if (machine.downMbitPerS != machine.upMbitPerS) own.downGbitPerS = denoised(*machine.downMbitPerS);
     }
     // The racks of a class only group the workers of a hierarchical collective.
-    if (hasSecondSwitch(cluster))
-        cluster.groups = {cluster.groups.size, 0, gigabits(*measured.uplinkMbitPerS)};
-    else if (cluster.groups.size > 0)
-        cluster.groups = {cluster.groups.size, 0, 1e6};
+    if (cluster.groups.size > 0) cluster.groups = {cluster.groups.size, 0, 1e6};
+}
+
+/// Some settings cannot have these sites, such as those whose racks group a hierarchical collective. They get
+/// the slowest one as a second switch.
+void setMeasuredSites(RunSpec& spec, const MeasuredClass& measured) {
+    ClusterSpec& cluster = spec.cluster;
+    if (measured.sites.empty() || !cluster.sites.empty()) return;
+    for (const MeasuredSite& site : measured.sites)
+        cluster.sites.push_back(
+            {measured.nameOfSite(cluster.sites.size()), {}, settingValue(site.mbitPerS / 1e3)});
+    for (std::int64_t worker = 0; const MeasuredMachine& machine : measured.machines) {
+        if (machine.site) cluster.sites.at(static_cast<std::size_t>(*machine.site)).workers.push_back(worker);
+        ++worker;
+    }
+    if (cluster.groups.size == 0 && validate(spec).empty()) return;
+    const SiteSpec slowest = std::exchange(cluster.sites, {}).front();
+    if (!measured.sites.front().isCertain) return;
+    cluster.groups = {cluster.groups.size, 0, slowest.gbitPerS};
+    for (const std::int64_t worker : slowest.workers)
+        cluster.overrides[static_cast<std::size_t>(worker)].secondSwitch = true;
 }
 
 void takeTimes(Prediction& into, const Prediction& from) {
@@ -142,7 +158,10 @@ RunSpec simulatedClass(const RunSpec& real, const MeasuredClass& measured) {
         own.speed = differBy(kSpeedNoise, speed, 1) ? settingValue(speed, 2) : 1;
         cluster.overrides.push_back(own);
     }
-    if (!std::exchange(cluster.shaped, false)) setMeasuredLinks(cluster, measured, serversOf(spec));
+    if (!std::exchange(cluster.shaped, false)) {
+        setMeasuredLinks(cluster, measured, serversOf(spec));
+        setMeasuredSites(spec, measured);
+    }
     std::erase_if(cluster.overrides,
                   [](const WorkerOverride& own) { return own == WorkerOverride{.worker = own.worker}; });
     return spec;
@@ -160,6 +179,8 @@ std::string assumptionsOfSimulation(const RunSpec& real, const MeasuredClass& me
     add(bounds && mostLinksAreLowerBounds(measured), "The links may be faster than the measurements show.");
     add(bounds && !mostLinksAreLowerBounds(measured) && measured.host.atLeast,
         "The host's link carries " + measured.host.bandwidthText() + ", and may be faster.");
+    add(!std::ranges::all_of(measured.sites, &MeasuredSite::isCertain),
+        "Machines that are slow together share an uplink here, although their own links may be the cause.");
     add(real.cluster.shaped, "The links are those of the traffic shaping.");
     add(!medianMachine(measured, &MeasuredMachine::gflops), "The machines' speeds were not measured.");
     add(meshOf(real).pipeline > 1, "Each machine's speed holds only for its own stage.");
@@ -200,7 +221,10 @@ Prediction predictOnClass(Prediction real, const ResolvedRun& run, const Measure
 }
 
 RealMachines realMachinesOf(const MeasuredClass& measured) {
-    return {measured.names(), mostLinksAreLowerBounds(measured), measured.host.atLeast};
+    return {.names = measured.names(),
+            .linksAreLowerBounds = mostLinksAreLowerBounds(measured),
+            .serverLinkIsLowerBound = measured.host.atLeast,
+            .certainSites = std::ranges::count(measured.sites, true, &MeasuredSite::isCertain)};
 }
 
 std::vector<RunRemedy> remediesOnClass(const ResolvedRun& run, const MeasuredClass& measured,

@@ -279,7 +279,7 @@ const std::string& Announcement::own() {
         for (const std::string_view name :
              {kArrivalsCapability, kRunningFiguresCapability, kAddressesCapability, kTransfersCapability,
               kProgressCapability, kServerCopyCapability, kStepUndoCapability, kCoreWaitCapability,
-              kThreadsCapability, kProcessorCapability, kPulseCapability})
+              kThreadsCapability, kProcessorCapability, kPulseCapability, kStandstillCapability})
             names.append(name).append(" ");
         names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
         return std::string(kProduct) + programVersion() + " (" + names + ")";

@@ -53,6 +53,8 @@ inline constexpr std::string_view kTransfersCapability = "transfers";
 inline constexpr std::string_view kArrivalsCapability = "arrivals";
 /// Announced by a worker that reaches the host through a tunnel, so that the host does not see its address.
 inline constexpr std::string_view kTunnelCapability = "tunnel";
+/// The host reads how much of the time a worker's process stands still.
+inline constexpr std::string_view kStandstillCapability = "standstill";
 /// The host reads FiguresSoFar.
 inline constexpr std::string_view kRunningFiguresCapability = "running_figures";
 

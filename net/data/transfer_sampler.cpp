@@ -51,6 +51,7 @@ TransferCounts ArrivalCounter::advance(const platform::TcpState& now, Nanosecond
 
 void TransferSampler::watchArrivals(Rank own, Rank peer, int socket,
                                     const std::atomic<std::int64_t>& awaited) {
+    const std::lock_guard lock(mutex_);
     if (const auto state = platform::tcpStateOf(socket))
         watched_.push_back(
             {socket, platform::socketIdentity(socket), ArrivalCounter(*state, awaited),
@@ -58,28 +59,31 @@ void TransferSampler::watchArrivals(Rank own, Rank peer, int socket,
 }
 
 void TransferSampler::watch(Rank from, Rank to, int socket, bool relayed) {
+    const std::lock_guard lock(mutex_);
     if (const auto state = platform::tcpStateOf(socket))
         watched_.push_back({socket, platform::socketIdentity(socket), TransferCounter(*state),
                             TransferSlice{.from = from.value, .to = to.value, .relayed = relayed}});
 }
 
 void TransferSampler::start(Nanoseconds clockOffset) {
-    if (watched_.empty()) return;
+    static constexpr std::chrono::milliseconds kMinTick{5};
+    const std::lock_guard lock(mutex_);
+    if (watched_.empty() || thread_.joinable()) return;
     clockOffset_ = clockOffset;
-    const auto tick = std::max<Nanoseconds>(std::chrono::milliseconds(5),
-                                            std::chrono::microseconds(50) * std::ssize(watched_));
-    thread_ = std::jthread([this, tick](const std::stop_token& stop) {
-        for (Nanoseconds before = steadyNow(); !stop.stop_requested();) {
+    thread_ = std::jthread([this](const std::stop_token& stop) {
+        Nanoseconds tick = kMinTick;
+        for (Nanoseconds before = steadyNow(); !stop.stop_requested() && !stopped_;) {
             std::this_thread::sleep_for(tick);
             const Nanoseconds now = steadyNow();
+            const std::lock_guard sampling(mutex_);
             sample(now, now - std::exchange(before, now));
+            tick = std::max<Nanoseconds>(kMinTick, std::chrono::microseconds(50) * std::ssize(watched_));
         }
     });
 }
 
 void TransferSampler::sample(Nanoseconds now, Nanoseconds passed) {
     constexpr std::size_t kMaxCompleted = 4000;
-    const std::lock_guard lock(mutex_);
     if (completed_.size() > kMaxCompleted) completed_.clear();
     const std::int64_t slice = (now - clockOffset_) / kTransferSlice;
     for (Watched& one : watched_) {

@@ -45,13 +45,12 @@ class ArrivalCounter {
 /// own. It does not own the sockets, which may be closed at any time. Thread: any.
 class TransferSampler {
   public:
-    /// Only before start().
     void watch(Rank from, Rank to, int socket, bool relayed);
     /// The same with an ArrivalCounter. `awaited` must outlive the sampler.
     void watchArrivals(Rank own, Rank peer, int socket, const std::atomic<std::int64_t>& awaited);
-    /// `clockOffset` is this computer's clock minus the host's.
+    /// `clockOffset` is this computer's clock minus the host's. It starts once, when something is watched.
     void start(Nanoseconds clockOffset);
-    void stop() { thread_.request_stop(); }
+    void stop() { stopped_ = true; }
 
     /// The slices that have been completed since the last call. Those that nobody takes in time are dropped.
     std::vector<TransferSlice> take(Nanoseconds clockOffset);
@@ -66,12 +65,13 @@ class TransferSampler {
         TransferSlice slice;
         TransferCounts total = {};
     };
-    void sample(Nanoseconds now, Nanoseconds passed);
+    void sample(Nanoseconds now, Nanoseconds passed);  // mutex held
 
     std::mutex mutex_;
     std::vector<Watched> watched_;
     std::vector<TransferSlice> completed_;
     Nanoseconds clockOffset_{0};
+    std::atomic<bool> stopped_ = false;
     std::jthread thread_;
 };
 

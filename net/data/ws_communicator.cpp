@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/base/pulse.h"
+#include "engine/comm/control/progress_rule.h"
 
 namespace rondo::net {
 
@@ -48,7 +49,20 @@ void WsCommunicator::add(const std::vector<Rank>& ranks, bool dialled,
     for (const Rank rank : ranks) peer(rank).connection = connections_.back().get();
 }
 
+void WsCommunicator::perform(std::function<void()> work) {
+    asio::post(context_, std::move(work));
+}
+
 // Waiting.
+
+void WsCommunicator::requireConnection(Rank other) {
+    if (peer(other).connection || other == options_.rank || !options_.deferred) return;
+    options_.deferred->connect(other, options_.lane);
+    runUntil([&] { return peer(other).connection || cancelled(); },
+             deadlineOfCall().value_or(std::chrono::steady_clock::now() + kMaxWaitWithoutProgress));
+    if (!peer(other).connection)
+        throwAfterWithdrawal(CommError::Kind::Deadline, options_.deferred->whyUnconnected());
+}
 
 bool WsCommunicator::readConnections() {
     bool any = false;
@@ -248,6 +262,7 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
     throwIfCancelled();
     if (to.value < 0 || to.value >= options_.worldSize)
         throw std::invalid_argument("there is no rank " + std::to_string(to.value));
+    requireConnection(to);
     FrameHeader header = headerFor(to, parcel);
     Nanoseconds freed{0};
     std::shared_ptr<TransferTimes> shared;
@@ -439,6 +454,7 @@ void WsCommunicator::released(PendingSend& message) {
 // The end.
 
 void WsCommunicator::sendEnd() {
+    context_.poll();  // a peer may have connected since the last call
     std::vector<PendingSend*> last;
     for (int rank = 0; rank < options_.worldSize; ++rank) {
         const Rank to{rank};

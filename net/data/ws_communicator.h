@@ -42,13 +42,17 @@ class WsCommunicator final : public Communicator,
         std::function<Nanoseconds()> now;
         std::shared_ptr<Shaper> shaper;  ///< null: links are never slowed down or cut
         std::shared_ptr<LinkMonitor> monitor = std::make_shared<LinkMonitor>(rank, worldSize);
-        double slowMotion = 1;  ///< real time divided by run time
+        double slowMotion = 1;              ///< real time divided by run time
+        DeferredPeers* deferred = nullptr;  ///< null: all connections are added before the first call
     };
     explicit WsCommunicator(Options options);
     ~WsCommunicator() override;
 
-    /// Adds the connection that leads to these ranks. Before anything is sent.
+    /// Adds the connection that leads to these ranks.
     void add(const std::vector<Rank>& peers, bool dialled, std::unique_ptr<WebSocket> connection);
+
+    /// Any thread. The lane's thread does the work the next time that it waits.
+    void perform(std::function<void()> work);
 
     Rank rank() const override { return options_.rank; }
     int worldSize() const override { return options_.worldSize; }
@@ -106,6 +110,8 @@ class WsCommunicator final : public Communicator,
     void released(PendingSend& message) override;
 
     // Waiting.
+    /// Opens the connection to a deferred peer.
+    void requireConnection(Rank other);
     /// Runs the io_context until `done`; false if that isn't so at `until`. `wakeAt`: when to ask `done`
     /// again.
     bool runUntil(FunctionRef<bool()> done, std::optional<Time> until,
@@ -204,10 +210,12 @@ struct WsNetwork::Impl {
     Rank rank;
     int worldSize = 1;
     std::array<std::unique_ptr<WsCommunicator>, 2> lanes;  ///< null: not connected
+    std::mutex routesMutex;
     std::map<Rank, PeerRoute> routes;
     std::shared_ptr<Shaper> shaper;  ///< the rank's network card, shared by its lanes
     std::shared_ptr<LinkMonitor> monitor;
     bool sentEnd = false;
+    std::shared_ptr<void> rendezvous;  ///< adds connections to the lanes, so it must end first
     WsCommunicator& at(Lane lane);
 };
 

@@ -46,7 +46,8 @@ void WsNetwork::cancel(const std::string& why) {
     for (const auto& lane : impl_->lanes)
         if (lane) lane->cancel(why);
 }
-const std::map<Rank, PeerRoute>& WsNetwork::routes() const {
+std::map<Rank, PeerRoute> WsNetwork::routes() const {
+    const std::lock_guard lock(impl_->routesMutex);
     return impl_->routes;
 }
 std::shared_ptr<LinkMonitor> WsNetwork::monitor() const {

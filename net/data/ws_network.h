@@ -30,7 +30,17 @@ struct PeerRoute {
     bool sameComputer = false;  ///< both ends have the same address
 };
 
-/// The data connections of one rank over WebSockets: one per peer and lane, made by connectWorld.
+/// Connects the peers that a rank has not needed so far. Thread: any.
+class DeferredPeers {
+  public:
+    virtual ~DeferredPeers() = default;
+    /// Returns at once. The lane gets the connection when it is made.
+    virtual void connect(Rank peer, Lane lane) = 0;
+    virtual std::string whyUnconnected() = 0;
+};
+
+/// The data connections of one rank over WebSockets: one per peer and lane, made by connectWorld. The first
+/// call that needs a deferred peer waits for its connection.
 ///
 /// It has no threads of its own. A lane's connections are read and written by the lane's thread during its
 /// communicator's calls, so a message costs no thread switch; between calls the bytes wait in the kernel. A
@@ -59,8 +69,8 @@ class WsNetwork final : public RankNetwork {
     void leave() override;
     void cancel(const std::string& why) override;
 
-    /// How each of the other ranks is reached.
-    const std::map<Rank, PeerRoute>& routes() const;
+    /// How each of the connected ranks is reached.
+    std::map<Rank, PeerRoute> routes() const;
     std::shared_ptr<LinkMonitor> monitor() const;
 
   private:

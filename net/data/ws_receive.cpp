@@ -103,6 +103,7 @@ void WsCommunicator::logWait(Nanoseconds called, const FrameHeader& header) {
 ReceivedMessage WsCommunicator::awaitFrom(Rank from, Tag tag) {
     if (from.value < 0 || from.value >= options_.worldSize)
         throw std::invalid_argument("there is no " + rankName(from));
+    requireConnection(from);
     const Peer& sender = peer(from);
     return await([&] { return inbox_.take(from, tag); },
                  [&] {
@@ -193,9 +194,10 @@ std::int64_t WsCommunicator::receiveWanted(Wanted wanted) {
     const Tag tag = wanted.tag;
     const auto asOnePiece = [&](ReceivedBytes bytes) { wanted.consume({bytes.size(), 0, bytes}); };
     // A message that arrives by the model arrives as a whole.
-    if (modelsLinks() || from == options_.rank || from.value < 0 || from.value >= options_.worldSize ||
-        inbox_.has(from, tag))
+    if (modelsLinks() || from == options_.rank || from.value < 0 || from.value >= options_.worldSize)
         return receive(from, tag, asOnePiece);
+    requireConnection(from);
+    if (inbox_.has(from, tag)) return receive(from, tag, asOnePiece);
     wanted_ = wanted;
     ReceivedMessage message;
     try {

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <vector>
 
@@ -36,6 +37,10 @@ struct WorldPlan {
     std::uint64_t seed = 0;
     int servers = 0;       ///< they are the last ranks
     bool fullMesh = true;  ///< false: `peers` has only the ranks that this one exchanges messages with
+    /// The peers that are connected only when one of the two ranks needs the other.
+    std::set<Rank> deferred = {};
+    /// Called for each peer that is connected at the start, and on a lane's thread for each later connection.
+    std::function<void(Rank, const PeerRoute&)> routeChosen = {};
     /// The longest wait without progress.
     std::chrono::milliseconds deadline = kMaxWaitWithoutProgress;
     /// Changes while bytes move to or from any rank, which may be receiving its data or state.
@@ -52,12 +57,13 @@ struct WorldPlan {
     double slowMotion = 1;  ///< real time divided by run time
 };
 
-/// Connects each pair of ranks once per lane, all at the same time. One rank of a pair dials; if that fails
-/// the other dials too, and finally both open a relay connection to the host. Blocks until all are connected.
-/// Throws CommError: Deadline (with the missing ranks and reasons) or Cancelled; std::invalid_argument if a
-/// rank is missing from the plan or a key doesn't have 32 bytes.
+/// Connects each pair of ranks once per lane. One rank of a pair dials; if that fails the other dials too,
+/// and finally both open a relay connection to the host. Blocks until all but the deferred peers are
+/// connected. Throws CommError: Deadline (with the missing ranks and reasons) or Cancelled;
+/// std::invalid_argument if a rank is missing from the plan or a key doesn't have 32 bytes.
 ///
-/// Thread: the rank's own. `listener` is needed during the call only; ranks of one process may share it.
+/// Thread: the rank's own. Ranks of one process may share `listener`. Once it is gone, no peer can dial this
+/// rank.
 std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan& plan);
 
 }  // namespace rondo::net

@@ -56,8 +56,17 @@ PeerListener::Counts PeerAcceptor::counts() const {
 }
 
 void PeerAcceptor::expect(std::weak_ptr<ExpectedPeers> rank) {
+    for (const Relayed& relayed : atRelay_) rank.lock()->awaitedAtRelay(relayed);
     expecting_.push_back(std::move(rank));
     for (const auto& peer : newPeers_) peer->rankExpected.cancel();
+}
+
+void PeerAcceptor::awaitedAtRelay(const Relayed& relayed) {
+    constexpr std::size_t kMaxRemembered = 256;
+    if (atRelay_.size() == kMaxRemembered) atRelay_.pop_front();
+    atRelay_.push_back(relayed);
+    for (const auto& weak : expecting_)
+        if (const auto rank = weak.lock()) rank->awaitedAtRelay(relayed);
 }
 
 void PeerAcceptor::forget(const ExpectedPeers* rank) {
@@ -144,6 +153,10 @@ PeerListener::~PeerListener() {
 
 std::uint16_t PeerListener::port() const {
     return acceptor_->port();
+}
+
+void PeerListener::awaitedAtRelay(const Relayed& relayed) {
+    thread_->post([acceptor = acceptor_, relayed] { acceptor->awaitedAtRelay(relayed); });
 }
 
 PeerListener::Counts PeerListener::counts() const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <deque>
 #include <list>
 #include <memory>
 #include <optional>
@@ -21,6 +22,8 @@ class ExpectedPeers {
     virtual bool reserve(const PeerHello& hello) = 0;
     virtual void connected(const PeerHello& hello, std::unique_ptr<WebSocket> connection) = 0;
     virtual void lost(const PeerHello& hello) = 0;
+    /// See PeerListener::awaitedAtRelay. It may be meant for another world.
+    virtual void awaitedAtRelay(const Relayed& relayed) = 0;
 };
 
 /// The implementation of PeerListener. On its thread, except `counts`.
@@ -36,6 +39,7 @@ class PeerAcceptor : public std::enable_shared_from_this<PeerAcceptor> {
 
     void expect(std::weak_ptr<ExpectedPeers> rank);
     void forget(const ExpectedPeers* rank);
+    void awaitedAtRelay(const Relayed& relayed);
 
   private:
     struct NewPeer;
@@ -52,7 +56,8 @@ class PeerAcceptor : public std::enable_shared_from_this<PeerAcceptor> {
     const std::shared_ptr<Acceptor> acceptor_;
     std::uint16_t port_ = 0;
     std::vector<std::weak_ptr<ExpectedPeers>> expecting_;
-    NewPeers newPeers_;  ///< not proven yet, oldest first
+    std::deque<Relayed> atRelay_;  ///< the latest, for a rank that has yet to begin its world
+    NewPeers newPeers_;            ///< not proven yet, oldest first
     std::atomic<std::uint64_t> called_ = 0, refused_ = 0;
     std::atomic<std::size_t> unproven_ = 0;
 };

@@ -192,7 +192,7 @@ asio::awaitable<void> joinAsRelay(WebSocket& connection, const RelayAccess& acce
 
 }  // namespace
 
-asio::awaitable<void> openRelay(WebSocket& connection, const std::vector<tcp::endpoint>& endpoints,
+asio::awaitable<void> joinRelay(WebSocket& connection, const std::vector<tcp::endpoint>& endpoints,
                                 const RelayAccess& access, const RelayPart& part) {
     co_await connection.socket.connect(endpoints);
     if (access.host.secure) {
@@ -204,6 +204,9 @@ asio::awaitable<void> openRelay(WebSocket& connection, const std::vector<tcp::en
     const std::string host = hostField(access.host);
     co_await upgrade(connection, host, kEndpoint);
     co_await joinAsRelay(connection, access, part);
+}
+
+asio::awaitable<void> awaitPeerAtRelay(WebSocket& connection, const RelayPart& part) {
     const Relayed answer = co_await receiveFromHost<Relayed>(connection);
     if (answer != Relayed{part.generation, part.peer, part.lane})
         connection.refuse(CloseCode::OutOfTurn, "the host opened a relay to the wrong rank");

@@ -58,9 +58,11 @@ asio::awaitable<void> receiveUse(WebSocket& connection);
 /// Takes 32 bytes; fewer are filled up with zeros.
 Secret32 keyFrom(const std::string& bytes);
 
-/// Opens this rank's half of a relay: connects with the host at one of `endpoints`, joins with role `relay`,
-/// and waits until the other rank has come. Afterwards the connection is like one to that rank itself.
-asio::awaitable<void> openRelay(WebSocket& connection, const std::vector<tcp::endpoint>& endpoints,
+/// Opens this rank's half of a relay: connects with the host at one of `endpoints`, and joins with role
+/// `relay`.
+asio::awaitable<void> joinRelay(WebSocket& connection, const std::vector<tcp::endpoint>& endpoints,
                                 const RelayAccess& access, const RelayPart& part);
+/// Waits until the other rank has come. Afterwards the connection is like one to that rank itself.
+asio::awaitable<void> awaitPeerAtRelay(WebSocket& connection, const RelayPart& part);
 
 }  // namespace rondo::net

@@ -11,6 +11,7 @@ namespace rondo::net {
 
 class PeerAcceptor;
 class IoThread;
+struct Relayed;
 
 /// Accepts the data connections of this process. It is open before any world begins, so that its port can be
 /// told to the host. A rank that dials must prove in time that it knows the key of a world in which this
@@ -38,6 +39,8 @@ class PeerListener {
     PeerListener& operator=(const PeerListener&) = delete;
 
     std::uint16_t port() const;
+    /// The host has said that a peer waits at the relay for the rank of this process.
+    void awaitedAtRelay(const Relayed& relayed);
     struct Counts {
         std::uint64_t called = 0;   ///< connections accepted
         std::uint64_t refused = 0;  ///< those without a valid proof in time

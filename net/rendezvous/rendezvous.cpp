@@ -7,6 +7,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "engine/base/scope_exit.h"
+
 namespace rondo::net {
 
 namespace {
@@ -20,6 +22,8 @@ constexpr std::chrono::milliseconds kOneDial{5'000};
 constexpr std::chrono::milliseconds kAnsweredFor{8'000};
 /// Longer than the host waits for the second rank.
 constexpr std::chrono::milliseconds kOneRelay{15'000};
+/// The host takes too many unproven connections for a flood (HostOptions::mostUntrusted).
+constexpr int kMaxJoiningRelays = 2;
 
 std::string nameOf(const PeerPlace& place) {
     const std::string preferred = place.host.substr(0, place.host.find(' '));
@@ -41,38 +45,68 @@ Rendezvous::Rendezvous(IoThread& io, const WorldPlan& plan, bool secure)
         if (place.key.size() != sizeof(Secret32))
             throw std::invalid_argument("the key for rank " + std::to_string(place.rank.value) +
                                         " isn't 32 bytes long");
-        Pair pair{.place = place, .key = keyFrom(place.key)};
+        Pair pair{.place = place, .key = keyFrom(place.key), .begun = !plan.deferred.contains(place.rank)};
         std::istringstream hosts(place.host);
         for (std::string host; pair.dialling.size() < kMaxDialledAddresses && hosts >> host;)
             pair.dialling.push_back({{}, host});
         for (const Lane lane : plan.lanes) {
             pair.lane = lane;
             pairs_.push_back(std::make_unique<Pair>(pair));
+            missing_ += pair.begun ? 1 : 0;
         }
     }
     for (int rank = 0; rank < plan.worldSize; ++rank)
         if (plan.fullMesh && rank != plan.rank.value && !known[static_cast<std::size_t>(rank)])
             throw std::invalid_argument("the plan lacks rank " + std::to_string(rank));
-    missing_ = pairs_.size();
     missingWords_ = missingRanks();
 }
 
 void Rendezvous::begin() {
     const Time now = std::chrono::steady_clock::now();
-    for (const auto& owned : pairs_) {
-        Pair* const pair = owned.get();
-        const Time relayFrom = pair->dialling.empty() ? now : now + plan_.relayAfter;
-        Time dialFrom = pair->place.dial ? now : now + plan_.reverseAfter;
-        if (plan_.relay)
-            spawn(io_.context(),
-                  [self = shared_from_this(), pair, relayFrom] { return self->relay(*pair, relayFrom); });
-        for (Dialling& attempts : pair->dialling) {
-            spawn(io_.context(), [self = shared_from_this(), pair, &attempts, dialFrom] {
-                return self->dial(*pair, attempts, dialFrom);
-            });
-            dialFrom += kHeadStart;
-        }
+    for (const auto& pair : pairs_)
+        if (pair->begun)
+            begin(*pair, pair->place.dial ? now : now + plan_.reverseAfter, now + plan_.relayAfter);
+}
+
+void Rendezvous::begin(Pair& pair, Time dialFrom, Time relayFrom) {
+    const Time now = std::chrono::steady_clock::now();
+    pair.begun = true;
+    deadline_ = std::max(deadline_.load(), now + plan_.deadline);
+    if (plan_.deferred.contains(pair.place.rank)) {
+        const std::lock_guard lock(mutex_);
+        missingWords_ = missingRanks();
     }
+    if (pair.dialling.empty()) relayFrom = now;
+    if (plan_.relay)
+        spawn(io_.context(),
+              [self = shared_from_this(), &pair, relayFrom] { return self->relay(pair, relayFrom); });
+    for (Dialling& attempts : pair.dialling) {
+        spawn(io_.context(), [self = shared_from_this(), &pair, &attempts, dialFrom] {
+            return self->dial(pair, attempts, dialFrom);
+        });
+        dialFrom += kHeadStart;
+    }
+}
+
+// The peer may not know that it is needed, so this rank dials at once, whichever of the two should.
+void Rendezvous::connect(Rank peer, Lane lane) {
+    io_.post([self = shared_from_this(), peer, lane] {
+        const Time now = std::chrono::steady_clock::now();
+        if (Pair* const pair = self->find(peer, lane); pair && !pair->begun)
+            self->begin(*pair, now, now + self->plan_.relayAfter);
+    });
+}
+
+// The peer could not reach this rank. Unless it decides, the other direction is still worth a try.
+void Rendezvous::awaitedAtRelay(const Relayed& relayed) {
+    const Time now = std::chrono::steady_clock::now();
+    Pair* const pair = relayed.generation == plan_.generation ? find(relayed.peer, relayed.lane) : nullptr;
+    if (pair && !pair->begun) begin(*pair, now, pair->place.dial ? now + plan_.reverseAfter : now);
+}
+
+std::string Rendezvous::whyUnconnected() {
+    const std::lock_guard lock(mutex_);
+    return "rank " + std::to_string(plan_.rank.value) + " has no connection to " + missingWords_;
 }
 
 void Rendezvous::abandon() {
@@ -177,6 +211,7 @@ asio::awaitable<void> Rendezvous::dialOnce(Pair& pair, Dialling& attempts) {
 asio::awaitable<void> Rendezvous::relay(Pair& pair, Time from) {
     for (Time next = from; co_await mayTry(pair, pair.relaying, next);
          next = std::chrono::steady_clock::now() + kPause) {
+        if (joiningRelays_ >= kMaxJoiningRelays) continue;
         // The rank that should dial decides here too: while it is at the relay it accepts no other
         // connection.
         if (pair.place.dial) {
@@ -204,13 +239,18 @@ asio::awaitable<void> Rendezvous::relay(Pair& pair, Time from) {
 }
 
 asio::awaitable<void> Rendezvous::relayOnce(Pair& pair) {
+    // The wait for the peer does not count, or two ranks could each wait for the other's turn.
+    ++joiningRelays_;
+    std::optional<ScopeExit> joining(std::in_place, [self = shared_from_this()] { --self->joiningRelays_; });
     const auto endpoints = co_await lookUp(pair.relaying, plan_.relay->host);
     auto connection = std::make_unique<WebSocket>(StreamSocket::Socket(io_.context().get_executor()), true);
     pair.relaying.connection = connection.get();
     Timer limit(io_);
     closeAt(limit, *connection, std::chrono::steady_clock::now() + kOneRelay);
     const RelayPart part{plan_.generation, pair.place.rank, pair.lane};
-    co_await openRelay(*connection, endpoints, *plan_.relay, part);
+    co_await joinRelay(*connection, endpoints, *plan_.relay, part);
+    joining.reset();
+    co_await awaitPeerAtRelay(*connection, part);
     if (!pair.connected) keep(pair, Way::Relayed, std::move(connection));
 }
 
@@ -262,19 +302,31 @@ void Rendezvous::keep(Pair& pair, Way way, std::unique_ptr<WebSocket> connection
     const bool sameComputer = way != Way::Relayed && connection->socket.withinComputer();
     const int socket = connection->socket.socket().native_handle();
     connection->socket.detach();
+    Connected made{
+        pair.place.rank,       pair.lane,
+        way != Way::Accepted,  way == Way::Relayed,
+        sameComputer,          unknown ? "" : end.address().to_string() + ':' + std::to_string(end.port()),
+        std::move(connection), socket};
     const std::lock_guard lock(mutex_);
-    connected_.push_back({pair.place.rank, pair.lane, way != Way::Accepted, way == Way::Relayed, sameComputer,
-                          unknown ? "" : end.address().to_string() + ':' + std::to_string(end.port()),
-                          std::move(connection), socket});
-    --missing_;
+    if (takeLater_)
+        takeLater_(std::move(made));
+    else
+        connected_.push_back(std::move(made));
+    if (!plan_.deferred.contains(pair.place.rank)) --missing_;
     missingWords_ = missingRanks();
     changed_.notify_all();
+}
+
+void Rendezvous::passOnLater(std::function<void(Connected)> take) {
+    const std::lock_guard lock(mutex_);
+    for (Connected& one : std::exchange(connected_, {})) take(std::move(one));
+    takeLater_ = std::move(take);
 }
 
 std::string Rendezvous::missingRanks() const {
     std::string all;
     for (const auto& pair : pairs_) {
-        if (pair->connected) continue;
+        if (pair->connected || !pair->begun) continue;
         std::string one = nameOf(pair->place);
         if (!pair->dialling.empty() && !pair->dialling.front().problem.empty())
             one += ": " + pair->dialling.front().problem;
@@ -298,11 +350,11 @@ std::vector<Rendezvous::Connected> Rendezvous::await() {
         changed_.wait_until(lock, plan_.stop, std::min(deadline_.load(), now + kPause),
                             [&] { return missing_ == 0; });
     }
-    if (missing_ == 0) return std::move(connected_);
+    if (missing_ == 0) return std::exchange(connected_, {});
     if (plan_.stop.stop_requested())
         throw CommError(CommError::Kind::Cancelled, "cancelled while the ranks were being connected");
-    throw CommError(CommError::Kind::Deadline,
-                    "rank " + std::to_string(plan_.rank.value) + " has no connection to " + missingWords_);
+    lock.unlock();
+    throw CommError(CommError::Kind::Deadline, whyUnconnected());
 }
 
 }  // namespace rondo::net

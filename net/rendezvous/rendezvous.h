@@ -13,12 +13,14 @@
 
 namespace rondo::net {
 
-/// Connects one rank with all others of its world: dials, accepts, and opens relays, until each pair has one
+/// Connects one rank with the others of its world: dials, accepts, and opens relays, until a pair has one
 /// connection per lane. If a pair gets several, the rank that should dial (PeerPlace::dial) decides which one
-/// both keep.
+/// both keep. A deferred pair begins when either of its ranks asks for it.
 ///
-/// Thread: the listener's, except `await`.
-class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_this<Rendezvous> {
+/// Thread: the listener's, unless a function says otherwise.
+class Rendezvous final : public ExpectedPeers,
+                         public DeferredPeers,
+                         public std::enable_shared_from_this<Rendezvous> {
   public:
     /// `secure`: connections from here are encrypted, as those to the listener are.
     Rendezvous(IoThread& io, const WorldPlan& plan, bool secure);
@@ -35,9 +37,16 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
         std::unique_ptr<WebSocket> connection;  ///< detached from its io_context
         int socket = -1;                        ///< of that connection
     };
-    /// Any thread. Blocks until all ranks are connected; throws CommError.
+    /// Any thread. Blocks until all but the deferred ranks are connected; throws CommError.
     std::vector<Connected> await();
+    /// Any thread. `take` gets each connection that await() has not returned, until abandon().
+    void passOnLater(std::function<void(Connected)> take);
+    const WorldPlan& plan() const { return plan_; }
 
+    void connect(Rank peer, Lane lane) override;
+    std::string whyUnconnected() override;
+
+    void awaitedAtRelay(const Relayed& relayed) override;
     std::optional<Secret32> keyOf(const PeerHello& hello) const override;
     bool reserve(const PeerHello& hello) override;
     void connected(const PeerHello& hello, std::unique_ptr<WebSocket> connection) override;
@@ -63,6 +72,7 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
         PeerPlace place;
         Lane lane = Lane::Compute;
         Secret32 key{};
+        bool begun = false;
         bool reserved = false;  ///< a connection has been chosen, but isn't ready yet
         bool connected = false;
         bool reachable = false;          ///< it has answered at least once
@@ -70,6 +80,7 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
         Attempts relaying;
     };
 
+    void begin(Pair& pair, Time dialFrom, Time relayFrom);
     asio::awaitable<void> dial(Pair& pair, Dialling& attempts, Time from);
     asio::awaitable<void> dialOnce(Pair& pair, Dialling& attempts);
     asio::awaitable<void> relay(Pair& pair, Time from);
@@ -91,11 +102,13 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
     std::atomic<Time> deadline_, progressAt_{};
     std::vector<std::unique_ptr<Pair>> pairs_;
     bool over_ = false;
+    int joiningRelays_ = 0;  ///< connections to the host that it has not welcomed yet
 
     std::mutex mutex_;  // for what follows
     std::condition_variable_any changed_;
     std::vector<Connected> connected_;
-    std::size_t missing_ = 0;
+    std::function<void(Connected)> takeLater_;
+    std::size_t missing_ = 0;  ///< of the pairs that are not deferred
     std::string missingWords_;
 };
 

@@ -229,6 +229,7 @@ struct WireFormat : PlainJson {
         io.optional("transfers", m.transfers);
         io.optional("core_wait", m.coreWait, 0);
         io.optional("pulse", m.pulse, 0);
+        io.optional("standstill", m.standstill, 0);
     }
     static void fields(auto&, MaybeConst<KeepWaiting> auto&) {}
 };

@@ -202,6 +202,7 @@ struct Progress {
     std::vector<TransferSlice> transfers = {};  ///< `from` is not sent
     double coreWait = 0;                        ///< see platform::CoreWaitWatch
     std::int64_t pulse = 0;                     ///< Pulse::read(), for a host that has announced `pulse`
+    double standstill = 0;  ///< platform::FreezeWatch::fraction(), for a host that has announced `standstill`
     static constexpr std::size_t kMaxTransfers = 200;
     bool operator==(const Progress&) const = default;
 };

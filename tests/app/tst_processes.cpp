@@ -275,6 +275,56 @@ class TestProcesses : public QObject {
         }
     }
 
+    void trafficCurve_endsAtTheTotal_afterARecovery_data() {
+        QTest::addColumn<QString>("algorithm");
+        QTest::newRow("a rollback") << R"({"kind":"pipeline"})";
+        QTest::newRow("too few for the backup workers") << R"({"kind":"parameter_server","backup":2})";
+        QTest::newRow("a smaller ring") << R"({"kind":"all_reduce"})";
+    }
+    void trafficCurve_endsAtTheTotal_afterARecovery() {
+        QFETCH(QString, algorithm);
+        const Outcome run = call(small(algorithm, "processes") +
+                                 QStringList{"--set", "workers=3", "--set", R"(stop={"steps":10})", "--set",
+                                             "evaluate_every=0", "--set",
+                                             R"(faults=[{"kind":"kill","worker":1,"at_step":7}])"});
+        QVERIFY2(run.code == 0, qPrintable(run.err));
+        const QJsonObject report = run.json();
+        const double total = report["traffic"]["payload_bytes"].toDouble();
+        const double curve = report["history"].toArray().last()["payload_bytes"].toDouble();
+        // A backup worker's last push may come after the last step.
+        QVERIFY2(curve <= total && curve >= (algorithm.contains("backup") ? 0.8 : 1) * total,
+                 qPrintable(QString("%1 of %2").arg(curve).arg(total)));
+    }
+
+    void lostStage_isAwaitedForAsLongAsTheOptionSays() {
+        HostProgram host({"--set", "workers=2", "--set", R"(stop={"steps":1000000})", "--set",
+                          R"(algorithm={"kind":"pipeline"})", "--set", "data.train=600", "--set",
+                          "data.test=100", "--set", "evaluate_every=5"},
+                         {"--wait-for-machines", "2"});
+        Program first(host.joining("desk-1")), victim(host.joining("desk-2"));
+        ErrorText errors{host};
+        QVERIFY(errors.has("step "));
+        ::kill(static_cast<pid_t>(victim.processId()), SIGKILL);
+        QVERIFY2(errors.has("waits up to 2 s for 1 worker"), qPrintable(errors.text));
+        QCOMPARE(host.code(), 1);
+    }
+
+    void latecomer_provesItsLinkBeforeItTrains() {
+        HostProgram host({"--set", "workers=2", "--set", R"(stop={"steps":1000000})", "--set",
+                          "data.train=600", "--set", "data.test=100", "--set", "evaluate_every=5"});
+        Program first(host.joining("desk-1")), second(host.joining("desk-2"));
+        ErrorText errors{host};
+        QVERIFY(errors.has("step "));
+        const Program late(host.joining("laptop") << "--relay");
+        QVERIFY2(errors.has("laptop is training"), qPrintable(errors.text));
+        QVERIFY2(errors.text.left(errors.text.indexOf("laptop is training"))
+                         .contains("laptop is testing its link") &&
+                     !errors.text.contains("held back"),
+                 qPrintable(errors.text));
+        host.terminate();
+        QCOMPARE(host.code(), 0);
+    }
+
     void killedWorker_isLeftOut_andTheOthersFinish() {
         HostProgram host({"--set", "workers=3", "--set", "stop={\"steps\":1000000}", "--set",
                           "data.train=600", "--set", "data.test=100", "--set", "evaluate_every=5"});

@@ -154,6 +154,21 @@ class OverSsh(Terminal):
         self.assertIn("late: failed: its name is unknown", host.text())
         self.assertNotIn("busy: failed", host.text())
 
+    def test_closed_and_unexplained_connections_are_tried_again_but_a_bad_command_is_not(self):
+        (self.folder / "ssh").write_text('for word; do case $word in busy | silent) echo >> "$word"; n=$(wc -l < "$word");\n'
+                                         '[ "$word" = busy ] && [ "$n" -le 6 ] && echo "Connection closed by ::1" >&2 && exit 255\n'
+                                         '[ "$n" -le 1 ] && exit 255;; broken) exec ssh -o NoSuchOption=1 "$@";; esac; done\n'
+                                         f'exec {self.room.ssh} "$@"\n')
+        self.room.ssh = "sh ssh"
+        host = self.launch("pc1 busy silent broken", 3, "--set", "stop.steps=100000000")
+        wait_until(lambda: "silent: ready" in host.text() and "busy: ready" in host.text())
+        self.assertEqual(host.text().count("broken: failed: ssh cannot start"), 1)
+
+    def test_the_configuration_cannot_turn_off_what_a_tunnel_needs(self):
+        config = self.room.folder / "config"
+        config.write_text(f"ClearAllForwardings yes\nLogLevel QUIET\nStdinNull yes\nSessionType none\n{config.read_text()}")
+        self.assertIn("ready, through an SSH tunnel", self.output(self.launch("wall@pc1", 1)))
+
     @exhaustive_only
     def test_a_full_shared_home_gets_one_copy(self):
         text = self.output(self.launch("full@pc[1-3]", 3), 1)

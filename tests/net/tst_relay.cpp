@@ -24,13 +24,15 @@ namespace {
 
 /// A host with a relay, and members that are its ranks 0, 1, 2 …
 struct Exchange {
-    explicit Exchange(int count, Relay::Options options = {}, bool secure = false) {
+    explicit Exchange(int count, Relay::Options options = {}, bool secure = false,
+                      const Relay::Tell& tell = {}) {
         HostHandlers handlers;
         handlers.relay = [this](RelayRequest request) { relay->take(std::move(request)); };
         HostOptions hosting = quickHost();
         hosting.secure = secure;
         room = std::make_unique<TestRoom>(std::move(hosting), std::move(handlers));
-        relay = std::make_unique<Relay>(room->io, options, [this](Rank rank, const Relayed& news) {
+        relay = std::make_unique<Relay>(room->io, options, [this, tell](Rank rank, const Relayed& news) {
+            if (tell) tell(rank, news);
             for (const MemberInfo& info : room->host->roster())
                 if (info.rank == rank && info.present()) room->host->send(info.member, news);
         });
@@ -214,6 +216,47 @@ class TestRelay : public QObject {
         };
         QVERIFY(relayed(0, 2) && relayed(2, 0));
         QVERIFY(!relayed(0, 1) && !relayed(1, 0) && !relayed(1, 2) && !relayed(2, 1));
+    }
+
+    void deferredPairs_areConnectedOnFirstUse_data() {
+        QTest::addColumn<bool>("isReachable");
+        QTest::newRow("direct") << true;
+        QTest::newRow("relayed") << false;
+    }
+    void deferredPairs_areConnectedOnFirstUse() {
+        QFETCH(bool, isReachable);
+        const auto listeners = listenersFor(4);
+        const Exchange exchange(4, {}, false, [&](Rank rank, const Relayed& news) {
+            listeners[rank.index()]->awaitedAtRelay(news);
+        });
+        const auto connect = [&](int rank) {
+            WorldPlan plan = planOf(rank, listeners);
+            exchange.cutOff(plan, isReachable ? [](PeerPlace&) {} : withoutListener);
+            if (isReachable) plan.relayAfter = 1h;
+            // Rank 3 connects to all at once, as earlier releases do.
+            for (const PeerPlace& place : plan.peers)
+                if (rank < 3) plan.deferred.insert(place.rank);
+            return connectWorld(*listeners[static_cast<std::size_t>(rank)], plan);
+        };
+        RankNetworkWorld world(4, connect);
+        const auto routesOf = [&](int rank) {
+            return dynamic_cast<WsNetwork&>(world.network(rank)).routes();
+        };
+        QCOMPARE(routesOf(3).size(), std::size_t{3});
+
+        // Each sender finishes before its receiver asks for anything.
+        for (const auto& [from, to] : {std::pair(0, 1), std::pair(2, 1), std::pair(3, 0)}) {
+            const std::vector<float> sent{static_cast<float>(from)};
+            send(world.network(from).communicator(Lane::Compute), Rank{to}, parcelOf(sent, 3));
+            std::vector<float> received(1);
+            world.network(to).communicator(Lane::Compute).receive(Rank{from}, 3, [&](ReceivedBytes bytes) {
+                copyFloats(received, bytes);
+            });
+            QCOMPARE(received, sent);
+            QCOMPARE(routesOf(to).at(Rank{from}).relayed, !isReachable);
+        }
+        QVERIFY(!routesOf(0).contains(Rank{2}) && !routesOf(2).contains(Rank{0}));
+        QCOMPARE(exchange.relay->figures().pairs, std::size_t{isReachable ? 0U : 5U});
     }
 
     // A parameter server, for example, runs inside the host and has no connection to it.

@@ -192,7 +192,7 @@ class TestSampleTransfer : public QObject {
         QVERIFY(ann.untilJoined());
         const MemberId id = ann.welcome->member;
         ann.member->send(net::Ready{1, 0, 0, Announcement::own()});
-        QTRY_COMPARE_WITH_TIMEOUT(host.pool->downloading(), std::vector{id}, 60'000);
+        QTRY_COMPARE_WITH_TIMEOUT(host.pool->preparing(), std::vector{id}, 60'000);
         QVERIFY(host.pool->workers().empty() && !host.inbox.take({}));
         host.pool->progressed(id, {.bytes = 400, .dataPercent = 40});
         QTRY_VERIFY_WITH_TIMEOUT(host.room.host->roster().front().detail == "downloading the data: 40%",

@@ -7,7 +7,9 @@ STEPS = 12
 SERVED = ("server", "async", "fedavg", "large-batch")
 STRATEGIES = ("ring", "tree", "pipeline", "zero", "gossip", *SERVED)
 CAUSES = ("none", "slow link", "slow download", "changed link", "slow CPU", "packet loss", "slow link, one leaves", "two slow links",
-          "slow link and host", "two switches", "distant host", "sampled clients", "temporary slowdown", "changed link, relayed")
+          "slow link and host", "distant host", "sampled clients", "temporary slowdown", "changed link, relayed", "standstills",
+          "changed uplink", *["sites"] * 5)
+MAX_DESKS = 12
 HOST_DELAY = 0.025
 
 
@@ -22,8 +24,7 @@ class Room:
     later_rate: float = 0  # of the first guilty desk, from the fourth step on
     loss_percent: int = 0
     leaves: int = 0  # an innocent desk that is killed in the fourth step
-    behind: list[int] = field(default_factory=list)  # the desks on a second switch
-    uplink: float = 0
+    sites: list[tuple[list[int], float]] = field(default_factory=list)  # the desks behind each uplink, and its rate
 
     @property
     def recovers(self):
@@ -47,14 +48,16 @@ class Room:
         return {"algorithm": algorithm, "batch": batch, "data": {"kind": "digits", "train": max(1536, batch * self.desks), "test": 100},
                 "model": {"kind": "mlp", "hidden": [128] * (self.desks - 1 if self.strategy == "pipeline" else 1)},
                 "stop": {"rounds" if "clients" in algorithm else "steps": 2 * STEPS if self.recovers else STEPS},
-                "evaluate_every": 3 if self.later_rate or self.leaves else 0}
+                "evaluate_every": 3 if self.later_rate or self.leaves or self.cause in ("standstills", "changed uplink") else 0}
 
     def expected(self):
         """The patterns that the verdict must match."""
         if self.cause == "slow CPU":
             return [rf"desk-{self.guilty[0]}\b.*(straggler|compute time)"]
-        if self.behind:
-            return ["uplink to the switch of " + ".*".join(f"desk-{desk}" for desk in self.behind)]
+        if self.cause == "standstills":
+            return [rf"desk-{self.guilty[0]}\b.*straggler"]
+        if self.sites:
+            return ["share a slow uplink" if self.cause == "changed uplink" else "uplink to the switch of"]
         # If a machine exchanges data with only one other, either may be at fault.
         in_pair = r"|connection between [^;]*desk-{0}\b" * bool(self.later_rate or (self.download and self.strategy in SERVED))
         patterns = [(r"desk-{0}'s [^;]*link" + in_pair).format(desk) for desk in self.guilty]
@@ -65,23 +68,52 @@ class Room:
         host_limits = self.strategy in SERVED and self.rates[0] < (2 if self.cause == "sampled clients" else self.desks) * self.rates[1]
         return patterns or ["host's .*link" if host_limits else "links|transfers"]
 
-    def judge(self, bottleneck, simulated_by_real):
+    def judge_measurements(self, report):
+        """No healthy desk may be listed as slow, and a site that is certain must be a real one."""
+        found = [[] for _ in report["measured_sites"]]
+        for machine in report["machines"]:
+            desk = int(machine["name"].removeprefix("desk-"))
+            if machine["site"] is not None:
+                found[machine["site"]].append(desk)
+            # One of a pair stands for both.
+            is_slow = not machine["at_least"] and (machine["mbit_per_s"] or self.rates[desk]) < self.rates[desk] / 4
+            if is_slow and desk not in self.guilty and f"between {machine['name']} and" not in report["bottleneck"]["text"]:
+                return "WRONG"
+        certain = sorted(desks for desks, site in zip(found, report["measured_sites"]) if site["certain"])
+        if not all(any(set(desks) <= set(real) for real, _ in self.sites) for desks in certain):
+            return "WRONG"
+        return "explained" if self.cause != "sites" or certain == sorted(desks for desks, _ in self.sites) else "unexplained"
+
+    def judge(self, report, simulated_by_real):
         """A verdict is wrong if it blames something that is not there, and unexplained if it misses something."""
-        text = bottleneck["text"]
+        text, measured = report["bottleneck"]["text"], self.judge_measurements(report)
         # A pair is as guilty as one of its machines, and the machines behind an uplink are not blamed.
         pairs = [{int(desk) for desk in re.findall(r"\d+", pair)} for pair in re.findall(r"between (\S+ and (?:the host|\S+))", text)]
-        blamed = re.sub(r"between \S+ and (the host|\S+)|switch of (desk-\d+(, | and )?)+|because .*", "", text)
+        blamed = re.sub(r"between \S+ and (the host|\S+)|(switch|traffic) of (desk-\d+(, | and )?)+|because .*", "", text)
         innocent = {int(desk) for desk in re.findall(r"desk-(\d+)", blamed)} - set(self.guilty)
         absent = ["Wi-Fi", "relay", "frozen", *["packet loss"] * (not self.loss_percent), *["slow since"] * (not self.later_rate),
-                  *["uplink"] * (not self.behind), *["host's"] * (self.cause == "sampled clients"),
+                  *["uplink"] * (not self.sites), *["host's"] * (self.cause == "sampled clients"),
                   *["latency"] * (self.cause == "distant host"),
-                  r"desk-\d+'s [^;]*link" if self.cause == "slow CPU" else "straggler|slower comput"]
+                  r"desk-\d+'s [^;]*link" if self.cause in ("slow CPU", "standstills") else "straggler|slower comput"]
         if innocent or re.search("|".join(absent), text) or not all(pair & set(self.guilty) for pair in pairs):
             return "WRONG"
-        if self.cause == "distant host" and simulated_by_real > 1.3:
+        if measured == "WRONG" or (self.cause == "distant host" and simulated_by_real > 1.3):
             return "WRONG"
         first = text.split(" Another cause")[0]
-        return "explained" if all(re.search(pattern, first) for pattern in self.expected()) else "unexplained"
+        return measured if all(re.search(pattern, first) for pattern in self.expected()) else "unexplained"
+
+
+def draw_sites(draw, desks, count, usual):
+    """Half of the rooms number their desks row by row. At least one desk stays on the host's switch."""
+    free = list(range(1, desks + 1))
+    if draw.random() < 0.5:
+        draw.shuffle(free)
+    sites = []
+    for later in reversed(range(count)):
+        size = draw.randint(2, max(2, min(len(free) - 2 * later - 1, 6)))
+        sites.append((sorted(free[-size:]), usual / draw.uniform(6, 14)))
+        del free[-size:]
+    return sites
 
 
 def draw_room(draw, strategy=None, cause=None):
@@ -90,13 +122,15 @@ def draw_room(draw, strategy=None, cause=None):
     fitting = {"slow link and host": SERVED, "slow link, one leaves": ("ring", "tree", "server", "gossip"),
                "distant host": ("ring", "tree", "zero", "gossip"), "sampled clients": ("fedavg", "large-batch"),
                "temporary slowdown": tuple(one for one in STRATEGIES if one != "async"),
-               "changed link, relayed": ("server", "fedavg", "large-batch")}.get(cause, STRATEGIES)
+               "changed uplink": ("server", "fedavg", "large-batch"), "changed link, relayed": ("server", "fedavg", "large-batch")}.get(cause, STRATEGIES)
     strategy = strategy or draw.choice(fitting)
-    desks = draw.randint(4 if "two" in cause or "leaves" in cause else 3, 5)
+    has_sites = cause in ("sites", "changed uplink")
+    most = MAX_DESKS if has_sites and strategy != "pipeline" else 5
+    desks = draw.randint(4 if "two" in cause or "leaves" in cause or has_sites else 3, most)
     usual = draw.choice([200, 300] if cause == "slow CPU" else [30, 50, 100])
     room = Room(strategy, cause, [usual * draw.choice([1, 1, 10] if strategy not in SERVED or cause == "none" else [10])] + [usual] * desks)
     slow = usual / draw.uniform(6, 14)
-    culprits = {"none": 0, "two switches": 0, "distant host": 0, "sampled clients": 0, "two slow links": 2}.get(cause, 1)
+    culprits = {"none": 0, "sites": 0, "changed uplink": 0, "distant host": 0, "sampled clients": 0, "two slow links": 2}.get(cause, 1)
     room.guilty = draw.sample(range(1, desks + 1), culprits)
     if cause == "slow CPU" and strategy == "pipeline":
         room.guilty = [1]  # The first layer has most of the work.
@@ -104,13 +138,13 @@ def draw_room(draw, strategy=None, cause=None):
         room.download = slow
     elif cause.startswith("changed link") or room.recovers:
         room.later_rate = slow
-    elif cause == "two switches":
-        room.behind, room.uplink = sorted(draw.sample(range(1, desks + 1), draw.randint(2, desks - 1))), slow
+    elif has_sites:
+        room.sites = draw_sites(draw, desks, draw.randint(1, min(3, (desks - 1) // 2)) if cause == "sites" else 1, usual)
     elif cause == "sampled clients":
         room.rates[0] = usual * (desks - 0.5)
     elif cause == "packet loss":
         room.loss_percent = draw.choice([10, 15])
-    elif cause != "slow CPU":
+    elif cause not in ("slow CPU", "standstills"):
         for desk in room.guilty:
             room.rates[desk] = slow
     if cause == "slow link and host":

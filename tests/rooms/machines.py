@@ -16,6 +16,7 @@ VERBOSE = "--verbose" in sys.argv[1:]
 PATIENCE = 180  # seconds for anything that is waited for: all end by themselves long before
 PREFIX = f"rondo{os.getpid()}"
 LAN = f"{PREFIX}-lan"
+SITES = ("second", "third", "fourth")
 
 
 class Skip(Exception):
@@ -117,19 +118,29 @@ class Net:
         ip("-n", LAN, "link", "set", f"port{number}", "master", switch)
 
     def add_switches(self, delay):
-        """The switch "second" has an uplink to the first, and "distant" a cable that takes `delay` seconds each way."""
-        for switch in "second", "distant":
+        """Each of SITES has an uplink to the first switch, and "distant" a cable that takes `delay` seconds each way."""
+        for switch in *SITES, "distant":
             ip("-n", LAN, "link", "add", "name", switch, "up", "type", "bridge")
-        ip("-n", LAN, "link", "add", "name", "near", "up", "master", "switch", "type", "veth", "peer", "name", "far")
-        ip("-n", LAN, "link", "set", "dev", "far", "master", "second", "up")
+        for site in SITES:
+            ip("-n", LAN, "link", "add", "name", f"{site}-near", "up", "master", "switch", "type", "veth", "peer", "name", f"{site}-far")
+            ip("-n", LAN, "link", "set", "dev", f"{site}-far", "master", site, "up")
         line = [sys.executable, Path(__file__).with_name("delay_line.py"), "switch", "distant", str(delay)]
         self.delay_line = subprocess.Popen(["ip", "netns", "exec", LAN, *line], stdout=subprocess.PIPE)
         if not self.delay_line.stdout.readline():
             raise Skip("the kernel has no TAP devices")
 
-    def limit_uplink(self, mbit):
+    def limit_uplink(self, mbit, site=SITES[0]):
         for end in "near", "far":
-            self.throttle(LAN, end, mbit)
+            self.throttle(LAN, f"{site}-{end}", mbit)
+
+    def isolate(self, number, isolated=True):
+        """Isolated machines reach the others, but not each other, as on a campus Wi-Fi."""
+        ip("-n", LAN, "link", "set", "dev", f"port{number}", "type", "bridge_slave", "isolated", "on" if isolated else "off")
+
+    def drop_large_packets(self, number):
+        chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0\n{way} eth0 meta length > 1300 drop\n}}\n"
+                         for hook, way in (("input", "iif"), ("output", "oif")))
+        ip("netns", "exec", f"{PREFIX}-{number}", "nft", "-f", "-", input=f"table inet vpn {{\n{chains}}}\n")
 
     def cable(self, number, plugged):
         # At the switch's end.

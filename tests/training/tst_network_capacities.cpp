@@ -1,7 +1,9 @@
 // Server links, uplinks, relays and shared media, against times worked out by hand; and classes that become
 // such clusters.
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
+#include "engine/base/json/json_fields.h"
 #include "engine/diagnosis/diagnosis.h"
 #include "engine/results/simulated_class.h"
 #include "engine/results/step_formula.h"
@@ -268,6 +270,33 @@ class TestNetworkCapacities : public QObject {
         QCOMPARE(cluster.link.latencyUs, 100.0);
         QCOMPARE(cluster.serverLink.latencyUs, 25'000.0);
         QVERIFY(cluster.overrides.empty());
+    }
+
+    void measuredSites_areSimulatedAndNamed_andOlderReportsKeepTheirs() {
+        MeasuredClass measured = desks();
+        measured.sites = {{9}, {2}};
+        measured.machines[1].site = measured.machines[2].site = 1;
+        measured.sortSites();
+        const ResolvedRun run = runWith("run_on=class cluster={}");
+        QCOMPARE(simulatedClass(run.spec(), measured).cluster.sites,
+                 (std::vector<SiteSpec>{{"Site 1", {1, 2}, 0.002}}));
+        VERIFY_FACTS(predictOnClass({}, run, measured, {}).delay.value().cause,
+                     "The 2 Mbit/s uplink to the switch of bo and …");
+
+        boost::json::object json;
+        JsonFieldWriter writer(json);
+        MeasuredClass::fields(writer, measured);
+        json.erase("measured_sites");
+        for (boost::json::value& machine : json["machines"].as_array()) machine.as_object().erase("site");
+        Prediction ignored;
+        const MeasuredClass older = readClassEvent({{}, boost::json::serialize(json)}, ignored);
+        QVERIFY(older.sites.size() == 1 && older.sites[0].mbitPerS == 2);
+        QVERIFY(!older.machines[0].site && older.machines[1].site == 0 && older.machines[2].site == 0);
+
+        measured.sites[0].isCertain = false;
+        const Delay unsure = predictOnClass({}, run, measured, {}).delay.value();
+        VERIFY_FACTS(unsure.cause, "The slow traffic of bo and …cannot tell whether…");
+        QVERIFY(!unsure.rank);
     }
 
     void linkThatIsSlowWithOnlyOnePeer_isNamedAsAPair() {

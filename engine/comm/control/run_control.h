@@ -70,6 +70,9 @@ class RunControl {
     /// Asks a run on processes or machines to start the lost worker at this place again, or to add a new one.
     void requestWorker(std::optional<std::int64_t> place);
     std::vector<std::optional<std::int64_t>> takeWorkerRequests();
+    /// Lets a class start without the last few machines that are receiving the data.
+    void skipDownloads() { skipsDownloads_ = true; }
+    bool skipsDownloads() const { return skipsDownloads_; }
 
     // Checkpoints. The code that leads the run calls one of the first two, once, and `stopSaving` before it
     // ends.
@@ -133,7 +136,7 @@ class RunControl {
     std::optional<std::int64_t> sharedSteps_;
     bool independent_ = false, holds_ = false;
     const bool virtualTime_;
-    std::atomic<bool> frozen_ = false;
+    std::atomic<bool> frozen_ = false, skipsDownloads_ = false;
     std::atomic<double> speed_ = 0;
     std::atomic<std::uint64_t> commands_ = 0;
     std::function<void(RunState)> listener_;

@@ -4,8 +4,6 @@
 #include <numeric>
 #include <set>
 
-#include "engine/comm/probe/second_switch.h"
-
 namespace rondo {
 
 namespace {
@@ -28,11 +26,6 @@ std::vector<double> loadByPort(const ProbeRound& round, std::size_t ports) {
         load[receivingPort(flow)] += flow.bytesPerSecond;
     }
     return load;
-}
-
-double totalGoodput(const ProbeRound& round) {
-    return std::accumulate(round.flows.begin(), round.flows.end(), 0.0,
-                           [](double sum, const ProbeFlow& flow) { return sum + flow.bytesPerSecond; });
 }
 
 std::optional<double> sharedMediumIn(std::span<const ProbeRound> rounds,
@@ -172,22 +165,36 @@ void setPeerRoundTrips(std::span<LinkEstimate> workers, std::span<const ProbeRou
 
 }  // namespace
 
-NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) {
-    const std::optional<SecondSwitch> second = findSecondSwitch(machines, rounds);
+double totalGoodput(const ProbeRound& round) {
+    return std::accumulate(round.flows.begin(), round.flows.end(), 0.0,
+                           [](double sum, const ProbeFlow& flow) { return sum + flow.bytesPerSecond; });
+}
+
+NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds, const ProbedSites& probed) {
+    const std::vector<ProbedSite>& sites = probed.found;
+    std::vector<std::optional<std::size_t>> siteOf(static_cast<std::size_t>(machines));
+    double fastestUplink = 0;
+    for (std::size_t site = 0; site < sites.size(); ++site) {
+        for (const int worker : sites[site].workers) siteOf[static_cast<std::size_t>(worker)] = site;
+        fastestUplink = std::max(fastestUplink, sites[site].uplink.bytesPerSecond);
+    }
     std::vector<ProbeRound> ofLinks(rounds.begin(), rounds.end());
+    const auto isUntried = [&](int machine) { return std::ranges::count(probed.untried, machine) > 0; };
     for (ProbeRound& round : ofLinks)
         for (ProbeFlow& flow : round.flows)
-            flow.saturated = flow.saturated && !(second && second->isCrossedBy(flow));
+            if (siteOf[static_cast<std::size_t>(flow.from)] != siteOf[static_cast<std::size_t>(flow.to)] ||
+                isUntried(flow.from) || isUntried(flow.to))
+                flow.saturated = false;
     NetworkEstimate estimate = estimateOnOneSwitch(machines, ofLinks);
     setPeerRoundTrips(std::span(estimate.machines).first(estimate.machines.size() - 1), rounds);
-    if (!second) return estimate;
-    estimate.uplink = second->bytesPerSecond;
-    for (std::size_t machine = 0; machine < estimate.machines.size(); ++machine) {
-        LinkEstimate& link = estimate.machines[machine];
-        link.secondSwitch = second->behind[machine];
-        // Such a machine may have met only those across the uplink.
-        const bool isUnmeasured = link.atLeast && link.up < 2 * second->bytesPerSecond;
-        if (isUnmeasured && machine + 1 < estimate.machines.size()) link.up = link.down = 0;
+    for (const ProbedSite& site : sites) estimate.uplinks.push_back(site.uplink);
+    for (std::size_t worker = 0; worker + 1 < estimate.machines.size(); ++worker) {
+        LinkEstimate& link = estimate.machines[worker];
+        link.site = siteOf[worker];
+        // Such a machine may have met only those across an uplink.
+        const SharedUplink uplink = link.site ? sites[*link.site].uplink : SharedUplink{fastestUplink};
+        if (!uplink.isCertain || (link.atLeast && link.up < 2 * uplink.bytesPerSecond))
+            link = {.site = link.site, .peerRoundTrip = link.peerRoundTrip};
     }
     return estimate;
 }

@@ -26,12 +26,28 @@ struct ProbeRound {
     bool disjoint = false;  ///< on a switch, no two of them would share a link
 };
 
+double totalGoodput(const ProbeRound& round);
+
+/// The link through which the workers of a site reach the host and all other machines.
+struct SharedUplink {
+    double bytesPerSecond = 0;  ///< in each direction
+    bool isCertain = true;      ///< otherwise the workers' own links may be slow instead
+};
+struct ProbedSite {
+    std::vector<int> workers;
+    SharedUplink uplink;
+};
+struct ProbedSites {
+    std::vector<ProbedSite> found;
+    std::vector<int> untried;  ///< workers that may belong to one of them
+};
+
 /// The capacity of a machine's link, in bytes per second. Both directions are 0 if no flow used it.
 struct LinkEstimate {
     double up = 0, down = 0;
-    bool atLeast = true;        ///< something else limited all of its flows
-    bool secondSwitch = false;  ///< NetworkEstimate::uplink lies between it and the host
-    double peerRoundTrip = 0;   ///< in seconds, to most of the workers that it has met; 0 if it is unknown
+    bool atLeast = true;                   ///< something else limited all of its flows
+    std::optional<std::size_t> site = {};  ///< an index into NetworkEstimate::uplinks
+    double peerRoundTrip = 0;  ///< in seconds, to most of the workers that it has met; 0 if it is unknown
     /// The highest rates that flows reached, up and down, if one direction is only assumed to equal the
     /// other.
     std::optional<std::array<double, 2>> reached = {};
@@ -40,15 +56,16 @@ struct NetworkEstimate {
     std::vector<LinkEstimate> machines;
     std::optional<double> medium;                               ///< bytes per second that all flows share
     std::map<std::pair<int, int>, TransferCounts> losses = {};  ///< the segments of the flows, by their ends
-    std::optional<double> uplink = {};  ///< bytes per second between two switches, in each direction
+    std::vector<SharedUplink> uplinks = {};
 };
 
 /// A link's capacity is the most that it carried in a round. That is only a lower bound, unless one of its
 /// peers in such a round had capacity to spare. Directions that differ by less than 1.5× are taken to be
 /// equal. There is a shared medium if disjoint flows together fall well short of their links, although the
-/// kernel had data waiting for each of them. Flows across a second switch's uplink (second_switch.h) say
-/// nothing about the links at their ends.
-NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds);
+/// kernel had data waiting for each of them. Flows across the uplink of a site say nothing about the
+/// links at their ends.
+NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds,
+                              const ProbedSites& probed = {});
 
 /// The median of the measured links' slower directions; 0 if there is none. It leaves out the last one, the
 /// host's.

@@ -8,16 +8,19 @@
 #include <numeric>
 
 #include "engine/base/random.h"
-#include "engine/comm/probe/second_switch.h"
+#include "engine/comm/probe/site_search.h"
 
 namespace rondo {
 
 namespace {
 
 constexpr int kProbeGroup = 3;
-constexpr double kMinRoundSeconds = 0.25, kSlowRoundSeconds = 0.5, kMaxRoundSeconds = 0.7;
+constexpr double kMinRoundSeconds = 0.25, kSearchRoundSeconds = 0.3, kSlowRoundSeconds = 0.5,
+                 kMaxRoundSeconds = 0.7;
 /// No round begins later than this.
 constexpr double kProbeSeconds = 4.5;
+/// The same for the search for sites. Workers wait for up to 15 s for their next message.
+constexpr double kSiteSearchSeconds = 12, kSiteCheckSeconds = 14;
 /// For each sender. It ends a round early on a fast network.
 constexpr double kMaxRoundBytes = 24e6;
 /// Above 2 Gbit/s, a CPU is as likely to be the limit as a link.
@@ -209,18 +212,28 @@ class ProbeLeader {
         }
     }
 
-    ProbeResult run() {
-        const double end = own_.now() + kProbeSeconds;
+    ProbeResult run(std::span<const int> computers) {
+        const double began = own_.now(), end = began + kProbeSeconds;
         std::vector<ProbeRound> done;
         for (ProbeRound& round : plan())
             if (!round.flows.empty() && own_.now() < end)
                 done.push_back(play(std::move(round), secondsAfter(done)));
-        for (const int rank : workersToTryAlone(done))
-            if (own_.now() < end + 2 * kMaxRoundSeconds)
-                done.push_back(play({{{host_, rank}}}, secondsAfter(done)));
-        for (int rank = 0; rank < host_; ++rank) node_.tell(rank, {ProbeNote::Kind::Done});
-        own_.comm.flushSends();
-        ProbeResult result{estimateLinks(host_ + 1, done), static_cast<std::int64_t>(bytes_)};
+        std::vector<ProbeRound> further;
+        const auto send = [&](const std::vector<int>& workers,
+                              SiteRoundPurpose purpose) -> std::optional<ProbeRound> {
+            const bool isCheck = purpose == SiteRoundPurpose::Check;
+            if (own_.now() >= began + (isCheck ? kSiteCheckSeconds : kSiteSearchSeconds)) return std::nullopt;
+            ProbeRound round;
+            for (const int worker : workers) round.flows.push_back({host_, worker});
+            // Few flows are faster than those of the first rounds, and need less time.
+            const bool isCrowded = workers.size() > kProbeGroup + 2;
+            return further.emplace_back(
+                play(std::move(round), isCrowded ? secondsAfter(done) : kSearchRoundSeconds));
+        };
+        const ProbedSites sites = findSites(host_ + 1, done, oneOfEachComputer(computers), send);
+        done.insert(done.end(), further.begin(), further.end());
+        finish();
+        ProbeResult result{estimateLinks(host_ + 1, done, sites), static_cast<std::int64_t>(bytes_)};
         // A worker on the host's computer has the host's link.
         for (const int rank : own_.indirect)
             if (LinkEstimate& link = result.network.machines.at(static_cast<std::size_t>(rank)); link.up == 0)
@@ -228,7 +241,29 @@ class ProbeLeader {
         return result;
     }
 
+    void prove(std::int64_t bytes, LinkProof& proof) {
+        const auto carry = [&](LinkProof::Direction& direction, const ProbeFlow& flow) {
+            if (direction.covers(bytes)) return;
+            const double before = bytes_;
+            const ProbeRound round =
+                play({{flow}}, direction.bytes > 0 ? kMaxRoundSeconds : kSlowRoundSeconds);
+            direction.bytes += bytes_ - before;
+            direction.fastest =
+                std::ranges::max(direction.fastest, round.flows.front(), {}, &ProbeFlow::bytesPerSecond);
+        };
+        for (const double end = own_.now() + kProbeSeconds; !proof.covers(bytes) && own_.now() < end;) {
+            carry(proof.down, {host_, 0});
+            carry(proof.up, {0, host_});
+        }
+        finish();
+    }
+
   private:
+    void finish() {
+        for (int rank = 0; rank < host_; ++rank) node_.tell(rank, {ProbeNote::Kind::Done});
+        own_.comm.flushSends();
+    }
+
     bool isDirect(int a, int b) const { return a != b && !indirect_.contains(std::minmax(a, b)); }
 
     static void addBothWays(std::vector<ProbeRound>& rounds, ProbeRound round) {
@@ -260,19 +295,14 @@ class ProbeLeader {
         return rounds;
     }
 
-    /// Workers that have only sent at the same time look alike with slow links of their own and behind one
-    /// uplink. Returns the two that have carried the least, since the least is known about their links.
-    std::vector<int> workersToTryAlone(std::span<const ProbeRound> done) const {
-        const std::vector<SecondSwitch> possible = possibleSecondSwitches(host_ + 1, done);
+    /// Workers on one computer share its link, which is no uplink.
+    std::vector<int> oneOfEachComputer(std::span<const int> computers) const {
         std::vector<int> workers;
-        if (possible.empty() || findSecondSwitch(host_ + 1, done)) return workers;
+        std::set<int> seen;
         for (int rank = 0; rank < host_; ++rank)
-            if (possible.front().behind[static_cast<std::size_t>(rank)] && isDirect(rank, host_))
+            if (isDirect(rank, host_) &&
+                seen.insert(computers.empty() ? rank : computers[static_cast<std::size_t>(rank)]).second)
                 workers.push_back(rank);
-        const std::vector<double> carried = highestLoads(possible.front().behind.size(), done);
-        std::ranges::stable_sort(workers, {},
-                                 [&](int rank) { return carried[static_cast<std::size_t>(rank)]; });
-        workers.resize(std::min<std::size_t>(workers.size(), 2));
         return workers;
     }
 
@@ -341,8 +371,13 @@ bool areProbePartners(int a, int b, int ranks) {
            probeGroupOf(low, ranks - 1) == probeGroupOf(high, ranks - 1);
 }
 
-ProbeResult leadProbe(const ProbeRank& host, std::span<const double> roundTrips) {
-    return ProbeLeader(host, roundTrips).run();
+ProbeResult leadProbe(const ProbeRank& host, std::span<const double> roundTrips,
+                      std::span<const int> computers) {
+    return ProbeLeader(host, roundTrips).run(computers);
+}
+
+void proveLink(const ProbeRank& host, double roundTrip, std::int64_t bytes, LinkProof& proof) {
+    ProbeLeader(host, {&roundTrip, 1}).prove(bytes, proof);
 }
 
 void followProbe(const ProbeRank& worker) {

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <map>
 #include <numeric>
 #include <set>
+
+#include "engine/base/ids.h"
 
 namespace rondo {
 
@@ -102,6 +105,8 @@ class TrafficAnalysis {
         : probe_(probe),
           typical_(typicalLinkRate(probe.machines)),
           ports_(probe.machines.size()),
+          uplinkPorts_(probe.uplinks.size()),
+          uplinks_(probe.uplinks),
           losses_(probe.losses) {
         for (std::size_t machine = 0; machine < ports_.size(); ++machine) {
             const LinkEstimate& link = probe.machines[machine];
@@ -109,22 +114,34 @@ class TrafficAnalysis {
             ports_[machine][0].capacity = link.up > 0 ? link.up : typical_;
             ports_[machine][1].capacity = link.down > 0 ? link.down : typical_;
         }
-        for (TrafficPort& direction : uplink_) direction.capacity = probe.uplink.value_or(0);
+        for (std::size_t site = 0; site < uplinks_.size(); ++site) {
+            for (TrafficPort& direction : uplinkPorts_[site])
+                direction.capacity = uplinks_[site].bytesPerSecond;
+            fastestUplink_ = std::max(fastestUplink_, uplinks_[site].bytesPerSecond);
+        }
         for (const TransferSlice& transfer : transfers) add(transfer);
     }
 
-    std::vector<LinkFinding> findings(std::int64_t latestChange) {
+    NetworkFindings findings(std::int64_t latestChange) {
         findPacketLoss();
         std::vector<SlowFlow> slow;
         for (const auto& [ends, backlogged] : flows_)
             if (const auto flow = slowFlowOf(backlogged, latestChange)) slow.push_back(*flow);
         for (int machine = 0; machine < std::ssize(ports_); ++machine) refine(machine);
+        for (std::size_t site = 0; site < uplinks_.size(); ++site) blameUplink(site, slow);
         while (!slow.empty()) blameLikeliest(slow);
-        return findings_;
+        groupSlowWorkers();
+        return {findings_, uplinks_};
     }
 
   private:
     using Flow = std::vector<const TransferSlice*>;
+    /// A worker whose link has been blamed.
+    struct Lowered {
+        int machine = 0;
+        double rate = 0;
+        std::int64_t since = std::numeric_limits<std::int64_t>::max();
+    };
 
     TrafficPort& portOf(int machine, std::size_t side) {
         return ports_.at(static_cast<std::size_t>(machine)).at(side);
@@ -134,18 +151,20 @@ class TrafficAnalysis {
         return side == 0 ? findingOf(machine).link.up : findingOf(machine).link.down;
     }
 
-    /// The direction of the uplink that the transfer uses, or the opposite one; null if it stays on one
-    /// switch.
-    TrafficPort* uplinkOf(const TransferSlice& transfer, bool opposite = false) {
-        const bool fromSecond = findingOf(transfer.from).link.secondSwitch;
-        if (!probe_.uplink || fromSecond == findingOf(transfer.to).link.secondSwitch) return nullptr;
-        return &uplink_.at(fromSecond == opposite ? 0 : 1);
+    /// The directions of the uplinks on the way from one machine to another.
+    std::vector<TrafficPort*> uplinksBetween(int from, int to) {
+        const std::array sites{findingOf(from).link.site, findingOf(to).link.site};
+        std::vector<TrafficPort*> crossed;
+        for (const std::size_t side : {0U, 1U})
+            if (sites[side] && sites[0] != sites[1]) crossed.push_back(&uplinkPorts_.at(*sites[side])[side]);
+        return crossed;
     }
 
     void add(const TransferSlice& transfer) {
         const TransferCounts& counts = transfer.counts;
-        for (TrafficPort* port : {&portOf(transfer.from, 0), &portOf(transfer.to, 1), uplinkOf(transfer)}) {
-            if (!port) continue;
+        std::vector<TrafficPort*> ports = uplinksBetween(transfer.from, transfer.to);
+        ports.insert(ports.end(), {&portOf(transfer.from, 0), &portOf(transfer.to, 1)});
+        for (TrafficPort* port : ports) {
             PortLoad& load = port->loads[transfer.slice];
             load.carriesRelay = load.carriesRelay || transfer.relayed;
             if (transfer.relayed) continue;
@@ -191,9 +210,10 @@ class TrafficAnalysis {
 
     bool isExplained(const TransferSlice& transfer) {
         const std::int64_t slice = transfer.slice;
-        if (uplinkOf(transfer) &&
-            (uplinkOf(transfer)->isFull(slice) || uplinkOf(transfer, true)->isCongested(slice)))
-            return true;
+        for (const TrafficPort* uplink : uplinksBetween(transfer.from, transfer.to))
+            if (uplink->isFull(slice)) return true;
+        for (const TrafficPort* opposite : uplinksBetween(transfer.to, transfer.from))
+            if (opposite->isCongested(slice)) return true;
         return portOf(transfer.from, 0).isFull(slice) || portOf(transfer.to, 1).isFull(slice) ||
                portOf(transfer.from, 1).isCongested(slice) || portOf(transfer.to, 0).isCongested(slice) ||
                (probe_.medium && totalRates_.at(slice) >= kBusyLink * *probe_.medium / 2);
@@ -233,7 +253,8 @@ class TrafficAnalysis {
         WeightedRate own;
         std::array<WeightedRate, 2> ofLinks;
         for (const TransferSlice* transfer : part) {
-            if (transfer->slice < middle) continue;
+            // Its last acknowledgement may wait behind the next message in the other direction.
+            if (transfer->slice < middle || (transfer->counts.backlogBytes == 0 && !isLossy)) continue;
             const double seconds = secondsOfUs(transfer->counts.backlogUs);
             own.add(static_cast<double>(transfer->counts.backlogBytes) / seconds, seconds);
             if (isExplained(*transfer)) continue;
@@ -264,11 +285,12 @@ class TrafficAnalysis {
         const TrafficPort& own = portOf(machine, side);
         for (const auto& [ends, flow] : flows_) {
             if ((side == 0 ? ends.first : ends.second) != machine) continue;
+            if (!uplinksBetween(ends.first, ends.second).empty()) continue;
             const TrafficPort& other = portOf(side == 0 ? ends.second : ends.first, 1 - side);
             for (const TransferSlice* transfer : flow) {
                 const std::int64_t slice = transfer->slice;
-                if (slice >= since && !uplinkOf(*transfer) && own.isFull(slice) &&
-                    !own.loads.at(slice).carriesRelay && !other.isFull(slice))
+                if (slice >= since && own.isFull(slice) && !own.loads.at(slice).carriesRelay &&
+                    !other.isFull(slice))
                     rate.add(own.loads.at(slice).backlogRate(), secondsOfUs(transfer->counts.backlogUs));
             }
         }
@@ -285,7 +307,7 @@ class TrafficAnalysis {
         for (const std::size_t side : {0U, 1U}) {
             const TrafficPort& port = portOf(machine, side);
             const double shown = port.shownRate(since);
-            if (port.loss > 0 || 2 * shown < typical_ || shown < 2 * probe_.uplink.value_or(0)) continue;
+            if (port.loss > 0 || 2 * shown < typical_ || shown < 2 * fastestUplink_) continue;
             if (probed.up == 0)
                 link.up = link.down = std::max(link.up, shown);
             else if (shown > kClearlyFaster * port.capacity)
@@ -310,6 +332,49 @@ class TrafficAnalysis {
     /// The receiver, unless that is the host.
     int workerAmong(const SlowFlow& flow) const {
         return flow.machines[flow.machines[1] + 1 == std::ssize(ports_) ? 0 : 1];
+    }
+
+    /// If the transfers of several of a site's workers across its uplink are slow, so is that uplink.
+    void blameUplink(std::size_t site, std::vector<SlowFlow>& slow) {
+        const auto isInside = [&](int machine) { return findingOf(machine).link.site == site; };
+        const auto crosses = [&](const SlowFlow& flow) {
+            return isInside(flow.machines[0]) != isInside(flow.machines[1]);
+        };
+        std::set<int> inside, outside;
+        std::array<double, 2> rates{};
+        for (const SlowFlow& flow : slow) {
+            if (!crosses(flow)) continue;
+            const std::size_t side = isInside(flow.machines[0]) ? 0 : 1;
+            inside.insert(flow.machines[side]);
+            outside.insert(flow.suspects[1 - side] ? flow.machines[1 - side] : kNone);
+            rates[side] += flow.rates[side];
+        }
+        const bool mayBeOneOutsider = outside.size() == 1 && !outside.contains(kNone);
+        if (inside.size() < 2 || mayBeOneOutsider) return;
+        uplinks_[site].bytesPerSecond = std::min(uplinks_[site].bytesPerSecond, std::ranges::max(rates));
+        std::erase_if(slow, crosses);
+    }
+
+    void groupSlowWorkers() {
+        constexpr double kSimilarRates = 2.5;
+        constexpr std::int64_t kSameTimeSlices = 50;
+        while (!lowered_.empty()) {
+            const Lowered first = lowered_.front();
+            const auto others = std::ranges::stable_partition(lowered_, [&](const Lowered& one) {
+                return std::abs(one.since - first.since) <= kSameTimeSlices &&
+                       std::max(one.rate, first.rate) <= kSimilarRates * std::min(one.rate, first.rate);
+            });
+            const std::span together(lowered_.begin(), others.begin());
+            if (together.size() > 1) {
+                SharedUplink& uplink = uplinks_.emplace_back(SharedUplink{0, false});
+                for (const Lowered& one : together) {
+                    uplink.bytesPerSecond += one.rate;
+                    findingOf(one.machine) = {probe_.machines[static_cast<std::size_t>(one.machine)]};
+                    findingOf(one.machine).link.site = uplinks_.size() - 1;
+                }
+            }
+            lowered_.erase(lowered_.begin(), others.begin());
+        }
     }
 
     /// Blames the machines that can explain the most flows, and removes these flows.
@@ -344,8 +409,8 @@ class TrafficAnalysis {
     /// have been slow all along.
     bool wasFasterBefore(const SlowFlow& flow, std::size_t side) {
         const double faster = flow.rates[side] / kBusyLink;
-        const auto& reached = probe_.machines.at(static_cast<std::size_t>(flow.machines[side])).reached;
-        return !reached || reached->at(side) > faster ||
+        const LinkEstimate& probed = probe_.machines.at(static_cast<std::size_t>(flow.machines[side]));
+        return (probed.reached ? probed.reached->at(side) > faster : probed.up > 0) ||
                portOf(flow.machines[side], side).shownRate(0) > faster;
     }
 
@@ -353,20 +418,28 @@ class TrafficAnalysis {
         LinkFinding& finding = findingOf(machine);
         std::set<int> peers;
         bool mayBePeer = false;
+        Lowered lowered{machine};
         for (const std::size_t side : {0U, 1U}) {
             double rate = 0;
             for (const SlowFlow& flow : slow) {
                 if (flow.machines[side] != machine || !flow.suspects[side]) continue;
                 rate = std::max(rate, flow.rates[side]);
+                lowered = {machine, std::max(lowered.rate, rate), std::min(lowered.since, flow.since)};
                 peers.insert(flow.machines[1 - side]);
                 mayBePeer = mayBePeer || flow.suspects[1 - side];
                 if (wasFasterBefore(flow, side))
                     finding.slowSince = std::min(finding.slowSince.value_or(flow.since), flow.since);
             }
-            rateOf(machine, side) =
-                rate > 0 ? rate : std::max(rateOf(machine, side), portOf(machine, side).capacity);
+            if (rate > 0)
+                rateOf(machine, side) = rate;
+            else if (probe_.machines[static_cast<std::size_t>(machine)].up == 0)
+                rateOf(machine, side) = portOf(machine, side).shownRate(0);  // all that is known of it
         }
+        const double either = std::max(finding.link.up, finding.link.down);
+        if (finding.link.up == 0 || finding.link.down == 0) finding.link.up = finding.link.down = either;
         finding.link.atLeast = false;
+        if (lowered.rate > 0 && finding.loss == 0 && machine + 1 < std::ssize(ports_))
+            lowered_.push_back(lowered);
         // Packet loss has been seen with several peers.
         if (peers.size() != 1 || finding.loss > 0) return;
         finding.onlyPeer = *peers.begin();
@@ -375,8 +448,11 @@ class TrafficAnalysis {
 
     const NetworkEstimate& probe_;
     const double typical_;
-    std::vector<std::array<TrafficPort, 2>> ports_;  ///< by machine: up, down
-    std::array<TrafficPort, 2> uplink_;
+    std::vector<std::array<TrafficPort, 2>> ports_;        ///< by machine: up, down
+    std::vector<std::array<TrafficPort, 2>> uplinkPorts_;  ///< by site: outwards, inwards
+    std::vector<SharedUplink> uplinks_;
+    double fastestUplink_ = 0;
+    std::vector<Lowered> lowered_;
     std::vector<LinkFinding> findings_;
     std::map<std::pair<int, int>, Flow> flows_;  ///< the slices with a backlog
     std::map<std::pair<int, int>, TransferCounts> losses_;
@@ -385,9 +461,8 @@ class TrafficAnalysis {
 
 }  // namespace
 
-std::vector<LinkFinding> estimateFromTraffic(const NetworkEstimate& probe,
-                                             std::span<const TransferSlice> transfers,
-                                             std::int64_t latestChange) {
+NetworkFindings estimateFromTraffic(const NetworkEstimate& probe, std::span<const TransferSlice> transfers,
+                                    std::int64_t latestChange) {
     return TrafficAnalysis(probe, transfers).findings(latestChange);
 }
 

@@ -20,15 +20,20 @@ struct LinkFinding {
     bool peerWasFaster = false;  ///< with other machines, so its own link is not the cause
 };
 
+struct NetworkFindings {
+    std::vector<LinkFinding> machines;
+    std::vector<SharedUplink> uplinks;
+};
+
 /// Corrects the probe's estimate with the run's transfers, which are sorted by slice. The host is the last
 /// machine.
 ///
 /// A backlogged transfer is explained if a link on its way is full. If it has been unexplained
 /// since some slice up to `latestChange`, one of these links has become slower. A link that has recently
 /// carried much more is ruled out, and of the rest, the fewest machines are blamed that explain all such
-/// transfers.
-std::vector<LinkFinding> estimateFromTraffic(const NetworkEstimate& probe,
-                                             std::span<const TransferSlice> transfers,
-                                             std::int64_t latestChange);
+/// transfers. Workers that have become similarly slow at about the same time may share an uplink instead, so
+/// they form a site that is not certain.
+NetworkFindings estimateFromTraffic(const NetworkEstimate& probe, std::span<const TransferSlice> transfers,
+                                    std::int64_t latestChange);
 
 }  // namespace rondo

@@ -45,6 +45,13 @@ void explainLackingTime(Delay& delay, const ClassEvidence& evidence, double simu
         if (isShared || seconds > delay.stepSeconds) delay = Delay::of({{what, rank, fraction}}, seconds);
     };
 
+    const auto frozen = std::ranges::max_element(workers, {}, &MachineFindings::standstill);
+    const auto standsFarLess = [&](const MachineFindings& other) {
+        return kOutlier * other.standstill <= frozen->standstill;
+    };
+    if (frozen->standstill >= MachineFindings::kLongStandstill &&
+        2 * std::ranges::count_if(workers, standsFarLess) >= std::ssize(workers))
+        return blame(frozen, CausePart::What::Standstill, frozen->standstill);
     const auto starved = std::ranges::max_element(workers, {}, &MachineFindings::coreWait);
     const auto waitsFarLess = [&](const MachineFindings& other) {
         return other.coreWait > 0 && kOutlier * other.coreWait <= starved->coreWait;

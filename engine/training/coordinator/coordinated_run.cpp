@@ -1,9 +1,11 @@
 #include "engine/training/coordinator/coordinated_run.h"
 
+#include <cmath>
 #include <numeric>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/base/phrases.h"
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
@@ -47,6 +49,16 @@ std::vector<WorldFigures> afterRollback(std::vector<WorldFigures> worlds, const 
     return kept;
 }
 
+std::int64_t payloadBytesOf(std::span<const WorldFigures> worlds) {
+    std::int64_t bytes = 0;
+    for (const WorldFigures& world : worlds)
+        for (const auto& rank : world.ranks) {
+            if (!rank) continue;
+            for (const auto& [to, traffic] : rank->sentTo) bytes += traffic.payloadBytes;
+        }
+    return bytes;
+}
+
 class CoordinatedRun final : public TrainingFrame {
   public:
     CoordinatedRun(const RunSpec& spec, RunControl& control, EventSink& sink, WorkerPool& pool,
@@ -57,6 +69,8 @@ class CoordinatedRun final : public TrainingFrame {
     Nanoseconds now() const override { return clock_ ? nanosecondsOf(clock_->now()) : Nanoseconds{0}; }
     void runToEnd(std::int64_t plannedSteps) override;
 
+    /// The fewest workers with which the run can start.
+    std::ptrdiff_t workersNeeded() const;
     /// Waits for missing workers if the run needs them, or has none.
     std::vector<MemberId> gatherWorkers();
     WorldStart firstWorld();
@@ -101,11 +115,19 @@ class CoordinatedRun final : public TrainingFrame {
     int timesBack_ = 0;
 };
 
+std::ptrdiff_t CoordinatedRun::workersNeeded() const {
+    if (needsEveryWorker(spec_, pool_)) return ranks_;
+    std::vector<std::int64_t> absent(static_cast<std::size_t>(ranks_ - 1));
+    std::iota(absent.rbegin(), absent.rend(), 1);
+    while (!absent.empty() && !validate(withoutWorkers(spec_, absent)).empty()) absent.pop_back();
+    return ranks_ - std::ssize(absent);
+}
+
 std::vector<MemberId> CoordinatedRun::gatherWorkers() {
     // Drops messages about earlier runs.
     while (inbox_.take(std::chrono::milliseconds(0))) {
     }
-    const std::ptrdiff_t needed = needsEveryWorker(spec_, pool_) ? ranks_ : 1;
+    const std::ptrdiff_t needed = std::ssize(pool_.workers()) >= ranks_ ? ranks_ : workersNeeded();
     Nanoseconds due = steadyNow() + pool_.returnTimeout();
     for (auto present = std::ssize(pool_.workers()); needed > 1 && present < needed; ++present)
         due = steadyNow() + pool_.startMember({});
@@ -113,15 +135,17 @@ std::vector<MemberId> CoordinatedRun::gatherWorkers() {
     if (const auto count = missing(); count > 0 && steadyNow() < due)
         noticeFromOutside(Notice::Kind::Information,
                           "The run waits for " + counted(count, "more worker") + '.');
-    while ((!pool_.downloading().empty() || steadyNow() < due) && missing() > 0 &&
+    while ((!pool_.preparing().empty() || steadyNow() < due) && missing() > 0 &&
            !control_.stopToken().stop_requested())
         inbox_.take(std::chrono::milliseconds(200));
     std::vector<MemberId> workers = pool_.workers();
     if (workers.empty()) throw std::runtime_error("all workers have disconnected");
     if (std::ssize(workers) < needed && control_.stopToken().stop_requested()) throw DataCancelled{};
     if (std::ssize(workers) < needed)
-        throw std::runtime_error("this strategy needs all " + counted(ranks_, "worker") + ", but only " +
-                                 std::to_string(workers.size()) + " joined; start more, or lower `workers`");
+        throw std::runtime_error(std::string("this strategy needs ") +
+                                 (needed == ranks_ ? "all " : "at least ") + counted(needed, "worker") +
+                                 ", but only " + std::to_string(workers.size()) +
+                                 " joined; start more, or lower `workers`");
     workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
     return workers;
 }
@@ -192,14 +216,33 @@ std::string CoordinatedRun::handOutData() {
     workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
     pool_.handOut(spec_, sha256, workers);
     const Nanoseconds noticeable = steadyNow() + std::chrono::seconds(1);
-    for (std::size_t shown = 0;; inbox_.take(std::chrono::milliseconds(200))) {
-        std::vector<MemberId> waiting = pool_.downloading();
-        std::erase_if(waiting, [&](MemberId member) { return std::ranges::count(workers, member) == 0; });
+    std::optional<Nanoseconds> othersReadyAt;
+    for (std::string shown;; inbox_.take(std::chrono::milliseconds(200))) {
+        std::vector<std::string> waiting;
+        for (const MemberId member : pool_.preparing())
+            if (std::ranges::count(workers, member) > 0) waiting.push_back(pool_.nameOf(member));
         if (waiting.empty()) return sha256;
         if (control_.stopToken().stop_requested()) throw DataCancelled{};
-        if (steadyNow() < noticeable || std::exchange(shown, waiting.size()) == waiting.size()) continue;
-        tellPreparing("sending the data to " +
-                      (shown == 1 ? pool_.nameOf(waiting.front()) : counted(shown, "machine")));
+        const std::ptrdiff_t ready = std::ssize(workers) - std::ssize(waiting);
+        const bool areFew = std::ssize(waiting) <= std::clamp<std::ptrdiff_t>(ready / 3, 1, 4);
+        if (!othersReadyAt && areFew && ready >= workersNeeded()) othersReadyAt = steadyNow();
+        const double late = othersReadyAt ? secondsOf(steadyNow() - *othersReadyAt) : 0;
+        if (othersReadyAt &&
+            (control_.skipsDownloads() || late >= options_.startWithoutAfter.value_or(HUGE_VAL))) {
+            noticeFromOutside(Notice::Kind::Information,
+                              "The run starts without " + joinedWithAnd(waiting) +
+                                  (waiting.size() == 1 ? ". It joins once it has the data."
+                                                       : ". They join once they have the data."));
+            return sha256;
+        }
+        // Downloads that share the host's link end at about the same time.
+        constexpr double kNoticeablyLate = 2;
+        const std::string what =
+            late >= kNoticeablyLate
+                ? std::string(kLastDownloadsDetail) + joinedWithAnd(waiting)
+                : "sending the data to " +
+                      (waiting.size() == 1 ? waiting.front() : counted(waiting.size(), "machine"));
+        if (steadyNow() >= noticeable && std::exchange(shown, what) != what) tellPreparing(what);
     }
 }
 
@@ -229,6 +272,8 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     inbox_.allow(mostBytesOfRank(result_.model.parameters()) + (gathersClients ? kMaxGatheredBytes : 0));
     const std::string dataSha256 = handOutData();
     probeLinks();
+    pool_.expectTransfers(spec_.weights.modelled ? 0
+                                                 : std::int64_t{sizeof(float)} * result_.model.parameters());
     clock_.emplace(pool_, resumed_ ? nanosecondsOf(stepTimes(resumed_->progress).ended) : Nanoseconds{0},
                    slowMotionOf(spec_));
     beginTraining(*clock_);
@@ -365,10 +410,13 @@ void CoordinatedRun::regroup(RunContext& shared) {
     } else {
         shared.bubbles.goOn(shared.bubbles.sum());
     }
+    std::vector<WorldFigures> finished = shared.finishedWorlds;
+    finished.push_back(world_->numberedFigures());
+    if (checkpoint) finished = afterRollback(std::move(finished), checkpoint->progress);
+    // The curve continues from the report's total, which includes interrupted and repeated steps.
+    if (!traits_.hasClients()) next.before.payloadBytes = payloadBytesOf(finished);
     auto world = beginWorld(shared, next);
-    shared.finishedWorlds.push_back(world_->numberedFigures());
-    if (checkpoint)
-        shared.finishedWorlds = afterRollback(std::move(shared.finishedWorlds), checkpoint->progress);
+    shared.finishedWorlds = std::move(finished);
     world_ = std::move(world);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "engine/comm/control/run_control.h"
@@ -44,6 +45,8 @@ struct TrainingOptions {
     RemoteClients* phones = nullptr;         ///< needs the settings of withPhones() (federated/phone_run.h)
     std::string resumeNote = {};             ///< a notice about the settings that `resume` continues with
     std::vector<std::int32_t> threads = {};  ///< by worker, to repeat a recorded run in this process
+    /// The seconds after which a class starts without the last few machines that are receiving the data.
+    std::optional<double> startWithoutAfter = {};
 };
 
 /// Throws BadInput if a run with these settings can't make the wanted checkpoints, can't continue from the

@@ -117,7 +117,9 @@ struct MachineFindings {
     double packetLoss = 0;
     std::string onlyPeer;  ///< see LinkNotes
     bool peerIsFastHost = false;
-    double coreWait = 0;  ///< the fraction of the present world's time for which it has waited for a core
+    double coreWait = 0;    ///< the fraction of the present world's time for which it has waited for a core
+    double standstill = 0;  ///< the fraction of the recent time for which its process did not run at all
+    static constexpr double kLongStandstill = 0.2;
 };
 /// The transfers that describe a period, by the host's clock.
 struct EvidenceWindow {
@@ -129,6 +131,9 @@ struct ClassEvidence {
     MeasuredClass measured;
     std::vector<MachineFindings> findings;  ///< by rank, and then the host
 };
+
+/// A timeout for a user who can stop the run.
+inline constexpr std::chrono::seconds kUntilStopped = std::chrono::years(1);
 
 /// The members of a run, as its coordinator sees them. The application implements it over a network.
 /// Thread: the coordinator's.
@@ -156,8 +161,11 @@ class WorkerPool {
     /// workers() until it has them, and is then announced by MemberJoined.
     virtual void handOut(const RunSpec& /*spec*/, const std::string& /*sha256*/,
                          std::span<const MemberId> /*members*/) {}
-    /// The members that are still receiving the samples.
-    virtual std::vector<MemberId> downloading() { return {}; }
+    /// From the first world on, a machine that joins must carry so many bytes in each direction before it is
+    /// among workers().
+    virtual void expectTransfers(std::int64_t /*modelBytes*/) {}
+    /// The members that are still receiving the samples, or proving their links.
+    virtual std::vector<MemberId> preparing() { return {}; }
     /// Measures these workers' links, which takes a few seconds. Returns a sentence if any stays unknown.
     virtual std::string probeLinks(std::span<const MemberId> /*workers*/, const std::stop_token& /*stop*/) {
         return {};
@@ -185,6 +193,8 @@ class WorkerPool {
     }
     /// How long to wait for lost workers to reconnect, however their connections ended; 0 if none can.
     virtual std::chrono::seconds returnTimeout() { return std::chrono::seconds(0); }
+    /// The wait may be this long instead if other workers are left, but cannot continue.
+    virtual std::chrono::seconds replacementTimeout() { return std::chrono::seconds(0); }
     /// True if the host has just woken from a suspension.
     virtual bool wasSuspended() { return false; }
     virtual MemberAbilities abilitiesOf(MemberId /*member*/) { return {}; }

@@ -57,6 +57,9 @@ inline bool hasOptimizerState(const RunSpec& spec) {
 /// True if the run waits for a missing worker, or starts a process for it, instead of training with fewer.
 bool needsEveryWorker(const RunSpec& spec, WorkerPool& pool);
 
+/// A sentence that begins "The run waits".
+std::string describeWait(std::chrono::seconds timeout, const std::string& what);
+
 /// Shared by all worlds of a run; outlives them.
 struct RunContext {
     const RunSpec& spec;  ///< settings at the beginning of the run
@@ -326,8 +329,10 @@ class World {
     std::vector<MemberId> lostWorkers() const;
     /// Connected members that have no rank, do not wait for one, and have not been left out.
     std::vector<MemberId> idleMembers() const;
+    /// True if some workers are left, but the settings do not allow so few, as with backup workers or Krum.
+    bool hasTooFewWorkers() const;
     /// Finds a successor for each lost worker: a member that has joined or returned, a spare, or else, if the
-    /// run needs every worker, one that it starts or waits for. False if there are too few.
+    /// run needs it, one that it starts or waits for. False if there are too few.
     bool findSuccessors();
     /// The survivors in their order, and the members that have joined. Successors of a sharded run's workers
     /// get their ranks.

@@ -78,7 +78,8 @@ void World::interrupt() {
     if (timeout.count() > 0 && std::ranges::any_of(members_, isLost) &&
         (suspended || std::ranges::any_of(members_, &Member::mayReturn))) {
         const bool allCutOff = suspended || noWorkerAnswered();
-        if (allCutOff || !hasAllParts()) awaitReturn(timeout);
+        if (allCutOff || !hasAllParts())
+            awaitReturn(allCutOff ? timeout : std::max(timeout, run_.pool.replacementTimeout()));
         outage_ = allCutOff || std::ranges::none_of(members_, isLost);
     }
     noteStruckFaults();

@@ -20,6 +20,12 @@ constexpr std::chrono::seconds kStateReturnsWithin{10};
 
 }  // namespace
 
+std::string describeWait(std::chrono::seconds timeout, const std::string& what) {
+    if (timeout >= kUntilStopped)
+        return "The run waits for " + what + ". You can also let another machine join, or stop the run.";
+    return "The run waits up to " + std::to_string(timeout.count()) + " s for " + what + '.';
+}
+
 bool World::noWorkerAnswered() const {
     return std::ranges::all_of(members_, [](const Member& m) { return m.server || m.lost || !m.endState; });
 }
@@ -34,9 +40,9 @@ void World::awaitReturn(std::chrono::seconds timeout) {
     const auto hasSuccessors = [&] { return std::ssize(run_.joined) + std::ssize(idleMembers()) >= lost; };
     const bool lostPartOnly = !noWorkerAnswered() && !run_.pool.wasSuspended();
     const auto patience = lostPartOnly && hasSuccessors() ? std::min(timeout, kStateReturnsWithin) : timeout;
-    warn(cause + " (" + why_ + "). The run waits up to " + std::to_string(patience.count()) + " s for " +
-         counted(lost, "worker") + " to reconnect.");
-    run_.clock.pause();
+    warn(cause + " (" + why_ + "). " + describeWait(patience, counted(lost, "worker") + " to reconnect"));
+    // The wait is part of the run's time, unless the host itself was away.
+    if (run_.pool.wasSuspended()) run_.clock.pause();
 
     const auto hadRank = [this](MemberId member) { return rankOf(member).value != kNone; };
     const auto hasCandidate = [&] {

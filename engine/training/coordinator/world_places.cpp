@@ -31,8 +31,19 @@ std::vector<MemberId> World::idleMembers() const {
 }
 
 bool World::mayWaitForJoin(Nanoseconds& due) {
-    if (!run_.pool.downloading().empty()) due = std::max<Nanoseconds>(due, awake_ + std::chrono::seconds(2));
+    if (!run_.pool.preparing().empty()) due = std::max<Nanoseconds>(due, awake_ + std::chrono::seconds(2));
     return awake_ < due && !run_.control.stopToken().stop_requested();
+}
+
+bool World::hasTooFewWorkers() const {
+    std::vector<MemberId> workers;
+    for (const Member& member : members_)
+        if (!member.server && member.survived()) workers.push_back(member.id);
+    if (workers.empty()) return false;
+    for (workers.insert(workers.end(), run_.joined.begin(), run_.joined.end()); !workers.empty();
+         workers.pop_back())
+        if (std::vector<MemberId> sorted = workers; validate(settingsFor(sorted)).empty()) return false;
+    return true;
 }
 
 bool World::findSuccessors() {
@@ -46,7 +57,8 @@ bool World::findSuccessors() {
         }
     };
     takeSpares();
-    if (hasAll() || waitedInVain_ || !(lostPart_ || needsEveryWorker(spec_, run_.pool))) return hasAll();
+    const bool needsAll = lostPart_ || needsEveryWorker(spec_, run_.pool);
+    if (hasAll() || waitedInVain_ || !(needsAll || hasTooFewWorkers())) return hasAll();
 
     const std::vector<MemberId> connected = run_.pool.workers();
     Nanoseconds due = awake_;
@@ -60,7 +72,12 @@ bool World::findSuccessors() {
         else
             due = awake_ + run_.pool.startMember(member);
     }
-    while (!hasAll() && mayWaitForJoin(due)) {
+    if (!hasAll() && !run_.pool.startsMembers() && due > awake_)
+        warn("The remaining workers cannot continue alone (" + why_ + "). " +
+             describeWait(std::chrono::round<std::chrono::seconds>(due - awake_), "another machine"));
+    // A process that was started is worth waiting for, since it would cause another regrouping.
+    const auto hasEnough = [&] { return !needsAll && !run_.pool.startsMembers() && !hasTooFewWorkers(); };
+    while (!hasAll() && !hasEnough() && mayWaitForJoin(due)) {
         takeNext();
         if (!run_.pool.startsMembers()) takeSpares();
     }

@@ -27,6 +27,7 @@ namespace rondo {
 //     {"do":"fault","fault":{"kind":"slow","worker":2,"factor":4}}          as in the settings, but
 //                                                                           without at_…: it begins now
 //     {"do":"start_worker","worker":1}                                      without worker: a new one
+//     {"do":"skip_downloads"}
 //     {"do":"checkpoint","file":"<file>"}
 //     {"do":"model","file":"<file>","error_file":"<file>"}                  error_file may be left out
 //     {"do":"ask","question":7,"sample":[0,0.5,…],"text":"…"}               one of the last two
@@ -108,6 +109,11 @@ struct StartWorker {
     std::int64_t worker = -1;  ///< its place; −1 for a new one
     static void fields(auto& io, auto& c) { io.defaulted("worker", c.worker); }
     bool operator==(const StartWorker&) const = default;
+};
+/// See RunControl::skipDownloads.
+struct SkipDownloads {
+    static constexpr std::string_view kind = "skip_downloads";
+    bool operator==(const SkipDownloads&) const = default;
 };
 /// Written at the next step border that all ranks share. A Notice names the file, or says why there is none.
 struct WriteCheckpoint {
@@ -246,10 +252,10 @@ struct Quit {
     bool operator==(const Quit&) const = default;
 };
 
-using ControlCommand =
-    std::variant<StartRun, PauseRun, ResumeRun, StepRun, StopRun, SetSpeed, InjectFault, WriteCheckpoint,
-                 WriteModel, AskModel, ExamineModel, ReconstructPicture, OpenRoom, CloseRoom, RenameMember,
-                 RemoveMember, ShowPoll, AllowBrowsers, InvitePhones, OrderWorkers, StartWorker, Quit>;
+using ControlCommand = std::variant<StartRun, PauseRun, ResumeRun, StepRun, StopRun, SetSpeed, InjectFault,
+                                    WriteCheckpoint, WriteModel, AskModel, ExamineModel, ReconstructPicture,
+                                    OpenRoom, CloseRoom, RenameMember, RemoveMember, ShowPoll, AllowBrowsers,
+                                    InvitePhones, OrderWorkers, StartWorker, SkipDownloads, Quit>;
 
 /// Without the line end; no line end is inside.
 std::string toLine(const ControlCommand& command);

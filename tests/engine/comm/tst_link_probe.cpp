@@ -2,10 +2,13 @@
 // kernel's.
 #include <QTest>
 #include <array>
+#include <numeric>
 
 #include "engine/base/random.h"
 #include "engine/comm/probe/link_probe.h"
+#include "engine/comm/probe/site_search.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/spec/sites.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 
@@ -124,7 +127,7 @@ class TestLinkProbe : public QObject {
         ClusterSpec cluster = room(Rates(5, 300), 300);
         cluster.mediumGbitPerS = 0.04;
         const NetworkEstimate network = probe(cluster).network;
-        QVERIFY(isNear(network.medium.value_or(0), 40) && !network.uplink);
+        QVERIFY(isNear(network.medium.value_or(0), 40) && network.uplinks.empty());
         QVERIFY(std::ranges::all_of(network.machines, &LinkEstimate::atLeast));
     }
 
@@ -171,7 +174,7 @@ class TestLinkProbe : public QObject {
                 probe(room({rates.begin(), rates.end() - 1}, rates.back())).network;
             QString where;
             QDebug(&where) << rates;
-            QVERIFY2(!network.medium && !network.uplink, qPrintable(where));
+            QVERIFY2(!network.medium && network.uplinks.empty(), qPrintable(where));
             for (std::size_t rank = 0; rank < rates.size(); ++rank) {
                 const LinkEstimate& link = network.machines[rank];
                 const double slower = std::min(link.up, link.down);
@@ -195,13 +198,96 @@ class TestLinkProbe : public QObject {
             for (const WorkerOverride& own : cluster.overrides) where += own.secondSwitch ? '2' : '1';
 
             const NetworkEstimate network = probe(cluster).network;
-            QVERIFY2(!network.medium && isNear(network.uplink.value_or(0), uplink), where);
+            QVERIFY2(!network.medium && network.uplinks.size() == 1 &&
+                         isNear(network.uplinks[0].bytesPerSecond, uplink),
+                     where);
             for (const WorkerOverride& own : cluster.overrides) {
                 const LinkEstimate& link = network.machines.at(static_cast<std::size_t>(own.worker));
-                QVERIFY2(link.secondSwitch == own.secondSwitch, where);
+                QVERIFY2(link.site.has_value() == own.secondSwitch, where);
                 QVERIFY2(link.atLeast || isNear(link.up, 40), where);
             }
         }
+    }
+
+    void severalSites_areFoundBesideSlowLinks() {
+        Random random(11);
+        int trials = test::exhaustive() ? 600 : 60, complete = 0;
+        for (int trial = 0; trial < trials; ++trial) {
+            Rates rates(6 + random.below(trial % 10 == 0 ? 25 : 7), 40);
+            std::vector<std::int64_t> order(rates.size());
+            std::iota(order.begin(), order.end(), 0);
+            for (std::size_t i = 1; trial % 3 > 0 && i < order.size(); ++i)
+                std::swap(order[i], order[random.below(i + 1)]);
+            std::vector<SiteSpec> sites(2 + random.below(2));
+            for (std::size_t site = 0; site < sites.size(); ++site) {
+                const std::size_t spare = order.size() - 2 * (sites.size() - site);
+                sites[site] = {
+                    "site " + std::to_string(site), {}, (3 + static_cast<double>(random.below(8))) / 1e3};
+                for (std::size_t count = 2 + random.below(spare / 2 + 1); count > 0;
+                     --count, order.pop_back())
+                    sites[site].workers.push_back(order.back());
+            }
+            if (!order.empty() && trial % 4 == 0) rates[static_cast<std::size_t>(order.back())] = 4;
+            ClusterSpec cluster = room(rates, trial % 2 == 0 ? 40 : 400);
+            cluster.sites = sites;
+            const std::vector<int> truth = sitesOfWorkers(cluster, std::ssize(rates));
+            QString where;
+            QDebug(&where) << trial << truth;
+
+            const NetworkEstimate network = probe(cluster).network;
+            bool hasAll = !network.medium;
+            for (std::size_t one = 0; one < rates.size(); ++one) {
+                const LinkEstimate& link = network.machines[one];
+                QVERIFY2(link.atLeast || isNear(link.up, rates[one]), qPrintable(where));
+                const bool isPlaced = link.site && network.uplinks[*link.site].isCertain;
+                hasAll = hasAll && isPlaced == (truth[one] != kNone);
+                if (!isPlaced) continue;
+                QVERIFY2(
+                    truth[one] != kNone && isNear(network.uplinks[*link.site].bytesPerSecond,
+                                                  1e3 * sites[static_cast<std::size_t>(truth[one])].gbitPerS),
+                    qPrintable(where));
+                for (std::size_t other = 0; other < one; ++other)
+                    QVERIFY2(network.machines[other].site != link.site || truth[other] == truth[one],
+                             qPrintable(where));
+            }
+            complete += hasAll ? 1 : 0;
+            if (!hasAll) qInfo() << "incomplete:" << where;
+        }
+        QVERIFY2(complete >= trials * 95 / 100, qPrintable(QString::number(complete)));
+    }
+
+    void slowWorkersThatCannotBeTried_areNeitherASiteNorBlamed() {
+        std::vector<ProbeRound> rounds(2);
+        for (int worker = 0; worker < 4; ++worker) {
+            rounds[0].flows.push_back({4, worker, worker < 2 ? 100.0 : 5.0, true});
+            rounds[1].flows.push_back({worker, 4, worker < 2 ? 100.0 : 5.0, true});
+        }
+        const auto timeIsUp = [](const std::vector<int>&, SiteRoundPurpose) {
+            return std::optional<ProbeRound>();
+        };
+        const auto sites = findSites(5, rounds, std::vector{0, 1, 2, 3}, timeIsUp);
+        QVERIFY(sites.found.size() == 1 && !sites.found[0].uplink.isCertain);
+        QCOMPARE(sites.found[0].workers, (std::vector{2, 3}));
+        QCOMPARE(estimateLinks(5, rounds, sites).machines[2].up, 0.0);
+    }
+
+    void proof_carriesTheModelInEachDirection() {
+        ClusterSpec cluster = room({2}, 100);
+        cluster.overrides[0].downGbitPerS = 0.008;
+        constexpr std::int64_t kModelBytes = 2'000'000;
+        LinkProof proof;
+        int parts = 0;
+        for (; !proof.covers(kModelBytes); ++parts) {
+            RunControl control(1, true);
+            const auto runtime = makeVirtualRuntime(2, cluster, 1, control, nullptr, {.servers = 1});
+            runtime->run([&](Rank rank) {
+                const ProbeRank own{runtime->communicator(rank, Lane::Compute),
+                                    [&] { return secondsOf(runtime->now()); }};
+                rank.value == 0 ? followProbe(own) : proveLink(own, 4e-4, kModelBytes, proof);
+            });
+        }
+        QVERIFY(parts > 1 && proof.down.bytes < 1.5 * kModelBytes);
+        QVERIFY(isNear(proof.up.fastest.bytesPerSecond, 2) && isNear(proof.down.fastest.bytesPerSecond, 8));
     }
 
     void machinesThatOnlyMetPeersAcrossAnUplink_areTriedAlone() {
@@ -209,14 +295,15 @@ class TestLinkProbe : public QObject {
         cluster.groups = {.latencyUs = 0, .gbitPerS = 0.006};
         for (const std::size_t worker : {0U, 1U, 4U, 7U}) cluster.overrides[worker].secondSwitch = true;
         const NetworkEstimate network = probe(cluster).network;
-        QVERIFY(!network.medium && isNear(network.uplink.value_or(0), 6));
+        QVERIFY(!network.medium && network.uplinks.size() == 1 &&
+                isNear(network.uplinks[0].bytesPerSecond, 6));
     }
 
     void equallySlowLinks_areNoUplink() {
         for (const Rates& rates :
              {Rates{4, 40, 40, 4, 40, 40}, Rates{40, 4, 4, 40}, Rates{4, 40, 4, 40, 4}}) {
             const NetworkEstimate network = probe(room(rates, 40)).network;
-            QVERIFY(!network.uplink);
+            QVERIFY(network.uplinks.empty());
             for (std::size_t rank = 0; rank < rates.size(); ++rank)
                 QVERIFY(rates[rank] > 4 || isNear(network.machines[rank].up, 4));
         }
@@ -235,7 +322,7 @@ class TestLinkProbe : public QObject {
             }
         }
         const NetworkEstimate network = estimateLinks(4, rounds);
-        QVERIFY(!network.uplink && !network.medium);
+        QVERIFY(network.uplinks.empty() && !network.medium);
         for (const LinkEstimate& link : network.machines) QVERIFY(isNear(link.up, 19));
     }
 

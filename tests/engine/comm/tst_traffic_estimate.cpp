@@ -51,12 +51,33 @@ class Traffic {
         return all.join(", ");
     }
     std::vector<LinkFinding> findings(std::int64_t latestChange = 1000) const {
-        NetworkEstimate probe{std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}, {}, uplink};
-        probe.machines[2].secondSwitch = probe.machines[3].secondSwitch = uplink.has_value();
+        return network(latestChange).machines;
+    }
+    /// Such as "2 3: 1", with MB/s, and a question mark if it is not certain.
+    QString sites() const {
+        const auto [machines, uplinks] = network(1000);
+        QStringList all;
+        for (std::size_t site = 0; site < uplinks.size(); ++site) {
+            QStringList members;
+            for (std::size_t machine = 0; machine < machines.size(); ++machine)
+                if (machines[machine].link.site == site) members << QString::number(machine);
+            all << members.join(' ') + QString(uplinks[site].isCertain ? ": %1" : ": %1?")
+                                           .arg(uplinks[site].bytesPerSecond / 1e6);
+        }
+        return all.join(", ");
+    }
+    NetworkFindings network(std::int64_t latestChange) const {
+        NetworkEstimate probe{std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}};
+        if (uplink) {
+            probe.uplinks = {{*uplink}};
+            probe.machines[2].site = probe.machines[3].site = 0;
+        }
         probe.machines[1].reached = reached;
+        if (hasLatecomer) probe.machines[4] = {};
         return estimateFromTraffic(probe, slices_, latestChange);
     }
 
+    bool hasLatecomer = false;                     ///< worker 4 was not probed
     std::optional<double> uplink;                  ///< to the workers 2 and 3
     std::optional<std::array<double, 2>> reached;  ///< by worker 1 in the probe
 
@@ -101,8 +122,23 @@ class TestTrafficEstimate final : public QObject {
     }
     void inARing_theMachineBetweenTwoSlowTransfersIsBlamed() {
         QCOMPARE(Traffic().then(20, ring()).then(30, ring({1, 2})).changes(), "2: 1/1 from 20");
-        QCOMPARE(Traffic().then(20, ring()).then(30, ring({0, 1, 2, 3})).changes(),
-                 "1: 1/1 from 20, 3: 1/1 from 20");
+    }
+    void workersThatBecomeSlowTogether_mayShareAnUplink() {
+        Traffic together;
+        together.then(20, ring()).then(30, ring({0, 1, 2, 3}));
+        QCOMPARE(together.changes(), "");
+        QCOMPARE(together.sites(), "1 3: 2?");
+        QCOMPARE(together.findings()[1].link.up, kRate);
+        QCOMPARE(Traffic().then(20, ring()).then(80, ring({0, 1})).then(80, ring({0, 1, 2, 3})).changes(),
+                 "1: 1/1 from 20, 3: 1/1 from 100");
+    }
+    void unprobedWorker_getsNoRateThatItHasNotShown() {
+        Traffic traffic;
+        traffic.hasLatecomer = true;
+        traffic.then(30, {{kHost, 4, kRate / 10}});
+        const LinkFinding found = traffic.findings()[4];
+        QCOMPARE(found.link.down, kRate / 10);
+        QVERIFY(found.link.up <= found.link.down && !found.slowSince);
     }
     void oneSlowTransfer_doesNotDecideBetweenItsEnds() {
         QCOMPARE(Traffic().then(20, ring()).then(30, ring({1})).changes(), "2: 10/1 from 20 or 1");
@@ -112,9 +148,12 @@ class TestTrafficEstimate final : public QObject {
     void transfersAcrossAFullUplink_blameNoMachine() {
         Traffic traffic;
         traffic.then(30, ring({1, 3}));
-        QCOMPARE(traffic.changes(), "2: 10/1 from 0 or 1, 4: 10/1 from 0 or 3");
-        traffic.uplink = kRate / 10;
-        QCOMPARE(traffic.changes(), "");
+        QCOMPARE(traffic.sites(), "2 4: 2?");
+        for (const double probed : {kRate / 10, kRate / 2}) {
+            traffic.uplink = probed;
+            QCOMPARE(traffic.changes(), "");
+            QCOMPARE(traffic.sites(), "2 3: 1");
+        }
     }
     void underAServer_theHostIsToldFromAWorker() {
         QCOMPARE(Traffic().then(20, pushes(kRate)).then(30, pushes(2e6)).changes(), "5: 10/2 from 20");
@@ -122,6 +161,12 @@ class TestTrafficEstimate final : public QObject {
         for (int step = 0; step < 6; ++step)
             traffic.then(1, {{0, kHost, 9e6}, {3, kHost, 1e6}}).then(8, {{3, kHost, 1e6}});
         QCOMPARE(traffic.changes(), "3: 1/10 from 1 only with 5");
+    }
+    void uploadThatAwaitsItsLastAcknowledgement_isStillSlow() {
+        Traffic traffic;
+        for (int step = 0; step < 4; ++step)
+            traffic.then(12, {{3, kHost, 1e6}}).then(12, {{3, kHost, 0}, {kHost, 3, 1e6}});
+        QCOMPARE(traffic.changes(), "3: 1/1 from 0 or 5");
     }
     void hiccupsAndRecoveredLinks_areNotBlamed() {
         QCOMPARE(Traffic().then(20, ring()).then(3, ring({1, 2})).changes(), "");

@@ -149,12 +149,13 @@ inline Report fullReport() {
     measuredClass = {{{"desk-1", 20, 50, false, 0.5, 12, true}, {"desk-2", 90, 90, true, 1.5, 8}},
                      {"", 200, 200, true},
                      400,
-                     40,
+                     {{40}, {5, false}},
                      {1, 2, 3, 4, 5, 6},
                      {"Use a ring."}};
     bottleneck.firstStep = 2;
     bottleneck.lastStep = 3;
-    measuredClass.machines.front().secondSwitch = true;
+    measuredClass.machines.front().site = 0;
+    measuredClass.machines.back().site = 1;
     for (MeasuredMachine& machine : measuredClass.machines) machine.peerRoundTripMs = 0.25;
     deadlocked = true;
     predicted = toJson(fullPrediction());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/comm/control/progress_rule.h"
 #include "engine/results/memory_remedies.h"
 #include "ui/run/settings/setting_labels.h"
 #include "ui/views/panels/message_bar.h"
@@ -10,7 +11,7 @@
 
 namespace rondo::ui {
 
-RunNotices::RunNotices(const RunController& controller, NoticeList& list, MessageBar& messages,
+RunNotices::RunNotices(RunController& controller, NoticeList& list, MessageBar& messages,
                        std::function<bool()> quiet, QObject* parent)
     : QObject(parent),
       quiet_(std::move(quiet)),
@@ -23,6 +24,7 @@ RunNotices::RunNotices(const RunController& controller, NoticeList& list, Messag
 }
 
 void RunNotices::onStore(const RunStore::Changes& changes) {
+    offerToSkipDownloads();
     if (changes.reset) {
         noticesShown_ = 0;
         list_.clear();
@@ -39,6 +41,22 @@ void RunNotices::onStore(const RunStore::Changes& changes) {
 }
 
 /// Some runs stop by themselves, such as one that serves and can't follow its requests.
+void RunNotices::offerToSkipDownloads() {
+    const QLatin1StringView lead(kLastDownloadsDetail.data(), std::ssize(kLastDownloadsDetail));
+    const bool mayStart = controller_.state() == RunController::State::Preparing && !controller_.watching() &&
+                          store_.stateDetail().startsWith(lead);
+    const QString names = store_.stateDetail().mid(lead.size());
+    const QString text =
+        mayStart ? tr("The other machines are ready, but the data is still being sent to %1.").arg(names)
+                 : QString();
+    if (text == offer_) return;
+    messages_.withdraw(std::exchange(offer_, text));
+    if (!mayStart) return;
+    messages_.offer(
+        text, names.contains(QStringLiteral(" and ")) ? tr("Start without them") : tr("Start without it"),
+        [this] { controller_.skipDownloads(); });
+}
+
 void RunNotices::showWhyStopped() {
     if (!store_.ended() || store_.state() != RunState::Stopped ||
         controller_.source() == RunController::Source::Replay)

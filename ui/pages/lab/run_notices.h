@@ -16,19 +16,21 @@ class RunNotices final : public QObject {
     Q_OBJECT
   public:
     /// Nothing is shown while `quiet` returns true.
-    RunNotices(const RunController& controller, NoticeList& list, MessageBar& messages,
-               std::function<bool()> quiet, QObject* parent);
+    RunNotices(RunController& controller, NoticeList& list, MessageBar& messages, std::function<bool()> quiet,
+               QObject* parent);
 
   private:
     void onStore(const RunStore::Changes& changes);
     void show(const Notice& notice, bool isReply);
     void showWhyStopped();
+    void offerToSkipDownloads();
 
     const std::function<bool()> quiet_;
     const RunStore& store_;
-    const RunController& controller_;
+    RunController& controller_;
     NoticeList& list_;
     MessageBar& messages_;
+    QString offer_;  ///< to start without slow downloads, while that is possible
     std::size_t noticesShown_ = 0;
     bool awaitsReply_ = false;
 };

@@ -246,6 +246,10 @@ void RunController::injectFault(const FaultSpec& fault) {
     command(InjectFault{fault});
 }
 
+void RunController::skipDownloads() {
+    command(SkipDownloads{});
+}
+
 void RunController::startWorker(int place) {
     command(StartWorker{place});
 }

@@ -87,6 +87,8 @@ class RunController final : public QObject {
     void injectFault(const FaultSpec& fault);
     /// Starts the live run's lost worker at this place again; with kNone, a new one.
     void startWorker(int place);
+    /// Starts the run that is being prepared without the machines that it still sends the data to.
+    void skipDownloads();
 
     /// Reads in the background. `play`: plays it from its start, else shows all of it at once. False if that
     /// isn't possible now; a message gives the reason.

@@ -30,7 +30,10 @@ QString machines(int count) {
 
 QString stateWords(const RoomStore::Member& member) {
     if (member.awaited) return tr("reconnecting");
-    if (member.present() && member.known.detail.starts_with(kDownloadDetail)) return tr("preparing");
+    const std::string& detail = member.known.detail;
+    if (member.present() && (detail.starts_with(kDownloadDetail) || detail == kProofDetail))
+        return tr("preparing");
+    if (member.present() && detail.starts_with(kHeldBackDetail)) return tr("waiting");
     switch (member.known.state) {
         case MemberChanged::State::Joining:
             return tr("joining");

@@ -72,13 +72,17 @@ void MapModel::findMeasuredSites() {
     const auto rateOf = [](std::optional<double> mbitPerS) {
         return mbitPerS ? std::optional(*mbitPerS * 1e6 / 8) : std::nullopt;
     };
-    const auto isApart = [&](int seat) {
-        return measured.uplinkMbitPerS && scene_.machineOf(seat) && scene_.machineOf(seat)->secondSwitch;
+    const auto measuredSite = [&](int seat) {
+        const MeasuredMachine* machine = scene_.machineOf(seat);
+        return static_cast<int>(machine ? machine->site.value_or(kNone) : kNone);
     };
     sites_.front().name = measured.hasLinks() ? tr("On the host's switch") : tr("The class's machines");
     sites_.front().medium = rateOf(measured.mediumMbitPerS);
-    if (std::ranges::any_of(machines_, isApart))
-        sites_.push_back({0, tr("Behind one uplink"), {}, rateOf(measured.uplinkMbitPerS)});
+    for (std::size_t site = 0; site < measured.sites.size(); ++site)
+        sites_.push_back({static_cast<int>(site),
+                          QString::fromStdString(measured.nameOfSite(site)),
+                          {},
+                          rateOf(measured.sites[site].mbitPerS)});
     // A machine is looked for by its name. Those that join later come last, so that no other has to move.
     QCollator collator{QLocale(QLocale::English)};
     collator.setNumericMode(true);
@@ -88,7 +92,7 @@ void MapModel::findMeasuredSites() {
     for (const int seat : machines_) named.emplace_back(names.machineOf(seat), seat);
     std::stable_sort(named.begin(), named.begin() + scene_.workers(),
                      [&](const auto& a, const auto& b) { return collator(a.first, b.first); });
-    for (const auto& [name, seat] : named) addSeat(seat, isApart(seat) ? 0 : kNone);
+    for (const auto& [name, seat] : named) addSeat(seat, measuredSite(seat));
     if (server_ != kNone) addSeat(server_, kNone);
 }
 

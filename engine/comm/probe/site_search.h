@@ -1,0 +1,29 @@
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "engine/base/functions.h"
+#include "engine/comm/probe/link_estimate.h"
+
+namespace rondo {
+
+/// The search must leave time for the checks.
+enum class SiteRoundPurpose { Search, Check };
+/// Lets the host send to these workers, and to no others. Empty if the probe's time is up.
+using SendFromHost =
+    FunctionRef<std::optional<ProbeRound>(const std::vector<int>& workers, SiteRoundPurpose)>;
+
+/// Finds the groups of workers that share a slow uplink. `rounds` are the probe's regular ones, of which the
+/// first two are from and to the host, the last machine. Only the `eligible` workers are tried.
+///
+/// Without a sign of a shared limit, it tries only one worker. Otherwise the host sends to a growing set of
+/// suspects whose rates add up. If the next one's rate is taken from some of them instead, it shares an
+/// uplink with those. Each group is then checked alone: it must get less than its members have carried
+/// separately, and less than the host has sent. Slow workers that could not be tried form one more group,
+/// which is not certain.
+ProbedSites findSites(int machines, std::span<const ProbeRound> rounds, std::span<const int> eligible,
+                      SendFromHost send);
+
+}  // namespace rondo
