@@ -28,6 +28,15 @@ void HostWorkerPool::admit(const net::MemberInfo& member) {
     candidatesChanged_.notify_all();
 }
 
+void HostWorkerPool::suspend(const net::MemberInfo& member) {
+    const std::string why = "its transfers stalled even through the relay";
+    inbox_.post({member.member, MemberLost{why}});
+    present_->absent.insert(member.member);
+    present_->admissions.noteFailure(member.name, why, now());
+    present_->admissions.add({member.member, member.name, {}, true});
+    host_.setRank(member.member, std::nullopt, present_->admissions.whyWaiting(member.name, now()));
+}
+
 void HostWorkerPool::showAdmission(MemberId member, const std::string& name) {
     const std::string why = present_->admissions.whyWaiting(name, now());
     host_.setRank(member, std::nullopt, why.empty() || isWaitingForMachine() ? kProofDetail : why);

@@ -177,10 +177,11 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const 
     MeasuredClass measured{.overhead = present.overhead};
     measured.overhead.relaying = relayed - present.relayedBefore;
     measured.overhead.data = data;
-    std::set<MemberId> frozen;
-    for (const auto& [member, fraction] : present.standstills)
-        if (fraction >= MachineFindings::kLongStandstill) frozen.insert(member);
-    const NetworkFindings network = present.links.estimate(computers, window, frozen);
+    // Whoever waits for a machine that stands still reads no other, so any link may look slow.
+    const bool allRun = std::ranges::all_of(present.standstills, [](const auto& entry) {
+        return entry.second < MachineFindings::kLongStandstill;
+    });
+    const NetworkFindings network = present.links.estimate(computers, window, allRun);
     const std::vector<LinkFinding>& links = network.machines;
     const auto linkOf = [&](MemberId member) {
         return links[static_cast<std::size_t>(computers.at(member))];

@@ -182,11 +182,22 @@ void HostWorkerPool::findStalls(const net::Relay& relay) {
 
     std::map<Rank, MemberId> memberOf;
     for (const auto& [member, rank] : present.rankOf) memberOf[rank] = member;
+    std::map<MemberId, int> unreachable;  // by the number of its dead links that were already relayed
     for (const auto& [lower, higher] : dead) {
         const MemberId one = memberOf.at(lower), other = memberOf.at(higher);
-        present.relayed.insert(std::minmax(one, other));
-        inbox_.post({one, LinkStalled{other, numbers_.generationOf(present.world).value_or(0)}});
+        if (present.relayed.insert(std::minmax(one, other)).second || !prover_.joinable()) {
+            inbox_.post({one, LinkStalled{other, numbers_.generationOf(present.world).value_or(0)}});
+            continue;
+        }
+        for (const MemberId end : {one, other})
+            if (end < kFirstServer) ++unreachable[end];
     }
+    // If either end of a link may be at fault, their proofs decide.
+    const auto likeliest =
+        std::ranges::max_element(unreachable, {}, [](const auto& entry) { return entry.second; });
+    for (const net::MemberInfo& member : host_.roster())
+        if (unreachable.contains(member.member) && unreachable.at(member.member) == likeliest->second)
+            suspend(member);
     // The coordinator may be waiting for the state of a server that is blocked on the dead link.
     for (const auto& [rank, monitor] : present.serverLinks)
         orderServer(memberOf.at(rank), EndWorld{present.world, true, "a link has stalled"});

@@ -144,6 +144,8 @@ class HostWorkerPool final : public WorkerPool {
     void tally(MemberId member, const Event& event);
     /// Announces a member that has the samples, at once or after it has proved its link.
     void admit(const net::MemberInfo& member);
+    /// Takes a worker out of the run until it has proved its link again.
+    void suspend(const net::MemberInfo& member);
     void showAdmission(MemberId member, const std::string& name);
     /// True if a worker is gone, and no world has begun without it.
     bool isWaitingForMachine() const;

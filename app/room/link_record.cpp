@@ -67,7 +67,7 @@ void LinkRecord::add(net::MemberId from, net::MemberId to, const TransferSlice& 
 }
 
 NetworkFindings LinkRecord::estimate(const std::map<net::MemberId, int>& computers,
-                                     const EvidenceWindow& window, const std::set<net::MemberId>& frozen) {
+                                     const EvidenceWindow& window, bool trustsTransfers) {
     NetworkEstimate probe{{}, medium_, {}, uplinks_};
     for (const auto& [member, computer] : computers) {
         probe.machines.resize(std::max(probe.machines.size(), static_cast<std::size_t>(computer) + 1));
@@ -90,8 +90,7 @@ NetworkFindings LinkRecord::estimate(const std::map<net::MemberId, int>& compute
     const std::int64_t first = window.begin / kTransferSlice, last = window.end / kTransferSlice;
     std::vector<TransferSlice> slices;
     for (const auto& [from, to, slice] : transfers_)
-        if (crossesNetwork(from, to) && !frozen.contains(from) && !frozen.contains(to) &&
-            slice.slice >= first && slice.slice <= last)
+        if (trustsTransfers && crossesNetwork(from, to) && slice.slice >= first && slice.slice <= last)
             slices.push_back(
                 {slice.slice, computers.at(from), computers.at(to), slice.relayed, slice.counts});
     std::ranges::stable_sort(slices, {}, &TransferSlice::slice);

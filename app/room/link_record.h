@@ -2,7 +2,6 @@
 
 #include <deque>
 #include <map>
-#include <set>
 #include <span>
 #include <vector>
 
@@ -31,9 +30,9 @@ class LinkRecord {
     }
     std::optional<double> medium() const { return medium_; }
     /// `computers` numbers the members' computers from 0, with the host's last. The host is also the last
-    /// member. Returns a finding for each computer. The transfers of `frozen` members are left out.
+    /// member. Returns a finding for each computer. Without `trustsTransfers`, only the probe counts.
     NetworkFindings estimate(const std::map<net::MemberId, int>& computers, const EvidenceWindow& window,
-                             const std::set<net::MemberId>& frozen);
+                             bool trustsTransfers);
 
   private:
     struct Transfer {

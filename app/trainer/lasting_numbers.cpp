@@ -52,7 +52,7 @@ bool namesWorkers(const std::vector<std::string>& assignments) {
 std::vector<std::string> assignmentsByRank(json::value settings, std::vector<std::string> assignments,
                                            const WorkerNumbers& numbers) {
     if (numbers.areIndices() || !namesWorkers(assignments)) return assignments;
-    settings = withStandardNames(std::move(settings));
+    settings = withStandardNames(settings);
     for (const WorkerList& list : kWorkerLists)
         if (json::value* items = valueOfList(settings, list))
             renumberItems(items->get_array(), [&](std::int32_t rank) { return numbers.numberOf(rank); });

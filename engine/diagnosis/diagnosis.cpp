@@ -444,12 +444,11 @@ class TrainingDiagnosis {
             return {transfer / all,
                     "Transfers take " + formatPercent(transfer / all) + " of the clients' work"};
         }
-        if (delay.kind != BottleneckKind::Worker || !delay.rank)
-            return said(step_ - busiest_, "Transfers and waiting take ");
-        const double own = computingOf(indexOf(Rank{*delay.rank}));
+        const bool isOfWorker = delay.kind == BottleneckKind::Worker && delay.rank;
+        const double own = isOfWorker ? computingOf(indexOf(Rank{*delay.rank})) : 0;
+        // A worker that stands still does not compute any longer than the others.
+        if (2 * own <= delay.stepSeconds) return said(step_ - busiest_, "Transfers and waiting take ");
         if (!waitsForSlowest()) return said(own, "It computes for ");
-        if (own - median_ < delay.stepSeconds / 2)
-            return said(step_ - busiest_, "Transfers and waiting take ");
         return said(own - median_, "The others wait for it for ");
     }
     /// A pipeline's stages wait even without a straggler.

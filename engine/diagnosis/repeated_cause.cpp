@@ -130,11 +130,11 @@ class RunReplay {
     std::int64_t budget_ = 3'000'000;          ///< about two seconds
 };
 
-struct Suspect : SuspectPart {
+struct SlowPart : SuspectPart {
     std::optional<FaultSpec> fault = {};  ///< stands for all of its kind at the same worker or link
     double severity = 0;                  ///< only decides which are tried singly
 };
-using Suspects = std::set<std::size_t>;
+using PartIndices = std::set<std::size_t>;
 
 bool isSameFault(const FaultSpec& one, const FaultSpec& other) {
     return one.kind == other.kind && one.worker == other.worker && one.peer == other.peer;
@@ -174,9 +174,9 @@ std::vector<FaultSpec> faultsOfSteps(const FinishedSteps& finished, const Measur
 }
 
 /// The server's link and a medium for all are overheads of the strategy, unless they hide a slow part.
-std::vector<Suspect> suspectsOf(const RunSpec& spec, const RealMachines& real,
-                                const std::optional<Delay>& predicted) {
-    std::vector<Suspect> all;
+std::vector<SlowPart> suspectsOf(const RunSpec& spec, const RealMachines& real,
+                                 const std::optional<Delay>& predicted) {
+    std::vector<SlowPart> all;
     for (SuspectPart& one : suspectsIn(spec, real)) {
         const bool hides = predicted && predicted->isOfSlowPart &&
                            std::ranges::count(predicted->parts, one.part.what, &CausePart::what) > 0;
@@ -188,7 +188,7 @@ std::vector<Suspect> suspectsOf(const RunSpec& spec, const RealMachines& real,
         all.push_back({std::move(one), {}, severity});
     }
     for (const FaultSpec& fault : spec.faults) {
-        const auto isKnown = [&](const Suspect& one) { return one.fault && isSameFault(*one.fault, fault); };
+        const auto isKnown = [&](const SlowPart& one) { return one.fault && isSameFault(*one.fault, fault); };
         if (fault.kind != FaultKind::Kill && std::ranges::none_of(all, isKnown))
             all.push_back(
                 {{{CausePart::What::Fault, static_cast<std::int32_t>(fault.worker)}, {}}, fault, 4});
@@ -197,10 +197,10 @@ std::vector<Suspect> suspectsOf(const RunSpec& spec, const RealMachines& real,
 }
 
 /// By worker, the most severe first. The rest is one group, which bounds the number of repetitions.
-std::vector<Suspects> groupsOf(std::vector<Suspect>& all) {
+std::vector<PartIndices> groupsOf(std::vector<SlowPart>& all) {
     constexpr std::size_t kMaxGroups = 8;
-    std::ranges::stable_sort(all, std::greater(), &Suspect::severity);
-    std::vector<Suspects> groups;
+    std::ranges::stable_sort(all, std::greater(), &SlowPart::severity);
+    std::vector<PartIndices> groups;
     std::map<std::int32_t, std::size_t> ofRank;
     for (std::size_t i = 0; i < all.size(); ++i) {
         std::size_t group = std::min(groups.size(), kMaxGroups - 1);
@@ -211,7 +211,7 @@ std::vector<Suspects> groupsOf(std::vector<Suspect>& all) {
     return groups;
 }
 
-RunSpec withoutSuspects(RunSpec spec, const std::vector<Suspect>& all, const Suspects& removed) {
+RunSpec withoutSuspects(RunSpec spec, const std::vector<SlowPart>& all, const PartIndices& removed) {
     for (const std::size_t i : removed)
         if (const auto& fault = all[i].fault)
             std::erase_if(spec.faults, [&](const FaultSpec& one) { return isSameFault(one, *fault); });
@@ -230,30 +230,30 @@ void addPart(std::vector<CausePart>& parts, const CausePart& part) {
     std::ranges::find(parts.rbegin(), parts.rend(), part.what, &CausePart::what)->count += 1;
 }
 
-RepeatedCause searchCause(RunReplay& replay, RepeatedCause cause, std::vector<Suspect> all, double seconds) {
+RepeatedCause searchCause(RunReplay& replay, RepeatedCause cause, std::vector<SlowPart> all, double seconds) {
     constexpr double kNegligible = 0.01;
     constexpr std::size_t kMaxPruned = 4;
-    const std::vector<Suspects> groups = groupsOf(all);
-    std::map<Suspects, double> gains{{{}, 0}};
-    const auto gainWithout = [&](const Suspects& removed) {
+    const std::vector<PartIndices> groups = groupsOf(all);
+    std::map<PartIndices, double> gains{{{}, 0}};
+    const auto gainWithout = [&](const PartIndices& removed) {
         if (!gains.contains(removed))
             gains[removed] = 1 - replay.secondsWith(withoutSuspects(cause.simulated, all, removed)) / seconds;
         return gains.at(removed);
     };
     const auto joint = findJointCause(groups.size(), 1, kNegligible, [&](const std::vector<bool>& repaired) {
-        Suspects removed;
+        PartIndices removed;
         for (std::size_t group = 0; group < groups.size(); ++group)
             if (repaired[group]) removed.insert(groups[group].begin(), groups[group].end());
         return 1 - gainWithout(removed);
     });
-    Suspects named, every;
+    PartIndices named, every;
     for (std::size_t i = 0; i < all.size(); ++i) every.insert(i);
     cause.repaired = withoutSuspects(cause.simulated, all, every);
     if (!joint) return cause;
     for (const std::size_t group : joint->suspects) named.insert(groups[group].begin(), groups[group].end());
     for (const std::size_t group : joint->suspects)
         for (const std::size_t i : groups[group]) {
-            Suspects fewer = named;
+            PartIndices fewer = named;
             fewer.erase(i);
             const bool mayBeHarmless = groups[group].size() > 1 && groups[group].size() <= kMaxPruned;
             if (mayBeHarmless && gainWithout(fewer) > joint->stepSeconds - kNegligible) {
@@ -284,7 +284,7 @@ std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input) {
     if (isClass) std::erase_if(spec.faults, [](const FaultSpec& one) { return one.kind == FaultKind::Slow; });
     try {
         const RealMachines machines = isClass ? realMachinesOf(finished.machines) : RealMachines{};
-        std::vector<Suspect> suspects = suspectsOf(spec, machines, input.prediction.delay);
+        std::vector<SlowPart> suspects = suspectsOf(spec, machines, input.prediction.delay);
         if (suspects.empty()) return std::nullopt;
         RunReplay replay(finished, input.measured.steps);
         const double seconds = replay.secondsWith(spec),

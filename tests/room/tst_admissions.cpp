@@ -80,7 +80,7 @@ class TestAdmissions : public QObject {
             for (std::int64_t slice = 0; slice < 30; ++slice)
                 record.add(kHost, 2, {slice, 0, 0, false, {100'000, 100'000, 100'000, 100'000, 70, 0}});
             const auto found =
-                record.estimate({{1, 0}, {2, 1}, {3, 2}, {4, 3}, {kHost, 4}}, {0s, 3s, 3s}, {});
+                record.estimate({{1, 0}, {2, 1}, {3, 2}, {4, 3}, {kHost, 4}}, {0s, 3s, 3s}, true);
             QCOMPARE(found.machines[1].link.down, isProving ? kRate : 1e6);
         }
     }

@@ -122,7 +122,8 @@ def draw_room(draw, strategy=None, cause=None):
     fitting = {"slow link and host": SERVED, "slow link, one leaves": ("ring", "tree", "server", "gossip"),
                "distant host": ("ring", "tree", "zero", "gossip"), "sampled clients": ("fedavg", "large-batch"),
                "temporary slowdown": tuple(one for one in STRATEGIES if one != "async"),
-               "changed uplink": ("server", "fedavg", "large-batch"), "changed link, relayed": ("server", "fedavg", "large-batch")}.get(cause, STRATEGIES)
+               "changed uplink": ("server", "fedavg", "large-batch"),
+               "changed link, relayed": ("server", "fedavg", "large-batch")}.get(cause, STRATEGIES)
     strategy = strategy or draw.choice(fitting)
     has_sites = cause in ("sites", "changed uplink")
     most = MAX_DESKS if has_sites and strategy != "pipeline" else 5

@@ -3,6 +3,7 @@
 #include <span>
 
 #include "engine/algorithms/federated/client_devices.h"
+#include "engine/base/clock.h"
 #include "engine/comm/cluster_links.h"
 
 namespace rondo {

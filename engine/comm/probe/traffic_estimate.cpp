@@ -129,14 +129,23 @@ class TrafficAnalysis {
             if (const auto flow = slowFlowOf(backlogged, latestChange)) slow.push_back(*flow);
         for (int machine = 0; machine < std::ssize(ports_); ++machine) refine(machine);
         for (std::size_t site = 0; site < uplinks_.size(); ++site) blameUplink(site, slow);
+        const auto ofNeitherEnd = std::ranges::stable_partition(
+            slow, [](const SlowFlow& flow) { return flow.suspects[0] || flow.suspects[1]; });
+        const std::vector<SlowFlow> inBetween(ofNeitherEnd.begin(), ofNeitherEnd.end());
+        slow.erase(ofNeitherEnd.begin(), ofNeitherEnd.end());
         while (!slow.empty()) blameLikeliest(slow);
+        for (const SlowFlow& flow : inBetween)
+            if (std::ranges::none_of(lowered_, [&](const Lowered& one) {
+                    return std::ranges::count(flow.machines, one.machine) > 0;
+                }))
+                lowered_.push_back({workerAmong(flow), flow.rates[0], flow.since});
         groupSlowWorkers();
         return {findings_, uplinks_};
     }
 
   private:
     using Flow = std::vector<const TransferSlice*>;
-    /// A worker whose link has been blamed.
+    /// A worker whose link has been blamed, or that stands for a slow flow.
     struct Lowered {
         int machine = 0;
         double rate = 0;
@@ -262,7 +271,7 @@ class TrafficAnalysis {
                 ofLinks[side].add(ends[side]->loads.at(transfer->slice).backlogRate(), seconds);
         }
         if (!(own.mean() > 0) || ofLinks[0].seconds == 0) return std::nullopt;
-        constexpr double kClearlyFaster = 1.7;
+        constexpr double kClearlyFaster = 1.7, kFarSlower = 0.25;
         std::array<bool, 2> wasFaster{};
         for (const std::size_t side : {0U, 1U}) {
             slow.rates[side] = std::max(own.mean(), ofLinks[side].mean());
@@ -276,7 +285,10 @@ class TrafficAnalysis {
         // The earlier half may include time before the change, so it only decides between two suspects.
         if (slow.suspects[0] && slow.suspects[1] && wasFaster[0] != wasFaster[1])
             slow.suspects = {wasFaster[1], wasFaster[0]};
-        return slow.suspects[0] || slow.suspects[1] ? std::optional(slow) : std::nullopt;
+        // If both ends are faster at times, the flow takes turns with others on a link between them.
+        const bool isFarSlower = slow.rates[0] < kFarSlower * std::min(ends[0]->capacity, ends[1]->capacity);
+        return slow.suspects[0] || slow.suspects[1] || (isFarSlower && !isLossy) ? std::optional(slow)
+                                                                                 : std::nullopt;
     }
 
     /// The recent rate of a link while it alone has held up a transfer.

@@ -167,8 +167,8 @@ WorldStart CoordinatedRun::firstWorld() {
 
 /// The last places stay empty until further members join.
 void CoordinatedRun::startWithFewer(WorldStart& start) {
-    start.why =
-        "only " + std::to_string(start.workers.size()) + " of " + counted(ranks_, "worker") + " joined";
+    start.why = "only " + std::to_string(start.workers.size()) + " of " + counted(ranks_, "worker") +
+                (pool_.preparing().empty() ? " joined" : " had the data");
     std::vector<std::int64_t> absent;
     for (;; start.workers.pop_back()) {
         absent.resize(static_cast<std::size_t>(ranks_) - start.workers.size());

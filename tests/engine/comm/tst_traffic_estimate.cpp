@@ -132,6 +132,14 @@ class TestTrafficEstimate final : public QObject {
         QCOMPARE(Traffic().then(20, ring()).then(80, ring({0, 1})).then(80, ring({0, 1, 2, 3})).changes(),
                  "1: 1/1 from 20, 3: 1/1 from 100");
     }
+    void flowsThatTakeTurnsOnAnUplink_keepTheOthersFromBeingBlamed() {
+        Traffic traffic;
+        for (int step = 0; step < 10; ++step)
+            traffic.then(5, {{0, 1, 0.5e6}, {1, 2, 0.5e6}, {3, 4, 0.5e6}})
+                .then(1, {{0, 1, 0.5e6}, {1, 2, 0.5e6}, {3, 4, 1.5e6}});
+        QCOMPARE(traffic.changes(), "");
+        QVERIFY(traffic.sites().startsWith("1 4: "));
+    }
     void unprobedWorker_getsNoRateThatItHasNotShown() {
         Traffic traffic;
         traffic.hasLatecomer = true;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/comm/control/progress_rule.h"
 #include "ui/tr.h"
 #include "ui/views/classroom/room_words.h"
 
@@ -39,7 +40,9 @@ MachineRow::Stage MachineRow::stage() const {
             return worker->present() && worker->known.state == MemberChanged::State::Training;
         };
         if (std::ranges::any_of(workers, trains)) return Stage::Training;
-        return workers.front()->ready() ? Stage::Ready : Stage::Joining;
+        const std::string& detail = workers.front()->known.detail;
+        const bool isAdmitted = detail != kProofDetail && !detail.starts_with(kHeldBackDetail);
+        return workers.front()->ready() && isAdmitted ? Stage::Ready : Stage::Joining;
     }
     if (!listed) return workers.front()->awaited ? Stage::Reconnecting : Stage::Disconnected;
     if (listed->status.kind == LaunchStatus::Kind::Failed) return Stage::Failed;

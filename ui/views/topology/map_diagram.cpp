@@ -39,7 +39,7 @@ DiagramLayout MapDiagram::arrange(const QRectF& area) {
 }
 
 const MapSite& MapDiagram::siteOf(const MapLayout::Box& box) const {
-    return model().sites()[static_cast<std::size_t>(box.site + 1)];
+    return model().sites()[static_cast<std::size_t>(box.site) + 1];
 }
 
 QRectF MapDiagram::aggregatorBox(const MapLayout::Box& box) const {
@@ -200,7 +200,7 @@ QString MapDiagram::describeSite(const MapSite& site) const {
 QString MapDiagram::tipAt(QPointF point) const {
     if (const auto seat = seatAt(point)) return describeSeat(*seat);
     const auto site = siteAt(point);
-    return site ? describeSite(model().sites()[static_cast<std::size_t>(*site + 1)]) : QString();
+    return site ? describeSite(model().sites()[static_cast<std::size_t>(*site) + 1]) : QString();
 }
 
 }  // namespace rondo::ui
