@@ -20,7 +20,7 @@ class Admissions {
         net::MemberId member = 0;
         std::string name;
         LinkProof proof = {};
-        bool hasFailedProof = false;
+        bool isDoubtful = false;  ///< a run does not wait any longer for its sake
     };
 
     /// `why` completes "because …".

@@ -18,12 +18,12 @@ void HostWorkerPool::expectTransfers(std::int64_t modelBytes) {
 
 void HostWorkerPool::admit(const net::MemberInfo& member) {
     Admissions& admissions = present_->admissions;
+    const int failures = admissions.failuresOf(member.name, now());
     // The run may be waiting for the state that this worker brings back.
-    const bool returns =
-        present_->rankOf.contains(member.member) && admissions.failuresOf(member.name, now()) <= 1;
+    const bool returns = present_->rankOf.contains(member.member) && failures <= 1;
     if (!prover_.joinable() || present_->ranks == 0 || returns)
         return inbox_.post({member.member, MemberJoined{}});
-    admissions.add({member.member, member.name});
+    admissions.add({member.member, member.name, {}, failures > 1});
     showAdmission(member.member, member.name);
     candidatesChanged_.notify_all();
 }

@@ -89,7 +89,7 @@ std::vector<MemberId> HostWorkerPool::preparing() {
     if (!present_) return members;
     for (const auto& [member, quietBeats] : present_->downloads) members.push_back(member);
     for (const Admissions::Candidate& candidate : present_->admissions.candidates())
-        if (!candidate.hasFailedProof) members.push_back(candidate.member);
+        if (!candidate.isDoubtful) members.push_back(candidate.member);
     return members;
 }
 

@@ -26,9 +26,8 @@ namespace {
 std::string othersWait(std::int64_t count) {
     constexpr std::array kWords{"two", "three", "four", "five", "six", "seven", "eight", "nine"};
     if (count == 1) return "The other worker waits";
-    return "The other " +
-           (count < 10 ? kWords.at(static_cast<std::size_t>(count - 2)) : groupedDigits(count)) +
-           " workers wait";
+    const auto number = count < 10 ? kWords.at(static_cast<std::size_t>(count - 2)) : groupedDigits(count);
+    return "The other " + number + " workers wait";
 }
 
 /// The name of a machine or client keeps its spelling.
@@ -37,24 +36,14 @@ std::string startingSentence(const std::string& name) {
 }
 
 std::string overheadName(const MinorDelay& delay, const std::string& worker) {
-    switch (delay.kind) {
-        case BottleneckKind::Worker:
-            return "waiting for " + worker;
-        case BottleneckKind::Link:
-            return delay.rank ? worker + "'s link" : "limited bandwidth";
-        case BottleneckKind::Server:
-            return "waiting for the server";
-        case BottleneckKind::Latency:
-            return "network latency";
-        case BottleneckKind::Bubble:
-            return "the pipeline bubble";
-        case BottleneckKind::Compression:
-            return "encoding and decoding the gradients";
-        case BottleneckKind::PassOverhead:
-            return "the fixed time of each pass";
-        default:
-            return "sharing the CPU";
-    }
+    using enum BottleneckKind;
+    if (delay.kind == Worker) return "waiting for " + worker;
+    if (delay.kind == Link) return delay.rank ? worker + "'s link" : "limited bandwidth";
+    if (delay.kind == Server) return "waiting for the server";
+    if (delay.kind == Latency) return "network latency";
+    if (delay.kind == Bubble) return "the pipeline bubble";
+    if (delay.kind == Compression) return "encoding and decoding the gradients";
+    return delay.kind == PassOverhead ? "the fixed time of each pass" : "sharing the CPU";
 }
 
 /// A minor straggler is instead reported as the time that the others wait.
@@ -134,10 +123,8 @@ class TrainingDiagnosis {
 
     void consider(Delay delay, Source source = Source::Measurement) {
         // A large cost that was verified says more than a share that was only seen.
-        constexpr double kLargeCost = 0.2;
-        const bool isOutranked =
-            source_ == Source::Repetition && longest_.delay().stepSeconds >= kLargeCost * step_;
-        if (isOutranked && delay.isOfSlowPart) return;
+        const bool isLarge = longest_.delay().stepSeconds >= thresholdOf({}) * step_;
+        if (source_ == Source::Repetition && isLarge && delay.isOfSlowPart) return;
         if (longest_.consider(std::move(delay))) source_ = source;
     }
 
@@ -245,9 +232,8 @@ class TrainingDiagnosis {
     bool simulatesClass() const { return spec_.runOn == RunOn::Lab && prediction_.delay && predictedStep(); }
 
     std::int32_t placeOf(std::ptrdiff_t index) const {
-        const bool isListed = index < std::ssize(measured_.places);
-        return isListed ? measured_.places[static_cast<std::size_t>(index)]
-                        : static_cast<std::int32_t>(index);
+        if (index >= std::ssize(measured_.places)) return static_cast<std::int32_t>(index);
+        return measured_.places[static_cast<std::size_t>(index)];
     }
     /// The reverse; past the end of `computing` for a worker that has left.
     std::size_t indexOf(Rank place) const {
@@ -258,10 +244,9 @@ class TrainingDiagnosis {
 
     /// As within a sentence: "worker 2", or the name of its machine or client.
     std::string nameOf(std::int32_t place) const {
-        if (place >= 0 && place < std::ssize(prediction_.machines))
-            if (const std::string& name = prediction_.machines[static_cast<std::size_t>(place)];
-                !name.empty())
-                return name;
+        const auto index = static_cast<std::size_t>(place);
+        if (index < prediction_.machines.size() && !prediction_.machines[index].empty())
+            return prediction_.machines[index];
         if (traits_.hasClients()) return "client " + std::to_string(place);
         const bool joined = !measured_.places.empty() && place >= spec_.workers;
         return "worker " + std::to_string(place - (joined ? traits_.servers : 0));
@@ -360,8 +345,7 @@ class TrainingDiagnosis {
     }
 
     void considerBubble(double seconds) {
-        consider(
-            {BottleneckKind::Bubble, std::nullopt, seconds, "The pipeline bubble is the largest overhead"});
+        consider({BottleneckKind::Bubble, {}, seconds, "The pipeline bubble is the largest overhead"});
     }
 
     /// Faults, local steps and sampled clients make the steps differ.

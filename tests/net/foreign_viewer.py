@@ -44,9 +44,10 @@ async def watch(url, code, file):
             return 3
         assert welcome["type"] == "welcome" and welcome["member"] == 0, welcome
         assert hmac.compare_digest(welcome["proof"], proof(b"rondo host")), "not the host we look for"
-        print("joined", flush=True)
 
         await host.send(json.dumps({"type": "credit", "bytes": 2**20}))
+        await (await host.ping())  # Until the host has read the credit, it leaves samples out.
+        print("joined", flush=True)
         with open(file, "wb", buffering=0) as out:
             async for message in host:
                 assert isinstance(message, bytes) and message[0] == 3, message
