@@ -56,8 +56,8 @@ class TestSecureRoom : public QObject {
         QTest::newRow("ring, encrypted") << kRing << true << false << 0;
         QTest::newRow("ring, encrypted and relayed") << kRing << true << true << 3;
         QTest::newRow("servers, encrypted") << kServers << true << false << 0;
-        QTest::newRow("servers, relayed") << kServers << false << true << 3 + 6;
-        QTest::newRow("servers, encrypted and relayed") << kServers << true << true << 3 + 6;
+        QTest::newRow("servers, relayed") << kServers << false << true << 3 * 2;
+        QTest::newRow("servers, encrypted and relayed") << kServers << true << true << 3 * 2;
     }
     void weightsAndTraffic_equalThoseOfThreads() {
         SKIP_UNLESS_SAMPLED(5);

@@ -186,6 +186,7 @@ class TestRunsInARoom : public QObject {
                                               {"expert-parallel", "use simulated"},
                                               {"large-gpt3", "use simulated"},
                                               {"large-llama3", "use simulated"},
+                                              {"regional-aggregators", "algorithm.site_rounds"},
                                               {"thousand-workers", "model.weights: shape_only"}};
         WorldLog sink;
         RoomOfWorkers all(kWorkers, sink);
