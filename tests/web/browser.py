@@ -69,17 +69,26 @@ class Tab:
     def evaluate(self, expression):
         return self.call("Runtime.evaluate", expression=expression, returnByValue=True, **self.world)["result"].get("value")
 
+    def evaluate_while_loading(self, expression):
+        """None if a navigation interrupts it."""
+        try:
+            return self.evaluate(expression)
+        except RuntimeError as error:
+            if "navigated or closed" not in str(error):
+                raise
+            return None
+
     def open(self, url):
         self.call("Page.navigate", url=url)
 
     def reload(self):
         self.evaluate("window.stale = true")
         self.call("Page.reload")
-        wait_for(lambda: self.evaluate("!window.stale && document.readyState === 'complete'"), "the reload")
+        wait_for(lambda: self.evaluate_while_loading("!window.stale && document.readyState === 'complete'"), "the reload")
 
     def text(self):
         """Empty while the page loads, because its markup has texts that its scripts have not yet confirmed."""
-        return self.evaluate("document.readyState === 'complete' ? document.body.innerText : ''") or ""
+        return self.evaluate_while_loading("document.readyState === 'complete' ? document.body.innerText : ''") or ""
 
     def sees(self, text):
         try:

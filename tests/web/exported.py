@@ -48,7 +48,7 @@ class Reader(Tab):
 
     def loaded(self, file):
         is_shown = f"location.href === {json.dumps(file.as_uri())} && !!document.querySelector('main > :not(#notice)')"
-        wait_for(lambda: self.evaluate(is_shown), f"the page {file.name}")
+        wait_for(lambda: self.evaluate_while_loading(is_shown), f"the page {file.name}")
 
     def enter_frame(self):
         """Later calls apply to the page's only frame, which must cover it."""
