@@ -130,9 +130,11 @@ void addRun(Grammar& cli) {
                "With --answer, run each alternative with N consecutive seeds, and report the range of its "
                "results")
         ->check(CLI::Range(1, 100));
-    cli.flag(
-        "--explain", run.explain,
-        "Explain the test accuracy: after the run, simulate it again without each suspect, with three seeds");
+    cli.flag("--fair", run.fair,
+             "Like --answer, but run each alternative at its best learning rate, with three seeds unless "
+             "--seeds is given");
+    cli.flag("--explain", run.explain,
+             "Explain the test accuracy: compare the run with one worker, and simulate what closes the gap");
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");

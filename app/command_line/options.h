@@ -47,6 +47,7 @@ struct RunOptions {
     std::string csv;                 ///< file for the table of a sweep
     bool answer = false;             ///< runs the alternatives of an example's first control
     std::optional<int> seeds;        ///< with `answer`: how many seeds each alternative runs with
+    bool fair = false;               ///< the same, with each alternative at its best learning rate
     bool explain = false;            ///< then trains variants of the run, to find what costs it accuracy
 };
 /// Continues a run from one of its steps with other settings.

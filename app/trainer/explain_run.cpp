@@ -2,22 +2,23 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <utility>
 
 #include "app/trainer/sweep_runs.h"
 #include "engine/base/quantity.h"
 #include "engine/base/result.h"
 #include "engine/base/terminal.h"
 #include "engine/base/text_columns.h"
-#include "engine/results/ablation.h"
+#include "engine/explanation/ablation.h"
 
 namespace rondo::cli {
 
 namespace {
 
 /// False after Ctrl-C.
-bool trainVariants(Ablation& ablation, const std::vector<Ablation::Run>& runs, bool quiet) {
+bool trainVariants(Ablation& ablation, const std::vector<Trial>& runs, bool quiet) {
     std::vector<RunSpec> specs(runs.size());
-    std::ranges::transform(runs, specs.begin(), &Ablation::Run::spec);
+    std::ranges::transform(runs, specs.begin(), &Trial::spec);
     std::size_t ended = 0;
     runSweep(
         specs, {},
@@ -34,21 +35,20 @@ bool trainVariants(Ablation& ablation, const std::vector<Ablation::Run>& runs, b
 
 std::optional<Explanation> explainByAblation(const Report& report, bool quiet) {
     Ablation ablation(report);
+    Ablation::Progress progress = ablation.progress();
     if (!quiet) {
-        const double seconds = report.wallSeconds * static_cast<double>(ablation.runsLeft());
-        std::fprintf(stderr, "Explaining the %s takes about %zu simulated runs, and up to %s.\n",
-                     scoreNoun(mainScoreOf(report)).c_str(), ablation.runsLeft(),
+        const double seconds = report.wallSeconds * static_cast<double>(progress.runsLeft);
+        std::fprintf(stderr, "Explaining the %s takes about %zu simulated runs, and about %s.\n",
+                     scoreNoun(mainScoreOf(report)).c_str(), progress.runsLeft,
                      quantityText(seconds, Quantity::Time).c_str());
     }
-    bool hasToldFirst = quiet;
-    for (auto runs = ablation.nextRuns(); !runs.empty(); runs = ablation.nextRuns()) {
-        if (const auto first = hasToldFirst ? std::nullopt : ablation.explanation()) {
-            std::fprintf(stderr, "%s\n", first->headline().c_str());
-            hasToldFirst = true;
-        }
-        if (!trainVariants(ablation, runs, quiet)) break;
+    std::string told;
+    for (bool goesOn = true; goesOn && !progress.next.empty(); progress = ablation.progress()) {
+        const std::string news = progress.explanation && !quiet ? progress.explanation->headline() : "";
+        if (news != std::exchange(told, news)) std::fprintf(stderr, "%s\n", withoutCommands(news).c_str());
+        goesOn = trainVariants(ablation, progress.next, quiet);
     }
-    return ablation.explanation();
+    return progress.explanation;
 }
 
 }  // namespace
@@ -61,7 +61,7 @@ std::optional<Explanation> explainRun(const Report& report, bool quiet) {
     } catch (const BadInput& bad) {
         why = std::string("The run cannot be simulated: ") + bad.what();
     }
-    if (why.empty()) why = "It was stopped before every suspect had been tested.";
+    if (why.empty()) why = "It was stopped before one worker had been trained for comparison.";
     std::fprintf(stderr, "rondo-cli: --explain: %s\n", withoutCommands(why).c_str());
     return std::nullopt;
 }

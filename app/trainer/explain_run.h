@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "engine/results/explanation.h"
+#include "engine/explanation/explanation.h"
 #include "engine/results/report.h"
 
 namespace rondo::cli {

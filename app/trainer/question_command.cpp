@@ -12,6 +12,7 @@
 #include "engine/model/learning_rates.h"
 #include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
+#include "engine/results/fair_check.h"
 #include "engine/results/learning_curves.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/gradient_inversion/invert_update.h"
@@ -40,22 +41,60 @@ std::vector<RunOutcome> attackEach(const std::vector<RunSpec>& specs) {
 }
 
 /// Fewer than `specs` after Ctrl-C.
-std::vector<RunOutcome> trainEach(const std::vector<RunSpec>& specs, const ExampleControl& control,
-                                  bool quiet) {
+std::vector<RunOutcome> runEach(const std::vector<RunSpec>& specs, const ExampleQuestion& question,
+                                const RunOptions& options) {
+    if (question.measures(Metric::ReconstructionError)) return attackEach(specs);
+    const ExampleControl& control = question.controls.front();
+    const auto nameOf = [&](std::size_t run) {
+        const RunSpec& spec = specs[run];
+        std::string name = withoutCommands(control.label + ": " + control.nameOf(control.valueIn(spec)));
+        if (options.fair) name += ", learning rate " + plainNumber(configuredRate(spec));
+        return options.fair || options.seeds > 1 ? name + ", seed " + std::to_string(spec.seed) : name;
+    };
     std::vector<RunOutcome> outcomes;
-    runSweep(
-        specs, {&control.path, 1},
-        [&](std::size_t run) {
-            const std::size_t seeds = specs.size() / control.values.size();
-            return withoutCommands(control.label + ": " + control.nameOf(control.values[run / seeds])) +
-                   (seeds > 1 ? ", seed " + std::to_string(specs[run].seed) : "");
-        },
-        quiet,
-        [&](std::size_t run, const Report& report) {
-            if (report.status != RunState::Stopped && run == outcomes.size())
-                outcomes.push_back(RunOutcome::of(report));
-        });
+    runSweep(specs, {&control.path, 1}, nameOf, options.output.quiet,
+             [&](std::size_t run, const Report& report) {
+                 if (report.status == RunState::Stopped || run != outcomes.size()) return;
+                 outcomes.push_back(RunOutcome::of(report));
+                 outcomes.back().spec = specs[run];
+             });
     return outcomes;
+}
+
+/// One outcome for each alternative, with its repeats; fewer after Ctrl-C.
+std::vector<RunOutcome> runWithSeeds(const std::vector<RunSpec>& alternatives,
+                                     const ExampleQuestion& question, const RunOptions& options) {
+    const int seeds = options.seeds.value_or(1);
+    std::vector<RunSpec> specs;
+    for (const RunSpec& spec : alternatives)
+        for (int repeat = 0; repeat < seeds; ++repeat) specs.push_back(repeatOf(spec, repeat));
+    const std::vector<RunOutcome> all = runEach(specs, question, options);
+    std::vector<RunOutcome> outcomes;
+    for (auto first = all.begin(); all.end() - first >= seeds; first += seeds)
+        outcomes.emplace_back(*first).repeats.assign(first + 1, first + seeds);
+    return outcomes;
+}
+
+/// The same at the best learning rates; none after Ctrl-C.
+std::vector<RunOutcome> runFairly(const std::vector<RunSpec>& alternatives, const ExampleQuestion& question,
+                                  const RunOptions& options) {
+    std::vector<RunOutcome> results;
+    const auto known = [&](const RunSpec& spec) {
+        const auto found = std::ranges::find(results, spec, &RunOutcome::spec);
+        return found == results.end() ? nullptr : &*found;
+    };
+    for (;;) {
+        FairCheck check =
+            checkFairly(alternatives, question.measure, known, options.seeds.value_or(kFairSeeds));
+        if (check.missing.empty()) return std::move(check.outcomes);
+        const std::vector<RunOutcome> outcomes = runEach(check.missing, question, options);
+        if (outcomes.size() < check.missing.size()) return {};
+        results.insert(results.end(), outcomes.begin(), outcomes.end());
+    }
+}
+
+bool haveOwnRates(const ExampleControl& control, const std::vector<NamedOutcome>& runs) {
+    return !control.learningRates.empty() || (!runs.empty() && runs.front().outcome.tunedFrom);
 }
 
 /// "88%", or with repeats, "88% (85–89%)".
@@ -87,12 +126,12 @@ std::string answerTable(const ExampleQuestion& question, const std::vector<Named
     const ExampleControl& control = question.controls.front();
     std::vector<std::vector<std::string>> lines{{control.label}};
     for (const Metric metric : question.measure) lines[0].push_back(measureTitle(metric, question.baseline));
-    if (!control.learningRates.empty()) lines[0].emplace_back("Learning rate");
+    if (haveOwnRates(control, runs)) lines[0].emplace_back("Learning rate");
     lines[0].emplace_back();
     for (const NamedOutcome& run : runs) {
         lines.push_back({control.nameOf(control.values[lines.size() - 1])});
         for (const Metric metric : question.measure) lines.back().push_back(answerCell(run.outcome, metric));
-        if (!control.learningRates.empty())
+        if (haveOwnRates(control, runs))
             lines.back().push_back(plainNumber(configuredRate(run.outcome.spec)));
         lines.back().push_back(labelOf(run.outcome.flawFor(question.measure)));
     }
@@ -111,7 +150,7 @@ boost::json::object answerJson(const ExampleQuestion& question, const std::vecto
         alternatives.push_back(boost::json::object{{"label", control.nameOf(setting)},
                                                    {"values", std::move(values)},
                                                    {"note", labelOf(run.outcome.flawFor(question.measure))}});
-        if (!control.learningRates.empty())
+        if (haveOwnRates(control, runs))
             alternatives.back().get_object()["learning_rate"] = configuredRate(run.outcome.spec);
         if (withRanges)
             alternatives.back().get_object()["ranges"] = rangesJson(run.outcome, question.measure);
@@ -128,22 +167,17 @@ int questionCommand(const RunOptions& options) {
     const ExampleQuestion question = valueOrThrow(loadQuestion(settingsFile(options.settings.file)));
     const ExampleControl& control = question.controls.front();
     const RunSpec settings = load(options.settings);
-    const int seeds = options.seeds.value_or(1);
     std::vector<RunSpec> specs;
     for (const boost::json::value& value : control.values) {
-        const RunSpec spec = valueOrThrow(question.with(settings, control, value));
-        requireFiles(spec.data);
-        for (int repeat = 0; repeat < seeds; ++repeat) specs.push_back(repeatOf(spec, repeat));
+        specs.push_back(valueOrThrow(question.with(settings, control, value)));
+        requireFiles(specs.back().data);
     }
 
-    const std::vector<RunOutcome> outcomes = question.measures(Metric::ReconstructionError)
-                                                 ? attackEach(specs)
-                                                 : trainEach(specs, control, options.output.quiet);
+    const std::vector<RunOutcome> outcomes =
+        options.fair ? runFairly(specs, question, options) : runWithSeeds(specs, question, options);
     std::vector<NamedOutcome> runs;
-    for (auto first = outcomes.begin(); outcomes.end() - first >= seeds; first += seeds) {
-        runs.push_back({control.phraseOf(control.values[runs.size()]), *first});
-        runs.back().outcome.repeats.assign(first + 1, first + seeds);
-    }
+    for (const RunOutcome& outcome : outcomes)
+        runs.push_back({control.phraseOf(control.values[runs.size()]), outcome});
     std::vector<std::string> wordings = Conclusions::of(question).wordings(runs);
     const bool isConclusion = !wordings.empty();
     if (std::string idle = idleControlAnswer(question, runs); !idle.empty()) wordings = {std::move(idle)};
@@ -152,11 +186,15 @@ int questionCommand(const RunOptions& options) {
         outcomes.size() < specs.size() ? "There is no answer, because not all alternatives have run."
         : wordings.empty() ? "There is no answer, because these settings do not have the example's measure."
                            : wordings.front();
-    boost::json::object result = answerJson(question, runs, answer, options.seeds.has_value());
+    boost::json::object result = answerJson(question, runs, answer, options.seeds || options.fair);
     result["is_conclusion"] = isConclusion;
     const std::string tradeOff = curveMetricFor(question.measure, runs) ? tradeOffSentence(runs) : "";
     if (!tradeOff.empty()) result["trade_off"] = tradeOff;
-    const std::string said = tradeOff.empty() ? answer : answer + '\n' + tradeOff;
+    std::string said = tradeOff.empty() ? answer : answer + '\n' + tradeOff;
+    const std::string evidence = evidenceSentence(question.measure, runs);
+    if (!evidence.empty()) result["evidence"] = evidence;
+    // The table has the tuned rates.
+    if (!evidence.empty() && !options.fair) said += '\n' + evidence + " Add --fair to check it.";
     const std::string json = prettyPrint(result) + '\n';
     const bool written = options.output.report.empty() || writeFile(options.output.report, json);
     print(options.output.json

@@ -8,7 +8,7 @@
 #include "app/trainer/commands.h"
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
-#include "engine/results/ablation.h"
+#include "engine/explanation/ablation.h"
 #include "engine/training/coordinator/training_run.h"
 
 namespace rondo::cli {
@@ -31,20 +31,23 @@ void refuseOptionsOfOneRun(const RunOptions& options, const std::string& series)
 }  // namespace
 
 int runCommand(const RunOptions& options) {
-    if (options.seeds && !options.answer)
+    const bool answers = options.answer || options.fair;
+    const std::string answerOption = options.answer ? "--answer" : "--fair";
+    if (options.seeds && !answers)
         throw BadInput(
             Problem{"--seeds", "this option needs --answer; to repeat one run, use --sweep seed=1..3"});
-    if (options.explain && (options.answer || !options.sweep.empty()))
-        throw BadInput(Problem{"--explain", "this option explains a single run; omit --sweep and --answer"});
+    if (options.explain && (answers || !options.sweep.empty()))
+        throw BadInput(
+            Problem{"--explain", "this option explains a single run; omit --sweep, --answer and --fair"});
     if (!options.sweep.empty()) {
-        if (options.answer)
-            throw BadInput(Problem{"--answer", "this option chooses the runs itself; omit --sweep"});
+        if (answers)
+            throw BadInput(Problem{answerOption, "this option chooses the runs itself; omit --sweep"});
         refuseOptionsOfOneRun(options, "--sweep");
         return sweepCommand(options);
     }
     if (!options.csv.empty()) throw BadInput(Problem{"--csv", "this option needs --sweep"});
-    if (options.answer) {
-        refuseOptionsOfOneRun(options, "--answer");
+    if (answers) {
+        refuseOptionsOfOneRun(options, answerOption);
         return questionCommand(options);
     }
     const auto [spec, resumeNote] = loadToTrain(options.settings, options.checkpoints);

@@ -25,13 +25,17 @@ class CsvCurve final : public RunExport {
         bytes_ += infoOf(curve_.mainScore()).column;
         const bool hasRmse = curve_.mainScore() == Metric::TestR2;
         if (hasRmse) bytes_ += ",test_rmse";
-        bytes_ += rates ? ",learning_rate\r\n" : "\r\n";
+        if (rates) bytes_ += ",learning_rate";
+        const bool hasF1 = std::ranges::any_of(
+            curve_.rows(), [](const auto& row) { return row.second.macroF1.has_value(); });
+        bytes_ += hasF1 ? ",macro_f1\r\n" : "\r\n";
         CsvLines lines(bytes_);
         for (const auto& [step, row] : curve_.rows()) {
             lines << step << row.epoch << row.seconds << row.samples << row.payloadBytes << row.trainLoss
                   << row.testLoss << row.score;
             if (hasRmse) lines << row.testRmse;
             if (rates) lines << row.learningRate;
+            if (hasF1) lines << row.macroF1;
             lines.end();
         }
     }

@@ -1,5 +1,6 @@
 #include "engine/exports/curve.h"
 
+#include "engine/results/class_scores.h"
 #include "engine/results/report.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/spec/origin_traits.h"
@@ -30,12 +31,18 @@ void Curve::take(const Event& event) {
         row.score = test->score();
         if (test->regression) row.testRmse = test->regression->rmse;
         mainScore_ = mainScoreOf(*test);
+    } else if (const auto* counted = std::get_if<PredictionsCounted>(&event)) {
+        const auto row = rows_.find(counted->step);
+        if (const auto macro = macroAverage(ConfusionMatrix(*counted).byClass()); macro && row != rows_.end())
+            row->second.macroF1 = macro->f1;
     } else if (const auto* ended = std::get_if<RunEnded>(&event)) {
         const auto report = readReport(ended->report);
         if (!report) return;
         for (const HistoryEntry& entry : report->history)
-            if (const auto row = rows_.find(static_cast<std::int32_t>(entry.step)); row != rows_.end())
+            if (const auto row = rows_.find(static_cast<std::int32_t>(entry.step)); row != rows_.end()) {
                 row->second.learningRate = entry.learningRate;
+                if (entry.macroF1) row->second.macroF1 = entry.macroF1;
+            }
     }
 }
 

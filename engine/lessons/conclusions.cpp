@@ -9,6 +9,7 @@
 #include "engine/base/resources.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/model/learning_rates.h"
+#include "engine/results/suspects/learning_change.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -119,6 +120,17 @@ std::string withNumbers(std::string text, std::span<const Metric> measure, std::
     return canQuote(text, reports) ? quotedText(text, reports) : std::string();
 }
 
+/// The settings before a fair check tuned their rate.
+RunSpec untunedSettingsOf(const RunOutcome& run) {
+    constexpr int kAllDigits = 17;
+    return run.tunedFrom ? withRate(run.spec, *run.tunedFrom, kAllDigits) : run.spec;
+}
+
+/// True for a text about what happens at one given rate, which a fair check has replaced.
+bool assumesOneRate(const std::string& text, const RunOutcome& run) {
+    return run.tunedFrom && text.find("learning rate") != std::string::npos;
+}
+
 bool asksTheSame(const ExampleQuestion& a, const ExampleQuestion& b) {
     if (a.text != b.text || a.measure != b.measure || a.controls.empty() || b.controls.empty()) return false;
     const ExampleControl &ours = a.controls.front(), &theirs = b.controls.front();
@@ -171,14 +183,15 @@ const Conclusions& Conclusions::of(const ExampleQuestion& question) {
 
 std::vector<std::string> Conclusions::wordings(std::span<const NamedOutcome> runs) const {
     if (conclusions_.empty() || runs.size() != question_.controls.front().values.size()) return {};
-    if (!question_.covers(runs.front().outcome.spec)) return {};
+    if (!question_.covers(untunedSettingsOf(runs.front().outcome))) return {};
     const std::vector<Metric>& measure = question_.measure;
     SeededNumbers numbers;
     for (std::size_t i = 0; i < runs.size(); ++i)
         numbers[letterOf(i)] = numbersBySeed(runs[i].outcome, question_);
     for (const Conclusion& conclusion : conclusions_) {
         const std::string text = withNumbers(conclusion.text, measure, runs, numbers);
-        bool holds = !text.empty() && !anyClaimFails(conclusion.claims, numbers);
+        bool holds = !text.empty() && !assumesOneRate(text, runs.front().outcome) &&
+                     !anyClaimFails(conclusion.claims, numbers);
         std::vector<NamedOutcome> unexplained(runs.begin(), runs.end());
         for (std::size_t i = 0; holds && i < runs.size(); ++i) {
             const RunOutcome& run = runs[i].outcome;
@@ -192,7 +205,8 @@ std::vector<std::string> Conclusions::wordings(std::span<const NamedOutcome> run
         const std::size_t seeds = seedsOfAll(runs);
         if (seeds < 2) return {text + flaws, text};
         const std::string checked =
-            text + flaws + " The conclusion holds for " + std::to_string(seeds) + " seeds.";
+            text + flaws + " The conclusion holds for " + std::to_string(seeds) + " seeds" +
+            (runs.front().outcome.tunedFrom ? ", with each alternative at its best learning rate." : ".");
         return {checked + overlapSentence(measure, runs), checked, text + flaws, text};
     }
     return {};
@@ -201,7 +215,7 @@ std::vector<std::string> Conclusions::wordings(std::span<const NamedOutcome> run
 bool Conclusions::refute(std::string_view why, std::span<const std::optional<RunOutcome>> runs) const {
     if (conclusions_.empty() || why != why_) return false;
     const auto first = std::ranges::find_if(runs, [](const auto& run) { return run.has_value(); });
-    if (first != runs.end() && !question_.covers((*first)->spec)) return true;
+    if (first != runs.end() && !question_.covers(untunedSettingsOf(**first))) return true;
     SeededNumbers numbers;
     for (std::size_t i = 0; i < runs.size(); ++i)
         if (const auto& run = runs[i]) numbers[letterOf(i)] = numbersBySeed(*run, question_);

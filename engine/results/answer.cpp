@@ -10,6 +10,7 @@
 #include "engine/base/quantity.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
+#include "engine/results/fair_check.h"
 #include "engine/results/learning_checks.h"
 #include "engine/settings/setting_words.h"
 
@@ -470,6 +471,7 @@ std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector
     if (scored != runs.end())
         for (Metric& metric : measure) metric = counterpartOf(metric, scored->outcome.mainScore());
     const std::string flaws = flawSentences(measure, runs), overload = overloadSentence(runs);
+    const std::string winner = fairWinnerSentence(measure, runs);
     std::erase_if(runs, [&](const NamedOutcome& run) {
         return measure.empty() || !run.outcome.rangeOf(measure.front());
     });
@@ -485,8 +487,12 @@ std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector
                                                               : wordingsOfOne(measure, runs[0]);
     std::vector<std::string> wordings;
     wordings.reserve(plain.size() + 1);
-    for (const std::string& wording : plain) wordings.push_back(wording + flaws);
-    wordings.push_back(overload.empty() ? plain.back() : overload.substr(1));
+    const std::string lead = winner.empty() ? "" : winner + ' ';
+    for (const std::string& wording : plain) wordings.push_back(std::string(lead).append(wording + flaws));
+    if (overload.empty())
+        wordings.push_back(winner.empty() ? plain.back() : winner);
+    else
+        wordings.push_back(overload.substr(1));
     wordings.erase(std::unique(wordings.begin(), wordings.end()), wordings.end());
     return wordings;
 }

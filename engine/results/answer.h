@@ -37,6 +37,7 @@ struct RunOutcome {
     MetricValues theory = {};
     std::string accuracyBasis = {};  ///< at which point its test accuracy is compared: "at equal samples"
     std::vector<HistoryEntry> history = {};  ///< thinned
+    std::optional<double> tunedFrom = {};    ///< the learning rate of its settings, if a fair check tuned it
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.

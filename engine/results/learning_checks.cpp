@@ -9,6 +9,7 @@
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
 #include "engine/results/answer.h"
+#include "engine/results/lost_updates.h"
 
 namespace rondo {
 
@@ -36,11 +37,6 @@ bool isJudged(const Report& report) {
            trainingLength(report) >= kMinSteps && (report.data.target || classesOf(report) > 1);
 }
 
-double scoreOfGuessing(const Report& report) {
-    if (report.data.target) return 0;
-    return report.data.majority ? report.data.majority->accuracy : 1 / static_cast<double>(classesOf(report));
-}
-
 /// The fall in accuracy that the chance of a small test set does not explain.
 double notableFall(const Report& report) {
     constexpr double kMinFall = 0.1, kDeviations = 4;
@@ -49,7 +45,28 @@ double notableFall(const Report& report) {
     return samples > 0 ? std::max(kMinFall, kDeviations * 0.5 / std::sqrt(samples)) : kMinFall;
 }
 
+/// The suspects that the report leaves, without those that most runs have.
+std::vector<Suspect> notableSuspects(const RunSpec& spec, const std::optional<DataSkew>& skew) {
+    std::vector<Suspect> suspects = suspectsOf(spec);
+    std::erase_if(suspects, [&](const Suspect& suspect) {
+        return suspect.isOrdinary || (suspect.kind == kDataSuspect && looksIid(spec, skew));
+    });
+    return suspects;
+}
+
 }  // namespace
+
+double scoreOfGuessing(const Report& report) {
+    if (report.data.target) return 0;
+    return report.data.majority ? report.data.majority->accuracy
+                                : 1 / static_cast<double>(std::max<std::int64_t>(2, classesOf(report)));
+}
+
+bool looksIid(const RunSpec& spec, const std::optional<DataSkew>& skew) {
+    // Under differential privacy nothing is measured, but Rondo's own splits are skewed by design.
+    if (!skew) return std::holds_alternative<ColumnSplit>(spec.split);
+    return !skew->hasLabelSkew() && !skew->hasFeatureSkew();
+}
 
 std::vector<std::string> noLearningSentences(const Report& report) {
     const RunSpec& spec = report.spec;
@@ -75,7 +92,7 @@ std::vector<std::string> noLearningSentences(const Report& report) {
 
 bool isTooShortToLearn(const Report& report) {
     constexpr std::int64_t kShortRun = 100;
-    return trainingLength(report) < kShortRun && !isAttacked(report.spec) &&
+    return trainingLength(report) < kShortRun && !isAttacked(report.spec) && !lostEveryUpdate(report) &&
            likelyRemedies(report.spec).empty();
 }
 
@@ -110,7 +127,7 @@ std::optional<PoorLearning> poorLearningOf(const Report& report) {
     const bool isLittle = (report.data.target || loss > kLittleLoss * lossOfGuess) &&
                           accuracy < std::lerp(guess, 1.0, kLittleAccuracy);
     if (!isLittle || trainingLength(report) < kLongRun || report.status != RunState::Finished ||
-        suspectsOf(report.spec).empty())
+        notableSuspects(report.spec, report.signs.skew).empty())
         return std::nullopt;
     return PoorLearning{"The model learnt little",
                         "The model learnt little: it has " + testScoreText(score, accuracy) +
@@ -134,9 +151,9 @@ std::string stalenessSentence(const Report& report) {
     return delay > 0 ? one + " was up to " + counted(delay, "update") + " old." : "";
 }
 
-std::string suspectsSentence(const RunSpec& spec, bool hidesAttack) {
+std::string suspectsSentence(const RunSpec& spec, const std::optional<DataSkew>& skew, bool hidesAttack) {
     std::vector<std::string> names;
-    for (const Suspect& suspect : suspectsOf(spec))
+    for (const Suspect& suspect : notableSuspects(spec, skew))
         if (!hidesAttack || suspect.kind != kAttackSuspect) names.push_back(suspect.name);
     if (names.empty()) return "The first suspect is the learning rate.";
     names.emplace_back("the learning rate");

@@ -4,11 +4,16 @@
 #include <string>
 #include <vector>
 
-#include "engine/results/learning_suspects.h"
 #include "engine/results/metrics.h"
 #include "engine/results/report.h"
+#include "engine/results/suspects/learning_suspects.h"
 
 namespace rondo {
+
+/// The main score of a model that has not learnt.
+double scoreOfGuessing(const Report& report);
+/// True unless the parts of the data are known to differ by more than chance.
+bool looksIid(const RunSpec& spec, const std::optional<DataSkew>& skew);
 
 /// Says so if a run ended with a test accuracy at chance level, or at that of the most frequent class. Empty
 /// for any other run, and for one of only a few steps.
@@ -28,6 +33,6 @@ std::string pointsText(double difference, Metric mainScore);
 /// "A gradient was 7 updates old on average."; empty if none was stale.
 std::string stalenessSentence(const Report& report);
 /// "The suspects are stale gradients and the learning rate."
-std::string suspectsSentence(const RunSpec& spec, bool hidesAttack);
+std::string suspectsSentence(const RunSpec& spec, const std::optional<DataSkew>& skew, bool hidesAttack);
 
 }  // namespace rondo

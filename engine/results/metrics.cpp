@@ -76,7 +76,8 @@ Value meanOfCompared(const Report& report, const auto& valueOf) {
 
 template <auto Member, TargetKind kTarget>
 Value meanScore(const Report& report) {
-    if (report.data.targetKind() != kTarget) return {};
+    const auto hasIt = [](const ClientScore& score) { return (score.*Member).has_value(); };
+    if (report.data.targetKind() != kTarget || std::ranges::none_of(report.clientScores, hasIt)) return {};
     return meanOfCompared(report, [](const ClientScore& score) { return (score.*Member).value_or(0); });
 }
 
@@ -146,6 +147,17 @@ Value finalStepSeconds(const Report& report) {
     return (last.seconds - before.seconds) / static_cast<double>(last.step - before.step);
 }
 
+Value countedUpdates(const Report& report) {
+    std::int64_t counted = 0;
+    for (const ClientFigures& client : report.clients) counted += client.counted;
+    return report.clients.empty() ? Value() : Value(counted);
+}
+
+Value firstStageWork(const Report& report) {
+    if (!report.stages || report.timeSplit.empty()) return {};
+    return perStep(report, report.timeSplit.front().compute);
+}
+
 Value maxActivations(const Report& report) {
     if (!report.stages || report.stages->peakActivations.empty()) return {};
     return std::ranges::max(report.stages->peakActivations);
@@ -192,6 +204,10 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::FederatedAccuracy, "federated_accuracy", "Clients federated", Unit::Fraction, Better::Higher,
      meanScore<&ClientScore::federated, TargetKind::Class>, nullptr, kInResults | kInTerminal,
      "The same clients' mean accuracy with the federated model."},
+    {Metric::PersonalisedAccuracy, "personalised_accuracy", "Clients personalised", Unit::Fraction,
+     Better::Higher, meanScore<&ClientScore::personalised, TargetKind::Class>, nullptr,
+     kInResults | kInTerminal,
+     "The same clients' mean accuracy after each has fine-tuned the federated model on its own data."},
     {Metric::PooledAccuracy, "pooled_accuracy", "Data pooled", Unit::Fraction, Better::Higher,
      meanScore<&ClientScore::pooled, TargetKind::Class>, nullptr, kInResults | kInTerminal,
      "The same clients' mean accuracy with one model trained on all their data."},
@@ -204,6 +220,9 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::FederatedRmse, "federated_rmse", "Federated RMSE", Unit::Target, Better::Lower,
      meanScore<&ClientScore::federated, TargetKind::Number>, nullptr, kInResults | kInTerminal,
      "The same clients' mean RMSE with the federated model."},
+    {Metric::PersonalisedRmse, "personalised_rmse", "Personalised RMSE", Unit::Target, Better::Lower,
+     meanScore<&ClientScore::personalised, TargetKind::Number>, nullptr, kInResults | kInTerminal,
+     "The same clients' mean RMSE after each has fine-tuned the federated model on its own data."},
     {Metric::PooledRmse, "pooled_rmse", "Pooled RMSE", Unit::Target, Better::Lower,
      meanScore<&ClientScore::pooled, TargetKind::Number>, nullptr, kInResults | kInTerminal,
      "The same clients' mean RMSE with one model trained on all their data."},
@@ -354,6 +373,11 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      perClient<&ClientFigures::bytesUp>, nullptr, kInKeptRuns, "The mean per client."},
     {Metric::ClientEnergy, "joules_per_client", "Energy", Unit::Joules, Better::Lower,
      perClient<&ClientFigures::joules>, nullptr, kInKeptRuns, "The mean per client."},
+    {Metric::CountedUpdates, "counted_updates", "Updates aggregated", Unit::Count, Better::Higher,
+     countedUpdates, nullptr, 0, "The clients' updates that arrived in time and were not rejected."},
+    {Metric::FirstStageWork, "first_stage_seconds", "First stage's compute", Unit::Seconds, Better::Lower,
+     firstStageWork, nullptr, 0,
+     "The time that the first stage computes in a step. In split learning, this is the device's work."},
 }};
 static_assert(std::ranges::all_of(kRows,
                                   [](const MetricInfo& row) {
@@ -415,6 +439,7 @@ Metric counterpartOf(Metric metric, Metric mainScore) {
                                                {WorstClientAccuracy, WorstClientRmse},
                                                {AloneAccuracy, AloneRmse},
                                                {FederatedAccuracy, FederatedRmse},
+                                               {PersonalisedAccuracy, PersonalisedRmse},
                                                {PooledAccuracy, PooledRmse}})
         if (metric == ofClasses || metric == ofNumbers) return mainScore == TestR2 ? ofNumbers : ofClasses;
     return metric;

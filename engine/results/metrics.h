@@ -24,10 +24,12 @@ enum class Metric {
     WorstClientAccuracy,
     AloneAccuracy,
     FederatedAccuracy,
+    PersonalisedAccuracy,
     PooledAccuracy,
     WorstClientRmse,
     AloneRmse,
     FederatedRmse,
+    PersonalisedRmse,
     PooledRmse,
     ClientsThatGain,
     BestAccuracy,
@@ -76,6 +78,8 @@ enum class Metric {
     ClientDownload,
     ClientUpload,
     ClientEnergy,
+    CountedUpdates,
+    FirstStageWork,
     kCount
 };
 inline constexpr auto kMetrics = static_cast<std::size_t>(Metric::kCount);

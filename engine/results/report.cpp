@@ -47,6 +47,7 @@ struct ReportFields {
         io("test_loss", entry.testLoss);
         ifSet(io, "test_rmse", entry.testRmse);
         ifSet(io, "test_r2", entry.testR2);
+        ifSet(io, "macro_f1", entry.macroF1);
         ifSet(io, "consensus_distance", entry.consensusDistance);
         ifSet(io, "backdoor_accuracy", entry.backdoorAccuracy);
         ifSet(io, "epsilon", entry.epsilon);
@@ -117,6 +118,7 @@ struct ReportFields {
         const std::string measure = io.has("test_rmse", isRegression) ? "_rmse" : "_accuracy";
         io("test" + measure, scores[index].federated);
         io.optional("alone" + measure, scores[index].alone);
+        io.optional("personalised" + measure, scores[index].personalised);
         io.optional("pooled" + measure, scores[index].pooled);
     }
 
@@ -244,6 +246,7 @@ struct ReportFields {
         io("bottleneck", r.bottleneck);
         io.optional("diverged", r.signs.diverged);
         io.optional("deadlocked", r.deadlocked);
+        io.optional("resumed_with_changes", r.signs.resumedWithChanges);
         io.optional("data_skew", r.signs.skew);
         io.optional("phones", r.signs.phones);
         io.optional("worker_threads", r.signs.threads);

@@ -35,6 +35,7 @@ struct HistoryEntry {
     std::optional<double> backdoorAccuracy, epsilon;
     std::optional<double> learningRate = {};           ///< of the last step; set if the rate has a schedule
     std::optional<double> testRmse = {}, testR2 = {};  ///< in regression, instead of the accuracy
+    std::optional<double> macroF1 = {};
 
     /// The value of the run's main score (metrics.h).
     std::optional<double> score() const { return testR2 ? testR2 : testAccuracy; }
@@ -100,6 +101,7 @@ struct ClientScore {
     std::int64_t testSamples = 0;
     std::optional<double> federated;                ///< empty if no test sample stands for the client's data
     std::optional<double> alone = {}, pooled = {};  ///< of the baselines, if they were trained
+    std::optional<double> personalised = {};        ///< of the final model, fine-tuned on the client's data
 };
 
 /// How many test samples have a class, how many are predicted as it, and how many are both.

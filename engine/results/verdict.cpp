@@ -11,9 +11,11 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/data/column_guess.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/results/learning_checks.h"
+#include "engine/results/lost_updates.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/verdict_remedies.h"
 
@@ -105,8 +107,9 @@ class VerdictRules {
         using Self = VerdictRules;
         // Settings that do not fit would never start on real devices.
         if (auto verdict = known_.state ? std::nullopt : memory()) return *verdict;
-        for (const auto rule : {&Self::grade, &Self::mistake, &Self::failure, &Self::learning, &Self::memory,
-                                &Self::consensus, &Self::phones, &Self::subject, &Self::speed})
+        for (const auto rule :
+             {&Self::grade, &Self::mistake, &Self::failure, &Self::lostUpdates, &Self::learning,
+              &Self::memory, &Self::consensus, &Self::phones, &Self::subject, &Self::speed})
             if (auto verdict = (this->*rule)())
                 return withDominantBottleneck(withStaleness(*std::move(verdict)));
         if (known_.state == RunState::Finished || known_.state == RunState::Stopped)
@@ -245,7 +248,24 @@ class VerdictRules {
         std::string rejects =
             defenceName() + " usually rejects " + groupedDigits(tally.accused) + " of " + all;
         rejects.front() = static_cast<char>(std::toupper(rejects.front()));
-        return makeVerdict(Kind::Learning, true, rejects, rejects + ", although none is Byzantine.");
+        return makeVerdict(Kind::Learning, true, rejects, rejects + ", although none is Byzantine.",
+                           {neverCountedSentence()});
+    }
+
+    std::string neverCountedSentence() const {
+        constexpr std::size_t kMaxNamed = 3;
+        std::vector<std::string> names;
+        for (std::size_t i = 0; known_.report && i < known_.report->clients.size(); ++i)
+            if (const ClientFigures& client = known_.report->clients[i];
+                client.rounds > 0 && client.counted == 0)
+                names.push_back(clientName(spec_, known_.report->data, i));
+        return names.empty() ? "" : "No update from " + listOfNames(names, kMaxNamed) + " was aggregated.";
+    }
+
+    Found lostUpdates() const {
+        if (!known_.report || known_.signs.diverged || !lostEveryUpdate(*known_.report)) return {};
+        return makeVerdict(Kind::Learning, true, "No update was aggregated",
+                           lostUpdatesSentence(*known_.report), {rejectedClientsSentence(*known_.report)});
     }
 
     /// Says first that the run learnt nothing, diverged or learnt poorly, and then what may be the cause.
@@ -264,7 +284,15 @@ class VerdictRules {
         if (!cause && sumsGradients(spec_) && !spec_.weights.modelled && (!known_.state || !outcome.empty()))
             cause = makeVerdict(Kind::Learning, !outcome.empty(), "The gradients are summed",
                                 "The gradients are summed instead of averaged.");
+        const std::string rejected =
+            known_.report && !diverged ? rejectedClientsSentence(*known_.report) : "";
+        if (!cause && !rejected.empty())
+            cause = makeVerdict(Kind::Learning, true, "Updates were rejected", rejected,
+                                {"Check the scale of that data, or lower the learning rate."});
         if (outcome.empty()) return cause;
+        if (std::string lost = known_.report && !diverged ? lostUpdatesSentence(*known_.report) : "";
+            !cause && !lost.empty())
+            outcome.push_back(std::move(lost));
         Verdict verdict = cause ? leadingWith(outcome, *cause)
                                 : makeVerdict(Kind::Learning, true, "", outcome.front(),
                                               {outcome.begin() + 1, outcome.end()});
@@ -281,8 +309,9 @@ class VerdictRules {
         else
             verdict.headline = known_.report->data.majority ? "No better than the majority class"
                                                             : "The model learnt nothing";
-        return cause || isOutside(spec_) ? verdict
-                                         : endingWith({suspectsSentence(spec_, !known_.attack)}, verdict);
+        return cause || isOutside(spec_)
+                   ? verdict
+                   : endingWith({suspectsSentence(spec_, known_.signs.skew, !known_.attack)}, verdict);
     }
 
     Found memory() const {

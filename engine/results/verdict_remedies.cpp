@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/model/learning_rates.h"
 #include "engine/results/learning_checks.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/outside_report.h"
@@ -15,7 +16,10 @@ std::vector<RunRemedy> learningRemedies(const RunSpec& spec, VerdictKind kind) {
     if (!isAboutLearning(kind)) return {};
     std::vector<LearningChange> changes = likelyRemedies(spec);
     if (kind == VerdictKind::Divergence && !isAttacked(spec) && !isOutside(spec))
-        changes.push_back(rateChange(-1));
+        changes.push_back({{}, "Divide the learning rate by 10", [](RunSpec& run) {
+                               constexpr int kDigits = 12;
+                               run = withRate(run, configuredRate(run) / 10, kDigits);
+                           }});
     std::vector<RunRemedy> remedies;
     for (const LearningChange& change : changes)
         if (const auto changed = withChanges(spec, {change}))

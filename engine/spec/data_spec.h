@@ -149,6 +149,11 @@ enum class TargetKind : std::uint8_t { Auto, Class, Number };
 constexpr auto namesOf(TargetKind) {
     return nameList("auto", "class", "number");
 }
+/// Which rows of a table become the test set, unless it has a test file.
+enum class HoldOut : std::uint8_t { Random, Latest };
+constexpr auto namesOf(HoldOut) {
+    return nameList("random", "latest");
+}
 /// What the rest of a run's settings require of its data. These are not settings themselves: dataOf(RunSpec)
 /// derives them from `split` and `privacy`.
 struct DataUse {
@@ -188,6 +193,9 @@ struct CsvData {
     /// then.
     bool earlierNames = false;
     TargetKind target = TargetKind::Auto;
+    HoldOut holdOut = HoldOut::Random;
+    /// Guesses the label, and reads amounts and folders, as Rondo 0.7 did.
+    bool earlierReading = false;
     /// Of a file that isn't there. Pictures fit most models, so no rule refuses one before the file is known.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -211,6 +219,8 @@ struct ImagesData {
     bool shallowSearch = false;
     DataUse use = {};
     bool earlierNames = false;  ///< see CsvData
+    bool earlierReading =
+        false;  ///< reduces 16-bit PGM and PPM files to their upper 8 bits, as Rondo 0.7 did
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
     Dataset load(const LoadOptions&) const;

@@ -43,6 +43,34 @@ class TestExplain final : public QObject {
                  best["test_accuracies"][0]);
     }
 
+    void momentumThatIsOnlyALargerStep_hasNoClearWinner() {
+        const QStringList run = withSettings({"run", "stale-momentum", "--json", "--quiet"},
+                                             "algorithm.mode=sync stop.steps=60 data.train=2048");
+        QCOMPARE(call(run + QStringList{"--answer"}).json().value("evidence").toString(),
+                 "This rests on one seed and one learning rate.");
+        const QJsonObject fair = call(run + QStringList{"--fair"}).json();
+        const QJsonArray alternatives = fair["alternatives"].toArray();
+        QVERIFY(alternatives[0]["learning_rate"].toDouble() >
+                2 * alternatives[2]["learning_rate"].toDouble());
+        QVERIFY(alternatives[0]["values"][0].toDouble() > alternatives[2]["values"][0].toDouble() - 0.06);
+        QVERIFY2(fair["answer"].toString().startsWith("With tuned learning rates"),
+                 qPrintable(fair["answer"].toString()));
+    }
+
+    void aResumedRun_isRefusedOnlyIfItsSettingsChanged() {
+        const QTemporaryDir folder;
+        const QString file = folder.filePath("state.safetensors");
+        const QStringList run = withSettings({"run", "stale-momentum", "--json", "--quiet"},
+                                             "algorithm.mode=sync workers=2 data.train=512 stop.steps=20");
+        QCOMPARE(call(run + QStringList{"--checkpoint", file}).code, 0);
+        const QStringList resumed =
+            withSettings(run, "stop.steps=30") + QStringList{"--resume", file, "--explain"};
+        QVERIFY(call(resumed).json().value("explanation")["reproduced"].toBool());
+        const Outcome changed = call(withSettings(resumed, "optimizer.learning_rate=0.0001"));
+        QVERIFY2(changed.code == 1 && changed.err.contains("resumed with other settings"),
+                 qPrintable(changed.err));
+    }
+
     void aRunWithoutLearning_isRefusedBeforeItRuns() {
         for (const QStringList& arguments :
              {QStringList{"serve-queue"}, {"large-gpt3"}, {"welcome", "--answer"}}) {

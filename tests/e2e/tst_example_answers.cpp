@@ -153,7 +153,7 @@ class TestExampleAnswers final : public QObject {
         window_->document().setDemo(demo);
         QVERIFY(choose("Run all"));
         const QStringList recordings = window_->controller().recordings().newestFirst();
-        QVERIFY(choose("Repeat with 3 seeds"));
+        QVERIFY(choose("Check fairly"));
         QCOMPARE(verdict(),
                  QString("Over 3 seeds, the run completes 3 steps with a few, 5 with some and 8 with many."));
         QCOMPARE(window_->controller().recordings().newestFirst(), recordings);

@@ -13,12 +13,14 @@
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/narration_bar.h"
+#include "ui/pages/lab/ticked_runs_check.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/learning_plots.h"
 #include "ui/views/curves/curve_plot.h"
+#include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -324,14 +326,42 @@ class TestOwnDemo final : public QObject {
         QVERIFY(clickOn(window_->topBar(), "Stop") && !explainer.isTraining());
         explainer.action().trigger();
         QTRY_VERIFY_WITH_TIMEOUT(!explainer.isTraining(), 120'000);
-        QVERIFY2(view.figure().wordings.first().startsWith("The learning rate is too high"),
+        QVERIFY2(view.figure().wordings.first().contains("The learning rate is too high"),
                  qPrintable(view.figure().wordings.first()));
         QCOMPARE(window_->kept().entries().size(), 1U);
         settleLayouts();
+        keepPicture(*window_, "explained");
         QCOMPARE(textProblems(*window_), QStringList());
         QVERIFY(clickOn(*view.findChild<LearningPlots*>(), "Use this"));
         QTRY_COMPARE_WITH_TIMEOUT(window_->kept().entries().size(), 2U, 60'000);
         QVERIFY(window_->store().result()->testAccuracy > 0.4 && !view.isVisible());
+    }
+
+    void tickedRuns_areCheckedFairly_andTheCheckCanBeStopped() {
+        window_->openFile(folder_->write(
+            "slow.json", R"({"run_on": "simulated", "workers": 2, "batch": 32, "stop": {"steps": 60},
+            "evaluate_every": 10, "data": {"kind": "linear", "train": 1000, "test": 300},
+            "model": {"kind": "least_squares"}, "optimizer": {"kind": "sgd", "learning_rate": 0.005}})"));
+        QVERIFY(run());
+        window_->document().change("optimizer.momentum", 0.9, false);
+        QVERIFY(run());
+        auto& compare = window_->panels().get<ComparisonPanel>();
+        window_->panels().show({"compare"});
+        QVERIFY(clickOn(compare, "Chart"));
+        const AnswerView& view = window_->panels().get<AnswerView>();
+        QCOMPARE(view.figure().detail, "This rests on one seed and one learning rate.");
+        FairChecker& checker = window_->findChild<TickedRunsCheck*>()->checker();
+        Q_EMIT compare.fairCheckWanted();
+        QTRY_VERIFY(checker.isRunning() && view.figure().detail.startsWith("Training run"));
+        QVERIFY(clickOn(window_->topBar(), "Stop") && !checker.isRunning());
+        Q_EMIT compare.fairCheckWanted();
+        QTRY_VERIFY_WITH_TIMEOUT(view.figure().detail.startsWith("The best learning rate"), 120'000);
+        QVERIFY2(view.figure().wordings.first().contains("no clear winner"),
+                 qPrintable(view.figure().wordings.first()));
+        QCOMPARE(window_->kept().entries().size(), 2U);
+        settleLayouts();
+        keepPicture(*window_, "fair-check");
+        QCOMPARE(textProblems(*window_), QStringList());
     }
 
     void aMaximisedPicture_isNarratedUpToItsResult() {

@@ -71,7 +71,7 @@ class OwnDemo(Journey):
         self.find("(Forward|Backward) pass.*", "narration")  # a beginning that both alternatives share is shortened
         self.click("1", "AlternativeBars")  # the keys must not stay with this control
         self.find("Press Page Down.*", "narration")
-        self.find("Repeat with 3 seeds")  # all alternatives have run
+        self.find("Check fairly")  # all alternatives have run
         self.until(self.has_both_alternatives, "the story of two alternatives")
         said = []
         while "Change a control to ask again" not in said:

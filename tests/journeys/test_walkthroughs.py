@@ -59,7 +59,7 @@ class Pipelines(Walkthrough):
 
     def run_all(self):
         self.click("Run all")
-        while (button := self.find("Repeat with 3 seeds|Cancel .*", "questionPage")["text"]).startswith("Cancel"):
+        while (button := self.find("Check fairly|Cancel .*", "questionPage")["text"]).startswith("Cancel"):
             self.until(lambda: not self.widgets(re.escape(button), "questionPage"), "the next run")
         return self.find(".+", "answerSentence")["text"]
 

@@ -7,6 +7,7 @@
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
+#include "ui/pages/lab/ticked_runs_check.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/answer_view.h"
@@ -36,6 +37,7 @@ LabModes::LabModes(Parts parts)
                                    parts_.starter, parts_.kept, parts_.program},
                                   this)),
       explainer_(new AccuracyExplainer(parts_.store, parts_.focus, parts_.program, this)),
+      check_(new TickedRunsCheck(parts_.kept, parts_.program, this)),
       strip_(new VerdictStrip({parts_.lab, parts_.hint, parts_.panels.get<TopologyView>(), parts_.comparison,
                                *pair_, parts_.kept, *answers_, parts_.starter, parts_.document, parts_.store,
                                parts_.focus, explainer_->action()})),
@@ -49,6 +51,7 @@ LabModes::LabModes(Parts parts)
             [this](bool /*forComparison*/, bool byUser) { showLiveRun(byUser); });
     connectAnswer();
     connectExplainer();
+    connectFairCheck();
     connect(answers_, &ExampleAnswers::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(strip_, &VerdictStrip::agreementChanged, this, [this](FormAgreement agreement) {
@@ -72,6 +75,7 @@ void LabModes::connectAnswer() {
     AnswerView& view = parts_.panels.get<AnswerView>();
     view.setSource([this] {
         if (explainer_->isShown()) return explainer_->figure();
+        if (check_->isShown()) return check_->figure();
         return parts_.lab.isCompact() ? figureOfDemo(parts_.document.example(), answers_->grid())
                                       : figureOfRuns(parts_.kept, parts_.focus.liarsHidden());
     });
@@ -87,6 +91,7 @@ void LabModes::connectAnswer() {
 
     const auto showChart = [this, &view] {
         explainer_->hide();
+        check_->hide();
         view.invalidate();
         refresh();
         if (parts_.panels.offersAnswer()) parts_.panels.feature(QStringLiteral("answer"));
@@ -98,25 +103,46 @@ void LabModes::connectAnswer() {
     connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::chartWanted, this, showChart);
     connect(&parts_.lab, &LabPage::presentingChanged, this, [this](bool on) {
         if (on && parts_.lab.isCompact()) explainer_->hide();  // the last slide has the demo's answer
-        if (on) parts_.messages.dismissAll();                  // they would cover the narration
+        if (on && parts_.lab.isCompact()) check_->hide();
+        if (on) parts_.messages.dismissAll();  // they would cover the narration
         if (on && parts_.lab.isCompact()) answers_->runForPresentation();
         refresh();
     });
 }
 
+void LabModes::showAnswerCard() {
+    pair_->leave();
+    parts_.frame.showPlace(Place::Lab);
+    parts_.panels.feature(QStringLiteral("answer"));
+    refresh();
+}
+
+void LabModes::onBackgroundTraining() {
+    parts_.transport.setTrainsInBackground(explainer_->isTraining() || check_->checker().isRunning());
+    parts_.panels.get<AnswerView>().invalidate();
+    refresh();
+}
+
+void LabModes::connectFairCheck() {
+    FairChecker& checker = check_->checker();
+    connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::fairCheckWanted, this, [this] {
+        if (const QString why = check_->start(); !why.isEmpty())
+            return parts_.messages.show(Severity::Warning, why);
+        explainer_->hide();
+        showAnswerCard();
+    });
+    // Queued, because the check also ends while the kept runs change.
+    connect(&checker, &FairChecker::changed, this, &LabModes::onBackgroundTraining, Qt::QueuedConnection);
+    connect(&checker, &FairChecker::failed, this,
+            [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
+    connect(parts_.transport.actions().stop, &QAction::triggered, &checker, &FairChecker::stop);
+    connect(&parts_.starter, &RunStarter::starting, &checker, &FairChecker::stop);
+}
+
 void LabModes::connectExplainer() {
     AnswerView& view = parts_.panels.get<AnswerView>();
-    connect(explainer_, &AccuracyExplainer::changed, this, [this, &view] {
-        parts_.transport.setTrainsInBackground(explainer_->isTraining());
-        view.invalidate();
-        refresh();
-    });
-    connect(explainer_, &AccuracyExplainer::wanted, this, [this] {
-        pair_->leave();
-        parts_.frame.showPlace(Place::Lab);
-        parts_.panels.feature(QStringLiteral("answer"));
-        refresh();
-    });
+    connect(explainer_, &AccuracyExplainer::changed, this, &LabModes::onBackgroundTraining);
+    connect(explainer_, &AccuracyExplainer::wanted, this, &LabModes::showAnswerCard);
     connect(explainer_, &AccuracyExplainer::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(parts_.transport.actions().stop, &QAction::triggered, explainer_, &AccuracyExplainer::stop);
@@ -238,7 +264,7 @@ void LabModes::describeForm(LabLook& look) const {
         (showsAnswer && !parts_.controller.busy()) || parts_.panels.featured().place == PanelPlace::Stage;
     look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() || parts_.lab.isPresenting()
                                                     : parts_.kept.tickedCount() > 1;
-    look.tabs.offersAnswer |= explainer_->isShown();
+    look.tabs.offersAnswer |= explainer_->isShown() || check_->isShown();
     look.tabs.explains = explainer_->isShown();
     if (!demo.isDemo()) return;
     look.showsFormula = demo.formula || !parts_.lab.isCompact();

@@ -19,6 +19,7 @@ class Frame;
 class HostedClass;
 class RunSeries;
 class SettingsFiles;
+class TickedRunsCheck;
 
 /// The one owner of what the Lab shows. The form with its demo is always at the bottom. A script or
 /// trace lies on it, and a pair of runs on top of all. Only this class ends a mode for the sake of another,
@@ -74,6 +75,9 @@ class LabModes final : public QObject {
     void showDemo(bool isReplaced);
     void connectAnswer();
     void connectExplainer();
+    void connectFairCheck();
+    void showAnswerCard();
+    void onBackgroundTraining();
     void showLiveRun(bool byUser);
     void onOutsideShown();
     void resetPanels();
@@ -84,6 +88,7 @@ class LabModes final : public QObject {
     OutsideLab* const outside_;
     ExampleAnswers* const answers_;
     AccuracyExplainer* const explainer_;
+    TickedRunsCheck* const check_;
     VerdictStrip* const strip_;
     ExampleRunner* const runner_;
     const std::array<LabMode*, 2> modes_;  ///< above the form, the lowest first

@@ -247,7 +247,7 @@ void RoundServer::give(Rank worker, const ClientTask& task) {
 bool RoundServer::carryOut(const RoundPlan& plan, const ClientFaults& faults) {
     if (!inVirtualTime_) roster_.awaitTime(plan.starts);
     aggregator_.reset();
-    diverged_ = false;
+    diverged_.clear();
     added_ = 0;
     weights_ = 0;
     gradients_ = 0;
@@ -367,7 +367,7 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
             answer.done.samples > 0 ? answer.done.lossSum / static_cast<double>(answer.done.samples) : 0;
         told.updateNorm = answer.norm;
     }
-    diverged_ = diverged_ || answer.diverged;
+    if (answer.diverged) diverged_.push_back(task.client);
     told.begin = nanosecondsOf(answer.begin);
     told.received = nanosecondsOf(std::max(answer.received, answer.begin));
     told.trained = nanosecondsOf(std::max(answer.trained, answer.begin));
@@ -503,8 +503,11 @@ void RoundServer::tellReturns(const RoundPlan& plan) {
 void RoundServer::endRound() {
     awaitAll();
     if (secure_) all_ = {};  // the clients' loss and sample count would bypass the noise
-    // A diverged client's update is refused, but its loss counts, so that the run warns of the divergence.
-    if (diverged_) {
+    // The updates of diverged clients are rejected. One client does not speak for the others, so the run
+    // itself has diverged only if several have, and no update is left.
+    if (weights_ > 0 || (diverged_.size() < 2 && clientsOf(spec_)->clients > 1)) {
+        for (const std::int64_t client : diverged_) roster_.tellDiverged(client);
+    } else if (!diverged_.empty()) {
         all_.samples = std::max<std::int64_t>(1, all_.samples);
         all_.lossSum = std::numeric_limits<double>::quiet_NaN();
     }

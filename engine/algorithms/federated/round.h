@@ -175,9 +175,9 @@ class RoundServer {
     const RemoteRound* remote_ = nullptr;
     std::optional<MaskedRound> masked_;
     std::unique_ptr<Aggregator> aggregator_;
-    bool diverged_ = false;
-    double weights_ = 0;    ///< of the changes, in sum
-    double gradients_ = 0;  ///< FedNova: Σ weight · gradientsOnWay
+    std::vector<std::int64_t> diverged_;  ///< the honest clients whose updates are not finite
+    double weights_ = 0;                  ///< of the changes, in sum
+    double gradients_ = 0;                ///< FedNova: Σ weight · gradientsOnWay
     ClientWork all_;
     struct Counted {
         ClientReturned told;

@@ -95,6 +95,8 @@ class ClientRoster {
     virtual void tellFinalAverage(std::span<const SiteTransfer> uploads) = 0;
     /// Something the user should know.
     virtual void notice(Notice::Kind kind, std::string text) = 0;
+    /// This client's local training ended in NaN or infinity, while other updates of its round were finite.
+    virtual void tellDiverged(std::int64_t /*client*/) {}
 
     /// The faults that the user has injected since the last call.
     virtual std::vector<FaultSpec> takeInjectedFaults() = 0;

@@ -91,7 +91,7 @@ struct CheckpointFormat : PlainJson {
 
     static void fields(auto& io, MaybeConst<HistoryEntry> auto& entry) {
         auto& [step, round, payloadBytes, seconds, trainLoss, testAccuracy, testLoss, consensusDistance,
-               backdoorAccuracy, epsilon, learningRate, testRmse, testR2] = entry;
+               backdoorAccuracy, epsilon, learningRate, testRmse, testR2, macroF1] = entry;
         io("step", step);
         io("round", round);
         io("payload_bytes", payloadBytes);
@@ -105,6 +105,7 @@ struct CheckpointFormat : PlainJson {
         newer(io, "learning_rate", learningRate);
         newer(io, "test_rmse", testRmse);
         newer(io, "test_r2", testR2);
+        newer(io, "macro_f1", macroF1);
     }
     static void fields(auto& io, MaybeConst<FaultHappened> auto& fault) {
         auto& [stamp, kind, peer, step, seconds, factor] = fault;

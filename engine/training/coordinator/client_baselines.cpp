@@ -41,12 +41,25 @@ double roundsPerSample(const Report& report, const ClientSplit& split) {
 }  // namespace
 
 std::string addBaselines(Report& report, const Dataset& data, const ClientSplit& split,
-                         const ModelPlan& model, std::span<const float> initial,
+                         const ModelPlan& model, std::span<const float> initial, std::span<const float> final,
                          const std::stop_token& stop) {
     const RunSpec spec = settingsOfLoneClient(report.spec);
     const double federatedRounds = roundsPerSample(report, split);
     const auto rounds = static_cast<std::int64_t>(std::ceil(federatedRounds));
     const double lastFraction = federatedRounds - static_cast<double>(rounds - 1);
+    const auto scoresOf = [&](const Replica& replica) {
+        Report scored{.spec = report.spec};
+        const Scores evaluated = evaluate(replica, data.test);
+        scoreClients(scored, data, split, evaluated.predicted, evaluated.outputs);
+        return scored.clientScores;
+    };
+    // It leaves out the schedule, which may have ended at a rate of 0.
+    const auto scoresAfterFineTuning = [&](std::span<const std::int64_t> samples) {
+        ClientData own{ClientSplit(std::vector(1, std::vector(samples.begin(), samples.end())))};
+        DetachedClients lone(spec, LearningRates(spec, 1), data.train, own, model, final);
+        lone.clients.train(0, report.steps);
+        return scoresOf(lone.replica);
+    };
     const auto scoresAfterTraining = [&](std::span<const std::int64_t> samples) {
         // A second client holds the samples of the last round, which may be a partial pass.
         std::vector parts(2, std::vector(samples.begin(), samples.end()));
@@ -57,10 +70,7 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
         DetachedClients lone(spec, LearningRates(report.spec, report.steps), data.train, own, model, initial);
         for (std::int64_t round = 0; round < rounds && !stop.stop_requested(); ++round)
             lone.clients.train(round + 1 < rounds ? 0 : 1, round * report.steps / rounds);
-        Report scored{.spec = report.spec};
-        const Scores evaluated = evaluate(lone.replica, data.test);
-        scoreClients(scored, data, split, evaluated.predicted, evaluated.outputs);
-        return scored.clientScores;
+        return scoresOf(lone.replica);
     };
     std::vector<std::int64_t> all;
     for (std::int64_t client = 0; client < split.clients(); ++client)
@@ -74,12 +84,13 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
         const std::int64_t client = i * split.clients() / alone;
         const auto place = static_cast<std::size_t>(client);
         scores[place].alone = scoresAfterTraining(split.samplesOf(client))[place].federated;
+        scores[place].personalised = scoresAfterFineTuning(split.samplesOf(client))[place].federated;
     }
     if (stop.stop_requested()) return "The run was stopped, so it has no baselines.";
     report.clientScores = std::move(scores);
     if (alone == split.clients()) return {};
     return "Only " + std::to_string(alone) + " of the " + counted(split.clients(), "client") +
-           " also trained alone.";
+           " also trained alone and fine-tuned the model.";
 }
 
 }  // namespace rondo

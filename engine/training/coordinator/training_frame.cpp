@@ -157,11 +157,15 @@ void TrainingFrame::compareWithBaselines() {
         return notice(Notice::Kind::Warning,
                       "There are no baselines, because this run cannot score its clients.");
     useOneTorchThread();
-    const std::string missing =
-        addBaselines(result_.report, *data_, split_, result_.model, initialWeights_, control_.stopToken());
+    const std::string missing = addBaselines(result_.report, *data_, split_, result_.model, initialWeights_,
+                                             result_.weights, control_.stopToken());
     if (!missing.empty()) notice(Notice::Kind::Information, missing);
     if (std::string gains = describeGains(result_.report); !gains.empty())
         result_.report.notices.push_back(std::move(gains));
+    if (result_.report.clientScoresAreEstimates && !control_.stopToken().stop_requested())
+        result_.report.notices.emplace_back(
+            "The clients' scores are estimates: the test results of each class, weighted by how often the "
+            "client has that class.");
 }
 
 void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr& failure) {

@@ -298,6 +298,9 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         entry.testR2 = fit.r2;
     } else {
         entry.testAccuracy = scores.accuracy;
+        if (const auto macro =
+                scores.predicted.empty() ? std::nullopt : macroAverage(scores.confusion.byClass()))
+            entry.macroF1 = macro->f1;
     }
     entry.testLoss = scores.loss;
     entry.consensusDistance = distance;

@@ -12,6 +12,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
+#include "engine/results/lost_updates.h"
 #include "engine/training/ranks/client_memory.h"
 #include "engine/training/ranks/torch_worker.h"
 
@@ -212,6 +213,17 @@ void ClientRegistry::notice(Notice::Kind kind, std::string text) {
     event.kind = kind;
     event.text = std::move(text);
     shared_.sink.publish(event);
+}
+
+void ClientRegistry::tellDiverged(std::int64_t client) {
+    constexpr std::size_t kMaxNamed = 3;
+    if (toldDiverged_.size() >= kMaxNamed || std::ranges::count(toldDiverged_, client) > 0) return;
+    toldDiverged_.push_back(client);
+    notice(Notice::Kind::Warning,
+           "The local training of " +
+               clientName(shared_.spec, shared_.data.schema, static_cast<std::size_t>(client)) +
+               " ended in NaN or infinity, so its update was rejected. Check the scale of its data, or lower "
+               "the learning rate.");
 }
 
 void ClientRegistry::publishActivity(std::vector<Event> events) {

@@ -48,6 +48,7 @@ class ClientRegistry final : public ClientRoster {
     void tell(std::span<const SiteTransfer> transfers, std::int64_t round) override;
     void tellFinalAverage(std::span<const SiteTransfer> uploads) override;
     void notice(Notice::Kind kind, std::string text) override;
+    void tellDiverged(std::int64_t client) override;
     std::vector<FaultSpec> takeInjectedFaults() override;
     void tellFaults(const std::vector<ClientFault>& begun) override;
     std::span<const ClientFault> faults() const override { return state_.faults; }
@@ -88,6 +89,7 @@ class ClientRegistry final : public ClientRoster {
     std::optional<RdpAccountant> accountant_;  ///< empty without differential privacy
     bool clientsResumed_ = false;
     bool toldOfSimulatedSeats_ = false;
+    std::vector<std::int64_t> toldDiverged_;
     mutable std::mutex mutex_;  ///< guards the next two, which a checkpoint may read while workers register
     std::vector<Rank> privateWorkers_;
     std::int64_t machineClients_ = 0;  ///< the most clients with private data that one machine has had

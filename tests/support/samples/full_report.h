@@ -63,7 +63,8 @@ inline Prediction fullPrediction() {
 inline Report fullReport() {
     HistoryEntry entry;
     auto& [step, round, payloadBytes, at, entryTrainLoss, entryAccuracy, entryTestLoss, consensusDistance,
-           entryBackdoor, entryEpsilon, learningRate, entryRmse, entryR2] = entry;
+           entryBackdoor, entryEpsilon, learningRate, entryRmse, entryR2, entryF1] = entry;
+    entryF1 = 0.85;
     entryRmse = entryR2 = std::nullopt;
     step = 4, round = 8, payloadBytes = 1200, at = 0.5;
     entryTrainLoss = 0.1, entryAccuracy = 0.9, entryTestLoss = 0.2, consensusDistance = 0.01,
@@ -125,7 +126,8 @@ inline Report fullReport() {
     clockSpreadMax = 2;
     stages = {{2, 1.5}, {2, 1}, {1, 0}, 0.25};
     clients = {{.rounds = 8, .counted = 7, .bytesDown = 800, .bytesUp = 400, .seconds = 0.4, .joules = 1.5}};
-    clientScores = {{"north", 30, 0.7, 0.6, 0.8}}, worstClientAccuracy = 0.7, clientScoresAreEstimates = true;
+    clientScores = {{"north", 30, 0.7, 0.6, 0.8, 0.75}}, worstClientAccuracy = 0.7,
+    clientScoresAreEstimates = true;
     compression = {4000, 400, 0.6};
     serving = fullServingFigures();
     faults = {
@@ -145,7 +147,7 @@ inline Report fullReport() {
                   "Worker 1 has a slow link.",
                   "This costs 40% of the time.",
                   "The fault of worker 0 costs 5%."};
-    signs = {true, PhoneSeats{3, 2}, DataSkew{0.5, 0.125, 0.25}, {2, 7}};
+    signs = {true, PhoneSeats{3, 2}, DataSkew{0.5, 0.125, 0.25}, {2, 7}, true};
     measuredClass = {{{"desk-1", 20, 50, false, 0.5, 12, true}, {"desk-2", 90, 90, true, 1.5, 8}},
                      {"", 200, 200, true},
                      400,

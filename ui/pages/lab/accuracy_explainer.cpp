@@ -48,9 +48,9 @@ void AccuracyExplainer::refreshAction() {
     if (focus_.liarsHidden()) why = tr("The explanation would give away the attack, which is hidden.");
     action_.setText(tr("Explain the %1").arg(QString::fromStdString(scoreNoun(mainScoreOf(store_)))));
     action_.setEnabled(why.isEmpty());
-    action_.setToolTip(
-        why.isEmpty() ? tr("Simulates this run again without each suspect, and shows what each one costs.")
-                      : why);
+    action_.setToolTip(why.isEmpty()
+                           ? tr("Compares this run with one worker, and shows which settings cause the gap.")
+                           : why);
 }
 
 void AccuracyExplainer::start() {
@@ -69,9 +69,9 @@ void AccuracyExplainer::advance(std::function<Ablation()> make) {
         [make = std::move(make)](const std::stop_token&) {
             try {
                 const auto ablation = std::make_shared<const Ablation>(make());
-                const std::vector<Ablation::Run> next = ablation->nextRuns();
-                return Progress{ablation, next.empty() ? std::nullopt : std::optional(next.front()),
-                                ablation->runsLeft(), ablation->explanation()};
+                Ablation::Progress now = ablation->progress();
+                return Progress{ablation, now.next.empty() ? std::nullopt : std::optional(now.next.front()),
+                                now.runsLeft, std::move(now.explanation)};
             } catch (const BadInput& bad) {
                 return Progress{.problem = QString::fromUtf8(bad.what())};
             }
@@ -130,9 +130,9 @@ QString AccuracyExplainer::progressText() const {
 
 AnswerFigure AccuracyExplainer::figure() const {
     if (!progress_.explanation)
-        return {.wordings = {tr("Rondo trains this run again without each suspect.")},
+        return {.wordings = {tr("Rondo first trains one worker on the same samples.")},
                 .detail = progressText(),
-                .placeholder = tr("A provisional answer appears after the first of three seeds.")};
+                .placeholder = tr("The gap appears once its learning rate is tuned, and the causes follow.")};
     AnswerFigure figure = figureOfExplanation(*progress_.explanation);
     figure.detail = (progressText() + u' ' + figure.detail).trimmed();
     return figure;

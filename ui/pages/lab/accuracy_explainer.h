@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "engine/results/ablation.h"
+#include "engine/explanation/ablation.h"
 #include "ui/kit/side_job.h"
 #include "ui/run/store/focus.h"
 #include "ui/views/comparison/answer_figure.h"
@@ -42,7 +42,7 @@ class AccuracyExplainer final : public QObject {
     /// What follows from the results so far.
     struct Progress {
         std::shared_ptr<const Ablation> ablation = {};
-        std::optional<Ablation::Run> next = {};
+        std::optional<Trial> next = {};
         std::size_t runsLeft = 0;
         std::optional<Explanation> explanation = {};
         QString problem = {};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/lessons/conclusions.h"
+#include "ui/pages/lab/fair_checker.h"
 #include "ui/pages/lab/run_starter.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/run/settings/run_name.h"
@@ -23,7 +24,10 @@ bool leftItsSettings(const RunStore& store) {
 }  // namespace
 
 ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
-    : QObject(parent), parts_(std::move(parts)), trainer_(new SweepTrainer(parts_.program, this)) {
+    : QObject(parent),
+      parts_(std::move(parts)),
+      trainer_(new SweepTrainer(parts_.program, this)),
+      checker_(new FairChecker(parts_.program, this)) {
     connect(&parts_.page, &QuestionPage::runAllClicked, this, &ExampleAnswers::toggleRunAll);
     connect(&parts_.document, &SettingsDocument::exampleChanged, this, [this] {
         columns_.clear();
@@ -34,15 +38,20 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     connect(&parts_.controller, &RunController::stateChanged, this, &ExampleAnswers::refresh);
     connect(&parts_.starter, &RunStarter::starting, this, [this] {
         // Two runs at once would slow each other down, which only simulated time does not notice.
-        if (parts_.starter.latest().runOn != RunOn::Virtual) cancelTrainer();
+        if (parts_.starter.latest().runOn != RunOn::Virtual) {
+            cancelTrainer();
+            checker_->stop();
+        }
         visit(parts_.starter.latest());
     });
     connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
         const QString recording = std::exchange(trainingFile_, {});
-        const bool repeats = isRepeat(outcome.spec);
         add({outcome, recording, true});
-        if (!repeats) Q_EMIT addedInBackground(recording);
+        Q_EMIT addedInBackground(recording);
     });
+    connect(checker_, &FairChecker::changed, this, &ExampleAnswers::refresh);
+    connect(checker_, &FairChecker::completed, this, &ExampleAnswers::chartCompleted);
+    connect(checker_, &FairChecker::failed, this, &ExampleAnswers::failed);
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
         queue_.clear();
         QFile::remove(std::exchange(trainingFile_, {}));
@@ -53,6 +62,7 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
 
 void ExampleAnswers::reset() {
     cancelTrainer();
+    checker_->forget();
     queue_.clear();
     results_.clear();
     charted_.clear();
@@ -138,16 +148,28 @@ void ExampleAnswers::runInBackground(const RunSpec& spec) {
     runNext();
 }
 
-std::optional<RunOutcome> ExampleAnswers::seededOutcomeOf(const std::optional<RunSpec>& spec) const {
-    const Result* result = spec ? resultOf(*spec) : nullptr;
-    if (!result) return std::nullopt;
-    RunOutcome outcome = result->outcome;
-    for (int repeat = 1; repeat < QuestionPage::kSeeds; ++repeat) {
-        const Result* other = resultOf(repeatOf(outcome.spec, repeat));
-        if (!other) return result->outcome;
-        outcome.repeats.push_back(other->outcome);
-    }
-    return outcome;
+bool ExampleAnswers::isRunning() const {
+    return !queue_.empty() || checker_->isRunning();
+}
+
+std::vector<RunSpec> ExampleAnswers::validAlternatives() const {
+    std::vector<RunSpec> specs;
+    for (const std::optional<RunSpec>& spec : parts_.page.alternatives())
+        if (spec) specs.push_back(*spec);
+    return specs;
+}
+
+bool ExampleAnswers::isCheckedFairly() const {
+    return !checker_->outcomes().empty() && checker_->isAbout(validAlternatives());
+}
+
+std::optional<RunOutcome> ExampleAnswers::outcomeOf(const std::optional<RunSpec>& spec) const {
+    if (!spec) return std::nullopt;
+    const std::vector<RunSpec> checked = isCheckedFairly() ? validAlternatives() : std::vector<RunSpec>();
+    for (std::size_t i = 0; i < checked.size(); ++i)
+        if (isSameRun(checked[i], *spec)) return checker_->outcomes()[i];
+    const Result* result = resultOf(*spec);
+    return result ? std::optional(result->outcome) : std::nullopt;
 }
 
 namespace {
@@ -192,7 +214,7 @@ bool ExampleAnswers::isInColumns(const RunSpec& spec) const {
 AnswerChart::Entry ExampleAnswers::entryOf(const std::optional<RunSpec>& spec) const {
     const bool running =
         spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
-    return {seededOutcomeOf(spec), running};
+    return {outcomeOf(spec), running};
 }
 
 bool ExampleAnswers::hasChart() const {
@@ -205,7 +227,9 @@ bool ExampleAnswers::hasChart() const {
 AnswerGrid ExampleAnswers::grid() const {
     const Column& present = parts_.page.alternatives();
     AnswerGrid grid;
-    for (const Column& column : columns().empty() ? std::vector<Column>{present} : columns()) {
+    // The other columns have not been tuned, so they would mislead beside a fair check.
+    const bool standsAlone = columns().empty() || isCheckedFairly();
+    for (const Column& column : standsAlone ? std::vector<Column>{present} : columns()) {
         if (areSameRuns(column, present)) grid.column = grid.columns.size();
         grid.columns.emplace_back();
         for (const auto& spec : column) grid.columns.back().push_back(entryOf(spec));
@@ -225,36 +249,26 @@ QString ExampleAnswers::contrast() const {
 
 std::vector<RunSpec> ExampleAnswers::missingRuns() const {
     std::vector<RunSpec> runs;
-    const auto add = [&](const Column& column, int seeds) {
+    const auto add = [&](const Column& column) {
         for (const auto& spec : column)
-            for (int repeat = 0; spec && spec->runOn != RunOn::Lab && repeat < seeds; ++repeat)
-                if (!resultOf(repeatOf(*spec, repeat))) runs.push_back(repeatOf(*spec, repeat));
+            if (spec && spec->runOn != RunOn::Lab && !resultOf(*spec)) runs.push_back(*spec);
     };
-    add(parts_.page.alternatives(), 1);
+    add(parts_.page.alternatives());
     // Real runs take too long for a whole grid.
     if (parts_.document.validSpec().runOn == RunOn::Virtual)
-        for (const Column& column : columns()) add(column, 1);
-    if (runs.empty()) add(parts_.page.alternatives(), QuestionPage::kSeeds);
+        for (const Column& column : columns()) add(column);
     return runs;
 }
 
-bool ExampleAnswers::isAlternative(const RunSpec& spec, int repeat) const {
-    return std::ranges::any_of(parts_.page.alternatives(), [&](const std::optional<RunSpec>& one) {
-        return one && isSameRun(repeatOf(*one, repeat), spec);
-    });
-}
-
-bool ExampleAnswers::isRepeat(const RunSpec& spec) const {
-    if (isInColumns(spec)) return false;  // the second control may be the seed
-    for (int repeat = 0; repeat < QuestionPage::kSeeds; ++repeat)
-        if (isAlternative(spec, repeat)) return repeat > 0;
-    return false;
+bool ExampleAnswers::isAlternative(const RunSpec& spec) const {
+    return holdsSettings(parts_.page.alternatives(), spec);
 }
 
 void ExampleAnswers::toggleRunAll() {
     owesChart_ = !isRunning();
     if (isRunning()) {
         cancelTrainer();
+        checker_->stop();
         queue_.clear();
         return refresh();
     }
@@ -262,7 +276,12 @@ void ExampleAnswers::toggleRunAll() {
     runAllCount_ = queue_.size();
     visited_ = parts_.document.validSpec();
     reference_.reset();
-    runNext();
+    if (!queue_.empty()) return runNext();
+    owesChart_ = false;
+    std::vector<RunOutcome> known;
+    for (const RunSpec& spec : validAlternatives())
+        if (const Result* result = resultOf(spec)) known.push_back(result->outcome);
+    checker_->start(validAlternatives(), question().measure, known);
 }
 
 void ExampleAnswers::runForPresentation() {
@@ -287,10 +306,10 @@ void ExampleAnswers::onSettings() {
         const auto isIt = [&](const std::optional<RunSpec>& other) {
             return other && isSameRun(*other, spec);
         };
-        return !isIt(visited_) && !isIt(reference_) && !isAlternative(spec) && !isRepeat(spec) &&
-               !isInColumns(spec);
+        return !isIt(visited_) && !isIt(reference_) && !isAlternative(spec) && !isInColumns(spec);
     };
     std::erase_if(queue_, isIdle);
+    if (checker_->isRunning() && !checker_->isAbout(validAlternatives())) checker_->stop();
     if (trainer_->running() && isIdle(training_)) cancelTrainer();
     runNext();
 }
@@ -306,8 +325,6 @@ void ExampleAnswers::runNext() {
         training_.name = automaticName(training_).toStdString();
         if (question().measures(Metric::ReconstructionError)) {
             trainer_->attack(training_);
-        } else if (isRepeat(training_)) {
-            trainer_->start(training_);
         } else {
             trainingFile_ = parts_.controller.recordings().newFile(QString::fromStdString(training_.name));
             trainer_->start(training_, trainingFile_);
@@ -344,21 +361,27 @@ void ExampleAnswers::refresh() {
     std::vector<AnswerChart::Entry> entries;
     for (const auto& spec : charted_) {
         entries.push_back(entryOf(spec));
-        if (!previous_.empty()) entries.back().previous = seededOutcomeOf(previous_[entries.size() - 1]);
+        if (!previous_.empty()) entries.back().previous = outcomeOf(previous_[entries.size() - 1]);
     }
     using RunAll = QuestionPage::RunAll;
-    const std::vector<RunSpec> missing = missingRuns();
-    const bool canRun = !missing.empty() && parts_.document.problems().empty() &&
-                        parts_.document.resolved().data().shapeKnown &&
+    const std::vector<RunSpec> alternatives = validAlternatives();
+    const auto runsOn = [&](RunOn place) { return std::ranges::count(alternatives, place, &RunSpec::runOn); };
+    const bool canRun = parts_.document.problems().empty() && parts_.document.resolved().data().shapeKnown &&
                         parts_.document.validSpec().runOn != RunOn::Lab;
-    const RunAll runAll = isRunning()                 ? RunAll::UnderWay
-                          : !canRun                   ? RunAll::Disabled
-                          : isRepeat(missing.front()) ? RunAll::Repeat
-                                                      : RunAll::Offered;
-    if (!isRunning()) runAllCount_ = 0;
+    const bool canCheck = alternatives.size() > 1 && runsOn(RunOn::Lab) == 0 &&
+                          (runsOn(RunOn::Virtual) == std::ssize(alternatives) || parts_.starter.mayBegin());
+    RunAll runAll = RunAll::Disabled;
+    if (isRunning())
+        runAll = RunAll::UnderWay;
+    else if (canRun && !missingRuns().empty())
+        runAll = RunAll::Offered;
+    else if (canRun && canCheck)
+        runAll = isCheckedFairly() ? RunAll::Checked : RunAll::Check;
+    if (queue_.empty()) runAllCount_ = 0;
     const std::size_t total = std::max(runAllCount_, queue_.size());
-    const QString progress =
+    QString progress =
         runAllCount_ > 1 ? tr("%1 of %2").arg(total - queue_.size() + 1).arg(total) : QString();
+    if (checker_->isRunning()) progress = checker_->progress();
     parts_.page.showAnswers(std::move(entries), runAll, previous_.empty() ? QString() : previousPhrase_,
                             progress);
     wordAnswer();
@@ -372,27 +395,32 @@ void ExampleAnswers::refresh() {
 void ExampleAnswers::wordAnswer() {
     answer_ = {};
     compares_ = false;
-    const auto now = current() ? seededOutcomeOf(parts_.document.validSpec()) : std::nullopt;
-    if (!now || question().controls.empty() || !visited_ || !isSameRun(*visited_, now->spec)) return;
+    const auto now = current() ? outcomeOf(parts_.document.validSpec()) : std::nullopt;
+    const RunSpec& present = parts_.document.validSpec();
+    if (!now || question().controls.empty() || !visited_ || !isSameRun(*visited_, present)) return;
     const ExampleControl& control = question().controls.front();
     std::vector<NamedOutcome> all;
     for (std::size_t i = 0; i < std::min(charted_.size(), control.values.size()); ++i)
-        if (const auto outcome = seededOutcomeOf(charted_[i]))
+        if (const auto outcome = outcomeOf(charted_[i]))
             all.push_back({control.phraseOf(control.values[i]), *outcome});
-    if (const auto before = seededOutcomeOf(reference_))
+    if (const auto before = isCheckedFairly() ? std::nullopt : outcomeOf(reference_))
         answer_ = ChangeOutcome::of(*now, *before, question(), hidesAttack_);
     std::vector<std::string> conclusion = Conclusions::of(question()).wordings(all);
     if (std::string idle = idleControlAnswer(question(), all); !idle.empty()) conclusion = {std::move(idle)};
-    if (!conclusion.empty() && isAlternative(now->spec)) {
+    if (!conclusion.empty() && isAlternative(present)) {
         answer_.wordings.clear();
         for (const std::string& wording : conclusion) answer_.wordings << QString::fromStdString(wording);
     }
     compares_ = !answer_.wordings.isEmpty();
     const std::vector<NamedOutcome> alone{{control.phraseOf(control.valueIn(now->spec)), *now}};
-    if (compares_ || alone.front().phrase.empty()) return;
-    compares_ = all.size() == charted_.size();
-    answer_ = ChangeOutcome::of(question().measure, compares_ ? all : alone);
-    answer_.alert &= !compares_;
+    if (!compares_ && !alone.front().phrase.empty()) {
+        compares_ = all.size() == charted_.size();
+        answer_ = ChangeOutcome::of(question().measure, compares_ ? all : alone);
+        answer_.alert &= !compares_;
+    }
+    const std::string evidence = now->tunedFrom ? "" : evidenceSentence(question().measure, all);
+    if (compares_ && !evidence.empty() && !answer_.wordings.isEmpty())
+        answer_.wordings.prepend(answer_.wordings.first() + u' ' + QString::fromStdString(evidence));
 }
 
 }  // namespace rondo::ui

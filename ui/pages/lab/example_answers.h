@@ -9,6 +9,7 @@
 
 namespace rondo::ui {
 
+class FairChecker;
 class QuestionPage;
 class RunController;
 class RunStarter;
@@ -49,7 +50,7 @@ class ExampleAnswers final : public QObject {
     void runInBackground(const RunSpec& spec);
     /// Runs the missing alternatives if they are simulated, so that the last slide is ready in time.
     void runForPresentation();
-    bool isRunning() const { return !queue_.empty(); }
+    bool isRunning() const;
 
     /// The result of the present settings, and the one that it is compared with. Either may be null.
     const Result* current() const;
@@ -80,17 +81,19 @@ class ExampleAnswers final : public QObject {
   private:
     const ExampleQuestion& question() const { return parts_.kept.question(); }
     bool runsOnScreen(const RunSpec& spec) const;
-    /// With its repeats, once all of them have run.
-    std::optional<RunOutcome> seededOutcomeOf(const std::optional<RunSpec>& spec) const;
+    /// The valid alternatives of the first control.
+    std::vector<RunSpec> validAlternatives() const;
+    bool isCheckedFairly() const;
+    /// That of the fair check, if these are the settings of a checked alternative.
+    std::optional<RunOutcome> outcomeOf(const std::optional<RunSpec>& spec) const;
     using Column = std::vector<std::optional<RunSpec>>;
     /// The alternatives at each value of the second control; empty if the present settings have none of them.
     const std::vector<Column>& columns() const;
     bool isInColumns(const RunSpec& spec) const;
     AnswerChart::Entry entryOf(const std::optional<RunSpec>& spec) const;
-    /// The alternatives without a result, then those in the other columns, or else the repeats without one.
+    /// The alternatives without a result, and then those in the other columns.
     std::vector<RunSpec> missingRuns() const;
-    bool isAlternative(const RunSpec& spec, int repeat = 0) const;
-    bool isRepeat(const RunSpec& spec) const;
+    bool isAlternative(const RunSpec& spec) const;
     void keepPreviousAlternatives();
     void toggleRunAll();
     void cancelTrainer();
@@ -102,6 +105,7 @@ class ExampleAnswers final : public QObject {
 
     const Parts parts_;
     SweepTrainer* trainer_;
+    FairChecker* checker_;
     std::vector<Result> results_;
     std::vector<RunSpec> queue_;                              ///< includes the run that the trainer has
     std::vector<std::optional<RunSpec>> charted_, previous_;  ///< now, and before another control moved

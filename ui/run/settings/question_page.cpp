@@ -159,9 +159,16 @@ void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll r
     if (std::exchange(isRefuted_, isRefuted) != isRefuted) showTexts();
     if (runAll == RunAll::UnderWay)
         runAll_->setText(progress.isEmpty() ? tr("Cancel") : tr("Cancel (%1)").arg(progress));
+    else if (runAll == RunAll::Checked)
+        runAll_->setText(tr("Checked fairly"));
     else
-        runAll_->setText(runAll == RunAll::Repeat ? tr("Repeat with %1 seeds").arg(kSeeds) : tr("Run all"));
-    runAll_->setEnabled(runAll != RunAll::Disabled);
+        runAll_->setText(runAll == RunAll::Check ? tr("Check fairly") : tr("Run all"));
+    runAll_->setToolTip(
+        runAll == RunAll::Check
+            ? tr("Runs each alternative with three seeds. For a question about learning, it first "
+                 "finds the best learning rate of each.")
+            : QString());
+    runAll_->setEnabled(runAll != RunAll::Disabled && runAll != RunAll::Checked);
     for (SettingEditor* one : editors())
         if (auto* bars = qobject_cast<AlternativeBars*>(one)) bars->refresh();
     update();
@@ -193,9 +200,16 @@ void QuestionPage::showCaption() {
         !controls.empty() && !controls.front().learningRates.empty())
         for (const auto& spec : alternatives())
             rates << (spec ? QString::number(configuredRate(*spec), 'g', 3) : QStringLiteral("–"));
-    const QString note =
-        rates.isEmpty() ? QString()
-                        : tr("Each has its own learning rate: %1. ").arg(rates.join(QStringLiteral(", ")));
+    QString note = rates.isEmpty()
+                       ? QString()
+                       : tr("Each has its own learning rate: %1. ").arg(rates.join(QStringLiteral(", ")));
+    QStringList tuned;
+    for (const AnswerChart::Entry& entry : chart_.entries)
+        if (entry.outcome && entry.outcome->tunedFrom && !chart_.isWithheld)
+            tuned << QString::number(configuredRate(entry.outcome->spec), 'g', 3);
+    if (!tuned.isEmpty())
+        note =
+            tr("These results use each one's best learning rate: %1. ").arg(tuned.join(QStringLiteral(", ")));
     caption_->setText(problems.isEmpty() ? (previousLegend() + note + captionText_).trimmed() : problems);
     caption_->setVisible(!caption_->text().isEmpty());
 }

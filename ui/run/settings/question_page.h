@@ -30,9 +30,8 @@ class QuestionPage final : public FormPage {
     /// The settings of each alternative of the first control, with all others as they are now; empty where
     /// they are invalid. Choosing an alternative does not change them.
     const std::vector<std::optional<RunSpec>>& alternatives() const;
-    static constexpr int kSeeds = 3;
-    /// Once every alternative has run, the button repeats them with more seeds.
-    enum class RunAll { Disabled, Offered, Repeat, UnderWay };
+    /// Once every alternative has run, the button checks them fairly.
+    enum class RunAll { Disabled, Offered, Check, Checked, UnderWay };
     /// There is an entry for each alternative. `previous` follows "with", and names the earlier settings.
     /// `progress` says how far the runs under way are, and may be empty.
     void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll, const QString& previous,
@@ -54,7 +53,7 @@ class QuestionPage final : public FormPage {
   Q_SIGNALS:
     /// The user has finished changing a control, and the document has the new value.
     void controlReleased();
-    /// To run the remaining alternatives or seeds, or to cancel that.
+    /// To run the remaining alternatives or their fair check, or to cancel that.
     void runAllClicked();
     void sweepWanted(const rondo::ui::SweepAxis& axis);
     void lessonWanted(const QString& lesson);

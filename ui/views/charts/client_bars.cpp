@@ -36,13 +36,18 @@ void ClientBars::present(const std::optional<Report>& report) {
     if (showsErrors_) std::ranges::reverse(scores_);
     fullScale_ = showsErrors_ ? std::numeric_limits<double>::min() : 1;
     for (const ClientScore& score : scores_)
-        fullScale_ =
-            std::max({fullScale_, *score.federated, score.alone.value_or(0), score.pooled.value_or(0)});
+        fullScale_ = std::max({fullScale_, *score.federated, score.alone.value_or(0),
+                               score.personalised.value_or(0), score.pooled.value_or(0)});
     setAccessibleName(showsErrors_ ? tr("Test RMSE of each client") : tr("Test accuracy of each client"));
     setAccessibleDescription(
         isEmpty() ? QString()
                   : tr("Worst: %1. Best: %2.").arg(textOf(scores_.front()), textOf(scores_.back())));
     update();
+}
+
+bool ClientBars::showsPersonalised() const {
+    return std::ranges::any_of(scores_,
+                               [](const ClientScore& score) { return score.personalised.has_value(); });
 }
 
 QString ClientBars::valueText(std::optional<double> score) const {
@@ -53,6 +58,7 @@ QString ClientBars::valueText(std::optional<double> score) const {
 QString ClientBars::textOf(const ClientScore& score) const {
     QString baselines;
     if (score.alone) baselines = tr("; alone %1").arg(valueText(score.alone));
+    if (score.personalised) baselines += tr("; personalised %1").arg(valueText(score.personalised));
     if (score.pooled) baselines += tr("; pooled %1").arg(valueText(score.pooled));
     return (estimates_ ? tr("Client %1, about %2, from %3 with its labels") : tr("%1, %2 on %3"))
                .arg(QString::fromStdString(score.name), valueText(score.federated),
@@ -75,8 +81,10 @@ double ClientBars::paintKey(QPainter& painter) const {
     double left = width();
     painter.setPen(theme().text);
     for (const auto& [name, colour] : {std::pair(tr("Pooled"), pooledColour(theme())),
+                                       {tr("Personalised"), theme().good},
                                        {tr("Federated"), theme().accent},
                                        {tr("Alone"), theme().update}}) {
+        if (colour == theme().good && !showsPersonalised()) continue;
         left -= metrics.horizontalAdvance(name) + 1.4 * line;
         painter.fillRect(QRectF(left + 0.5 * line, 0.2 * line, 0.6 * line, 0.6 * line), colour);
         painter.drawText(QPointF(left + 1.3 * line, metrics.ascent()), name);
@@ -106,11 +114,12 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
     const bool labelsEach = step >= metrics.horizontalAdvance(QStringLiteral("n = 888 "));
     const double bottom = height() - (labelsEach && !estimates_ ? 2 : 1) * line;
     const double rise = std::max(0.0, bottom - (labelsEach ? 2 : 1) * line) / fullScale_;
+    const int bars = 1 + (showsBaselines() ? 2 : 0) + (showsPersonalised() ? 1 : 0);
     for (std::size_t i = 0; i < scores_.size(); ++i) {
         const ClientScore& score = scores_[i];
         const double left = step * static_cast<double>(i),
                      gap = step < 4 ? 0 : step / (showsBaselines() ? 12 : 5);
-        const double wide = (step - 2 * gap) / (showsBaselines() ? 3 : 1);
+        const double wide = (step - 2 * gap) / bars;
         const bool labelsAll = showsBaselines() && wide >= metrics.horizontalAdvance(valueText(fullScale_));
         const auto bar = [&](int place, std::optional<double> accuracy, const QColor& colour) {
             if (!accuracy) return;
@@ -122,11 +131,14 @@ void ClientBars::paintEvent(QPaintEvent* /*event*/) {
                       showsErrors_ ? valueText(accuracy) : tr("%1%").arg(qRound(100 * *accuracy)),
                       theme().text);
         };
-        bar(2, score.pooled, pooledColour(theme()));
+        bar(bars - 1, score.pooled, pooledColour(theme()));
+        bar(2, score.personalised, theme().good);
         bar(showsBaselines() ? 1 : 0, score.federated, theme().accent);
         bar(0, score.alone, theme().update);
         if (!labelsEach) continue;
-        const double top = bottom - rise * std::max({score.alone, score.federated, score.pooled}).value_or(0);
+        const double top =
+            bottom -
+            rise * std::max({score.alone, score.federated, score.personalised, score.pooled}).value_or(0);
         if (!labelsAll)
             write({left, top - line, step, line}, Qt::AlignCenter, valueText(score.federated),
                   showsBaselines() ? theme().accent : theme().text);

@@ -22,6 +22,8 @@ class ClientBars final : public Themed<QWidget> {
   private:
     void paintEvent(QPaintEvent* event) override;
     bool event(QEvent* event) override;
+    /// Reports of earlier versions have baselines without these.
+    bool showsPersonalised() const;
     /// Returns the width that is left for the title.
     double paintKey(QPainter& painter) const;
     QString valueText(std::optional<double> score) const;

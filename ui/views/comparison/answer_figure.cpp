@@ -5,6 +5,7 @@
 
 #include "engine/base/phrases.h"
 #include "engine/lessons/conclusions.h"
+#include "engine/results/fair_check.h"
 #include "engine/results/learning_curves.h"
 #include "engine/settings/form.h"
 #include "engine/settings/setting_words.h"
@@ -37,7 +38,8 @@ std::optional<FormRow> rowInAnyRun(const ExampleControl& control, const AnswerCo
 std::vector<NamedOutcome> extremesOf(const std::vector<NamedOutcome>& runs,
                                      const std::vector<Metric>& measure) {
     constexpr std::size_t kMaxListed = 3;
-    if (runs.size() <= kMaxListed) return runs;
+    // Whether a fair check has a winner depends on the runner-up.
+    if (runs.size() <= kMaxListed || runs.front().outcome.tunedFrom) return runs;
     const auto [lowest, highest] = std::ranges::minmax_element(
         runs, {}, [&](const NamedOutcome& run) { return run.outcome[measure.front()]; });
     std::vector<NamedOutcome> kept;
@@ -85,10 +87,11 @@ void addLearningCurves(AnswerFigure& figure, const ExampleControl& control, cons
                                   : QString::fromStdString(capitalised(listOfChanges(std::array{phrase})));
         rows.push_back({name, *outcome, {chart.summary(i)}});
     }
+    figure.detail = QString::fromStdString(evidenceSentence(chart.measure, runs));
     const auto metric = curveMetricFor(chart.measure, runs);
     if (!metric) return;
     figure.curves = {*metric, std::move(rows)};
-    figure.detail = QString::fromStdString(tradeOffSentence(runs));
+    figure.detail = (QString::fromStdString(tradeOffSentence(runs)) + u' ' + figure.detail).trimmed();
 }
 
 /// Makes the second control the horizontal axis, with a line for each alternative of the first.
@@ -203,7 +206,7 @@ AnswerFigure figureOfExplanation(const Explanation& explanation) {
     const auto table = explanation.table();
     figure.curves.heads = listOf(table.front());
     figure.curves.metric = explanation.mainScore();
-    for (std::size_t line = 1; const auto& [label, outcome, remedy] : explanation.variants)
+    for (std::size_t line = 1; const auto& [label, outcome, remedy, hasComparableTime] : explanation.variants)
         figure.curves.rows.push_back({QString::fromStdString(label), outcome, listOf(table[line++]).mid(1),
                                       remedy ? QString::fromStdString(remedy->title) : QString()});
     return figure;
@@ -234,6 +237,8 @@ AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack) {
     const auto [lowest, highest] =
         std::ranges::minmax_element(runs, {}, [metric](const RunOutcome& run) { return *run[metric]; });
     figure.wordings = ChangeOutcome::of(*highest, *lowest, {.measure = {metric}}, hideAttack).wordings;
+    const std::vector<NamedOutcome> extremes{{{}, *highest}, {{}, *lowest}};
+    figure.detail = QString::fromStdString(evidenceSentence({&metric, 1}, extremes));
     if (listed.size() < ticked.size()) figure.entriesTitle = tr("The latest %1 runs").arg(kMaxBars);
     return figure;
 }

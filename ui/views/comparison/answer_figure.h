@@ -1,6 +1,6 @@
 #pragma once
 
-#include "engine/results/explanation.h"
+#include "engine/explanation/explanation.h"
 #include "ui/run/settings/answer_chart.h"
 #include "ui/run/settings/presets.h"
 #include "ui/views/curves/kept_runs.h"

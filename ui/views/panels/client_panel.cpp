@@ -191,8 +191,8 @@ ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
       traffic_(addLine("muted")),
       baselines_(styledButton(tr("Add baselines"), ButtonStyle::Secondary)) {
     baselines_->setToolTip(
-        tr("Runs again, and then trains each client alone and one model on all data pooled, with the same "
-           "number of passes"));
+        tr("Runs again, and then trains each client alone, a personalised model for each, and one model on "
+           "all data pooled"));
     connect(baselines_, &QPushButton::clicked, this, &ClientPanel::baselinesWanted);
     addToColumn(baselines_);
     baselines_->hide();

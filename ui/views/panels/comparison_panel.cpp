@@ -98,6 +98,10 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* pa
     bar->addWidget(sideBySide_);
     chart_ = textButton(this, tr("Chart"), tr("Shows the ticked runs as a large chart"));
     bar->addWidget(chart_);
+    check_ =
+        textButton(this, tr("Check fairly"),
+                   tr("Trains the ticked runs again, each at its best learning rate and with three seeds"));
+    bar->addWidget(check_);
     bar->addWidget(earlier_);
     bar->addStretch(1);
     bar->addWidget(targetName_);
@@ -136,6 +140,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* pa
     connect(sideBySide_, &QToolButton::clicked, this,
             [this] { Q_EMIT sideBySideWanted(pair().at(0), pair().at(1)); });
     connect(chart_, &QToolButton::clicked, this, &ComparisonPanel::chartWanted);
+    connect(check_, &QToolButton::clicked, this, &ComparisonPanel::fairCheckWanted);
     connect(remove_, &QToolButton::clicked, this, &ComparisonPanel::removeSelected);
     connect(putBack_, &QToolButton::clicked, &kept_, &KeptRuns::putBack);
     connect(copy_, &QToolButton::clicked, this, &ComparisonPanel::copy);
@@ -218,7 +223,7 @@ void ComparisonPanel::refresh() {
     // A reset of the model clears the selection without a signal.
     refreshButtons();
     putBack_->setEnabled(kept_.canPutBack());
-    chart_->setEnabled(kept_.tickedCount() > 1);
+    for (QToolButton* one : {chart_, check_}) one->setEnabled(kept_.tickedCount() > 1);
     if (tableWidth_ == 0) fitButtons();
     for (QToolButton* one : {copy_, export_}) one->setEnabled(any);
     chooseColumns();

@@ -36,6 +36,7 @@ class ComparisonPanel final : public Themed<QWidget> {
     /// The IDs of two kept runs.
     void sideBySideWanted(int a, int b);
     void chartWanted();
+    void fairCheckWanted();
     void exportWanted();  ///< of its table, as a file
 
   protected:
@@ -72,7 +73,7 @@ class ComparisonPanel final : public Themed<QWidget> {
     QLabel* targetName_;
     std::optional<double> targetOfRuns_;  ///< the accuracy at which the latest of them was set to stop
     QToolButton *remove_, *putBack_, *copy_, *export_, *earlier_;
-    QToolButton *sideBySide_ = nullptr, *chart_ = nullptr;
+    QToolButton *sideBySide_ = nullptr, *chart_ = nullptr, *check_ = nullptr;
     FittingLabel* same_ = nullptr;
 };
 
