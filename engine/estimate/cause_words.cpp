@@ -155,10 +155,14 @@ class CauseWords {
         const std::string serverIs = hasSeveralServerLinks() ? " are" : " is";
         const std::string workers =
             groupedDigits(spec_.workers) + (spec_.workers == 1 ? " worker" : " workers");
+        const bool takesTurns = stagesOf(spec_) && stagesOf(spec_)->microBatches == 1 &&
+                                meshOf(spec_).pipeline == spec_.workers,
+                   isPair = takesTurns && spec_.workers == 2;
         switch (part.what) {
             case Straggler:
-                return worker(*part.rank) + " is a straggler that computes " + roundedNumber(part.value, 2) +
-                       "× slower than the others";
+                // With one micro-batch the stages take turns, so none can lag behind.
+                return worker(*part.rank) + (takesTurns ? "" : " is a straggler that") + " computes " +
+                       roundedNumber(part.value, 2) + "× slower than the other" + (isPair ? " stage" : "s");
             case LargerShard:
                 return worker(*part.rank) + " is a straggler that has more samples than the others";
             case UnevenSplit:

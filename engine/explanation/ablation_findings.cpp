@@ -95,10 +95,10 @@ class Ablation::Judge {
         found.untested = state_.untested;
         for (const Lead& lead : state_.leads) judge(lead, found);
         listVariants(found);
-        found.notes = notesOn(found);
         found.trend = trendOf(all_.original_);
         if (found.trend == Explanation::Trend::Unknown) found.trend = trendOf(found.variants.front().outcome);
         if (state_.last && found.uncertain.empty()) judgeRemainder(*state_.last, found);
+        found.notes = notesOn(found);
         return found;
     }
 
@@ -173,9 +173,12 @@ class Ablation::Judge {
             return cause.kind == "learning_rate" && !cause.isTooHigh;
         });
         const AlgorithmTraits traits = traitsOf(subject_.base.spec);
-        const bool updatesOnceAStep = !traits.trainsLocally() && traits.synchrony == Synchrony::Synchronous;
-        if ((isAbout(kBatchSuspect) || isRateTooLow) && updatesOnceAStep && 2 * steps <= twinSteps)
-            notes.push_back("On the same samples, this run makes " + counted(steps, "update") +
+        const bool isMuchLeft = found.remainder >= 3 * Explanation::kMinGap;
+        const bool needsUpdates = !traits.trainsLocally() && (isAbout(kBatchSuspect) || isRateTooLow);
+        if ((needsUpdates || isMuchLeft) && traits.synchrony == Synchrony::Synchronous &&
+            2 * steps <= twinSteps)
+            notes.push_back("On the same samples, this run makes " +
+                            counted(steps, traits.trainsLocally() ? "global update" : "update") +
                             ", and one worker makes " + groupedDigits(twinSteps) + '.');
         if (isAbout("staleness")) notes.push_back(all_.staleness_);
         return notes;

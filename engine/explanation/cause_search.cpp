@@ -47,7 +47,7 @@ class CauseSearch {
 
     void run() {
         if (!tuneTwin() || !reproduce()) return;
-        if (scoreOf(subject_.base) - scoreOf(subject_.run) >= minGain(false))
+        if (scoreOf(subject_.base) - scoreOf(subject_.run) >= Explanation::kMinGap)
             state_.leads.push_back(
                 {{"faults", "the lost workers", true, 0, {"faults"}}, subject_.run, current_});
         while (followBestLead() || removeAllAtOnce()) {

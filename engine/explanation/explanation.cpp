@@ -162,8 +162,9 @@ std::string Explanation::details() const {
                             ", and the real run " + boundedText(mainScore(), reportedScore) +
                             ". These findings may not apply to it.");
     else if (isReal && !isProvisional)
-        sentences.push_back("All variants are simulated. The simulation reproduces the real run's " +
-                            boundedText(mainScore(), reportedScore) + '.');
+        sentences.push_back(
+            "All variants are simulated. The simulation reproduces the real run's result of " +
+            boundedText(mainScore(), reportedScore) + '.');
     if (std::ranges::count(causes, true, &Finding::overlaps) > 1)
         sentences.emplace_back("The causes hide each other, so their costs do not add up.");
     sentences.insert(sentences.end(), notes.begin(), notes.end());

@@ -10,7 +10,6 @@
 #include "engine/lessons/quoted_text.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/suspects/learning_change.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -39,14 +38,14 @@ std::vector<Metric> quotableMetrics(const RunOutcome& run, std::span<const Metri
 /// A number or switch has the last word of its path. Each alternative of a choice has a flag.
 boost::json::object numbersOfOtherControls(const RunSpec& spec, const ExampleQuestion& question) {
     boost::json::object numbers;
-    boost::json::value settings = toStandardJson(spec);
     for (const ExampleControl& control : std::span(question.controls).subspan(1)) {
-        const boost::json::value* value = findSetting(settings, control.path);
+        const boost::json::value value = control.valueIn(spec);
         const std::string name = control.path.substr(control.path.rfind('.') + 1);
-        if (value && value->is_number()) numbers[name] = *value;
-        if (value && value->is_bool()) numbers[name] = value->get_bool() ? 1 : 0;
+        if (value.is_number()) numbers[name] = value;
+        if (value.is_bool()) numbers[name] = value.get_bool() ? 1 : 0;
         for (const boost::json::value& choice : control.values)
-            if (value && choice.is_string()) numbers[choice.get_string()] = choice == *value ? 1 : 0;
+            if (!value.is_null() && choice.is_string())
+                numbers[choice.get_string()] = choice == value ? 1 : 0;
     }
     return numbers;
 }

@@ -53,6 +53,9 @@ class MetricClause {
             {Metric::FederatedAccuracy, "federated training reaches"},
             {Metric::PooledAccuracy, "training on the pooled data reaches"},
             {Metric::ClientsThatGain, "the fraction of clients that gain is"},
+            {Metric::PersonalisedAccuracy, "personalised models reach"},
+            {Metric::CountedUpdates, "the server aggregates", " updates"},
+            {Metric::FirstStageWork, "the first stage computes for"},
             {Metric::ClientEnergy, "a client uses"}};
         const auto found = std::ranges::find(special, metric, &MetricClause::metric_);
         *this = found == special.end() ? MetricClause(metric, infoOf(metric).lowerLabel() + " is") : *found;

@@ -100,6 +100,7 @@ void checkDemoShape(json::value demo, Problems& problems) {
                        {"names", Texts},
                        {"phrases", Texts},
                        {"learning_rates", List, kMaxDemoAlternatives},
+                       {"own_settings", List, kMaxDemoAlternatives},
                        {"settings", Object}},
                       problems);
 }
@@ -172,6 +173,12 @@ std::optional<Problem> completeControl(const ExampleQuestion& question, ExampleC
         return Problem{"learning_rates", "expected one positive rate for each value"};
     if (!control.learningRates.empty() && control.path == "optimizer.learning_rate")
         return Problem{"learning_rates", "the values of this control are the learning rates already"};
+    const auto isTuning = [&](const json::value& own) {
+        return own.is_object() && !own.get_object().contains(control.path);
+    };
+    if (const auto& own = control.ownSettings;
+        !own.empty() && (own.size() != count || !std::ranges::all_of(own, isTuning)))
+        return Problem{"own_settings", "expected an object of other settings for each value"};
     std::vector<std::string> names, phrases;
     for (json::value& value : control.values) {
         const auto spec = reachAlternative(question, control, &value);

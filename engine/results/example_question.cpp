@@ -45,6 +45,20 @@ bool isSameSetting(const boost::json::value& a, const boost::json::value& b) {
     return a.is_number() && b.is_number() ? a.to_number<double>() == b.to_number<double>() : a == b;
 }
 
+/// `settings` with those that the next alternative was tuned to. `spec` has the present alternative.
+boost::json::value withOwnSettings(boost::json::value settings, const RunSpec& spec,
+                                   const ExampleControl& control, const boost::json::value& next) {
+    const auto from = control.indexOf(control.valueIn(spec)), to = control.indexOf(next);
+    if (!from || !to || control.ownSettings.size() != control.values.size()) return settings;
+    const boost::json::object* own = control.ownSettings[*to].if_object();
+    for (const auto& [path, value] : own ? *own : boost::json::object()) {
+        const boost::json::value usual = presetMember(control.ownSettings[*from], path);
+        if (!usual.is_null() && !isSameSetting(usual, ExampleControl{path}.valueIn(spec))) continue;
+        if (auto changed = withValue(settings, path, value)) settings = std::move(*changed);
+    }
+    return settings;
+}
+
 /// Assigns the value, and drops the settings of its group that are invalid beside it.
 Result<RunSpec> withValidValue(const boost::json::value& settings, const std::string& path,
                                const boost::json::value& value) {
@@ -143,7 +157,7 @@ ExampleQuestion ExampleQuestion::of(const boost::json::value& entry) {
         question.controls.push_back({presetText(control, "path"), presetText(control, "label"),
                                      presetList(control, "values"), presetTexts(control, "names"),
                                      presetTexts(control, "phrases"), presetMember(control, "settings"),
-                                     presetRates(control)});
+                                     presetRates(control), presetList(control, "own_settings")});
     for (const std::string& key : presetTexts(entry, "measure"))
         if (const auto metric = metricWithKey(key)) question.measure.push_back(*metric);
     return question;
@@ -191,6 +205,8 @@ Result<RunSpec> ExampleQuestion::with(const RunSpec& spec, const ExampleControl&
                 if (auto changed = withValue(settings, other.path, kept)) settings = std::move(*changed);
     }
     auto changed = withValidValue(settings, control.path, value);
+    if (changed && !control.ownSettings.empty())
+        changed = runSpecFrom(withOwnSettings(toStandardJson(*changed), spec, control, value));
     if (changed && control.path == "algorithm.mode") changed = withBudgetForMode(baseline, *changed);
     const auto rate = rateOfAlternative(spec, control, value);
     return changed && rate ? withValidValue(toStandardJson(*changed), "optimizer.learning_rate", *rate)

@@ -25,6 +25,9 @@ struct ExampleControl {
     /// Empty, or the learning rate that each alternative was tuned to. If the user has changed the rate, the
     /// others change in proportion.
     std::vector<double> learningRates = {};
+    /// Empty, or an object for each alternative with the other settings that it was tuned to, by their paths.
+    /// A setting that the user has changed stays as it is.
+    boost::json::array ownSettings = {};
 
     bool isSlider() const;
     /// Null if these settings do not have it.

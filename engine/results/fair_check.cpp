@@ -144,11 +144,14 @@ std::string fairWinnerSentence(std::span<const Metric> measure, std::span<const 
         return !std::isfinite(other.mean) ||
                differsNotably(metric, std::abs(first.mean), std::abs(other.mean));
     };
-    const std::string noun = infoOf(metric).lowerLabel();
-    if (!std::all_of(results.begin() + 1, results.end(), isBeaten))
-        return "With tuned learning rates, there is no clear winner in " + noun + '.';
-    return "With tuned learning rates, the best " + noun + " is reached " + withPhrase(first.run->phrase) +
-           '.';
+    std::vector<std::string> leaders{first.run->phrase};
+    for (const SeedResults& other : std::span(results).subspan(1))
+        if (!isBeaten(other)) leaders.push_back(other.run->phrase);
+    const std::string lead = "With tuned learning rates, ";
+    if (leaders.size() == runs.size()) return lead + "there is no clear winner.";
+    if (leaders.size() > 1) return lead + "there is no clear winner between " + joinedWithAnd(leaders) + '.';
+    return lead + (isTimeToTarget(metric) ? "the target is reached first " : "the model learns best ") +
+           withPhrase(first.run->phrase) + '.';
 }
 
 std::string evidenceSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {

@@ -373,9 +373,9 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      perClient<&ClientFigures::bytesUp>, nullptr, kInKeptRuns, "The mean per client."},
     {Metric::ClientEnergy, "joules_per_client", "Energy", Unit::Joules, Better::Lower,
      perClient<&ClientFigures::joules>, nullptr, kInKeptRuns, "The mean per client."},
-    {Metric::CountedUpdates, "counted_updates", "Updates aggregated", Unit::Count, Better::Higher,
+    {Metric::CountedUpdates, "counted_updates", "Client updates", Unit::Count, Better::Higher,
      countedUpdates, nullptr, 0, "The clients' updates that arrived in time and were not rejected."},
-    {Metric::FirstStageWork, "first_stage_seconds", "First stage's compute", Unit::Seconds, Better::Lower,
+    {Metric::FirstStageWork, "first_stage_seconds", "Stage 0 compute", Unit::Seconds, Better::Lower,
      firstStageWork, nullptr, 0,
      "The time that the first stage computes in a step. In split learning, this is the device's work."},
 }};

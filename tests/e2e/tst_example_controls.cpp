@@ -173,7 +173,9 @@ class TestExampleControls final : public QObject {
             const std::vector<FormRow> rows = document.rows();
             const auto row = std::ranges::find(rows, control.path, &FormRow::path);
             const boost::json::value stated = valueAt(document.json(), control.path);
-            const QString own = fieldText(stated.is_null() && row != rows.end() ? row->value : stated);
+            const bool isList = row != rows.end() && row->editor == FormRow::Editor::List;
+            const boost::json::value shown = stated.is_null() && row != rows.end() ? row->value : stated;
+            const QString own = fieldText(isList ? control.valueIn(document.validSpec()) : shown);
             QVERIFY2(control.values.empty() || std::ranges::count(control.values, own, fieldText) == 1,
                      control.path.c_str());
             for (const boost::json::value& value : alternativesToTry(control, own)) {

@@ -1,6 +1,8 @@
 // What a lesson does in the window besides being read: controls, going back, the Lab, keys and restarts.
 #include <QClipboard>
 #include <QInputDialog>
+#include <QMenu>
+#include <QPushButton>
 #include <QSlider>
 #include <QTextBlock>
 #include <QTimer>
@@ -292,6 +294,23 @@ class TestLessonWindow final : public QObject {
         QVERIFY(student().goTo(course[0].pages - 1) && student().click("nextLesson"));
         QTRY_COMPARE(student().player().lesson().name, course[1].name.toStdString());
         QVERIFY(window_->lessons().progressOf(course[0]).finished);
+    }
+
+    void federatedLesson_linksToItsExamples() {
+        window_->openLesson("clients");
+        QCoreApplication::processEvents();
+        QVERIFY(student().goTo(static_cast<int>(student().player().lesson().pages.size()) - 1));
+        QTRY_VERIFY(student().screen().findChild<QPushButton*>("lessonExamples"));
+        test::keepPicture(*window_, "lesson-examples");
+        QCoreApplication::sendPostedEvents(nullptr, QEvent::DeferredDelete);
+        const auto entries =
+            student().screen().findChild<QPushButton*>("lessonExamples")->findChild<QMenu*>()->actions();
+        const auto split =
+            std::ranges::find(entries, "Where should a slow device cut the model?", &QAction::text);
+        QVERIFY(split != entries.end());
+        (*split)->trigger();
+        QTRY_COMPARE(window_->document().name(), "Split learning");
+        QCOMPARE(window_->place(), Place::Lab);
     }
 
     void lessonOfFormat1_showsSettingsAndPanels_andTrainsALostModelAgain() {

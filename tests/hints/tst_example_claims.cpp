@@ -86,6 +86,14 @@ CheckedRun trainOrServe(const RunSpec& spec, bool quantises) {
     json::object metrics = metricsOf(run, toJson(report)).as_object();
     metrics["uplink_bytes"] = uplinkBytes(report);
     metrics["deadlock"] = RunEnding::of(report).deadlocked ? 1 : 0;
+    if (!report.clients.empty() && report.clients.size() == report.clientScores.size()) {
+        // On equal devices, the client that works longest has the most samples.
+        const auto largest = std::ranges::max_element(report.clients, {}, &ClientFigures::seconds);
+        const auto index = static_cast<std::size_t>(largest - report.clients.begin());
+        metrics["busiest_client_seconds"] = largest->seconds;
+        metrics["busiest_client_accuracy"] = report.clientScores[index].federated.value_or(0);
+        metrics["fewest_rounds"] = std::ranges::min(report.clients, {}, &ClientFigures::rounds).rounds;
+    }
     if (quantises) metrics["int8_bytes"] = footprintOf(run.model(), Precision::Int8).flash;
     if (!spec.distill.from.empty())
         metrics["teacher_parameters"] = readModel(spec.distill.from).plan.parameters();

@@ -183,6 +183,8 @@ void MainWindow::connectLessons() {
     });
     connect(lessons, &LessonGuide::labWanted, this,
             [this](const RunSpec& spec) { files_->openTemplate(spec); });
+    connect(lessons, &LessonGuide::exampleWanted, this,
+            [this](const QString& file) { files_->openTemplate(file); });
     connect(lessons, &LessonGuide::clusterWanted, this, &MainWindow::openCluster);
     connect(lessons, &LessonGuide::termChosen, learn_, &LearnMenu::showTerm);
     connect(learn_, &LearnMenu::lessonWanted, this, [this] {

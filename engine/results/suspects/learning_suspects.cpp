@@ -47,6 +47,9 @@ Suspect suspectFor(const RunSpec& spec, const Departure& departure) {
 }
 
 void addStalenessRemedies(const RunSpec& spec, Suspect& suspect) {
+    suspect.removal.edit = [](RunSpec& run) {
+        run.algorithm = ParameterServerAlgorithm{.servers = traitsOf(run).servers};
+    };
     const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm);
     if (server && server->mode == ServerMode::Async && server->divideBy == DivideBy::Nothing)
         suspect.remedies.push_back(

@@ -97,7 +97,7 @@ void poolData(RunSpec& spec) {
 
 RunSpec plainTwinOf(const RunSpec& spec, double samples) {
     // A smaller batch gives a short run enough updates, and a larger one keeps a long run quick.
-    constexpr double kMinSteps = 150, kMaxSteps = 4000;
+    constexpr double kMinSteps = 75, kMaxSteps = 4000;
     constexpr std::int64_t kMinBatch = 8, kMaxBatch = 128, kEvaluations = 8;
     RunSpec twin = taskOf(spec);
     twin.split = spec.split;

@@ -283,7 +283,7 @@ class TestAblation final : public QObject {
         QTest::newRow("a larger step") << "optimizer.momentum=0.9"
                                        << "no clear winner";
         QTest::newRow("a real loss") << "compression.kind=sign"
-                                     << "reached with A";
+                                     << "learns best with A";
         QTest::newRow("the rate") << "optimizer.warmup_steps=9"
                                   << "";
     }

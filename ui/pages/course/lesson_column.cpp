@@ -1,6 +1,7 @@
 #include "ui/pages/course/lesson_column.h"
 
 #include <QBoxLayout>
+#include <QMenu>
 #include <QPlainTextEdit>
 #include <QScrollArea>
 #include <algorithm>
@@ -67,7 +68,7 @@ void LessonColumn::rebuild(const Content& content) {
     if (content.controls)
         body_->addWidget(controls_ = new TrialControls(player_, Qt::Vertical, theme(), body));
     body_->addStretch(1);
-    if (&page == &player_.lesson().pages.back()) addEnding(content.nextLesson);
+    if (&page == &player_.lesson().pages.back()) addEnding(content);
     body->show();
 }
 
@@ -196,7 +197,19 @@ void LessonColumn::addPapers() {
     for (const std::string& paper : papers) column->addWidget(makeText(paper));
 }
 
-void LessonColumn::addEnding(const QString& nextLesson) {
+QWidget* LessonColumn::makeExamplesButton(const QStringList& questions) {
+    QPushButton* button = styledButton(tr("Examples"), ButtonStyle::Link);
+    button->setObjectName(QStringLiteral("lessonExamples"));
+    button->setFocusPolicy(Qt::TabFocus);
+    auto* menu = new QMenu(button);
+    for (int i = 0; i < questions.size(); ++i)
+        menu->addAction(questions[i], this, [this, i] { Q_EMIT exampleWanted(i); });
+    connect(button, &QPushButton::clicked, menu,
+            [button, menu] { menu->popup(button->mapToGlobal(button->rect().bottomLeft())); });
+    return button;
+}
+
+void LessonColumn::addEnding(const Content& content) {
     QVBoxLayout& well = addWell();
     auto* row = new QHBoxLayout;
     row->setSpacing(theme().space(2));
@@ -207,14 +220,19 @@ void LessonColumn::addEnding(const QString& nextLesson) {
         row->addWidget(button);
         connect(button, &QPushButton::clicked, this, signal);
     };
-    addLabel(tr("Save your work to hand it in:"), TextStyle::Caption, well);
+    addLabel(tr("Save your work to hand it in:"), TextStyle::Caption, *row);
+    row->setStretch(0, 1);
+    if (!content.examples.isEmpty()) row->addWidget(makeExamplesButton(content.examples));
+    well.addLayout(row);
+    row = new QHBoxLayout;
+    row->setSpacing(theme().space(2));
     addButton(tr("Worksheet…"), "saveWorksheet", &LessonColumn::worksheetWanted);
     addButton(tr("Answers…"), "saveAnswers", &LessonColumn::answersWanted);
     well.addLayout(row);
-    if (nextLesson.isEmpty()) return;
+    if (content.nextLesson.isEmpty()) return;
     row = new QHBoxLayout;
     row->setSpacing(theme().space(2));
-    addLabel(tr("Up next: %1").arg(nextLesson), TextStyle::Caption, *row);
+    addLabel(tr("Up next: %1").arg(content.nextLesson), TextStyle::Caption, *row);
     row->setStretch(0, 1);
     addButton(tr("Next lesson"), "nextLesson", &LessonColumn::nextLessonWanted);
     well.addLayout(row);

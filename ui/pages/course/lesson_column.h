@@ -27,6 +27,7 @@ class LessonColumn final : public Themed<QFrame> {
         bool curves = false;   ///< the outcome of a curve question, which the stage may show instead
         bool compact = false;  ///< smaller type in the cards
         QString nextLesson;    ///< its title; empty if there is none
+        QStringList examples;  ///< the questions of those that belong to this lesson
     };
     LessonColumn(LessonPlayer& player, const Glossary& glossary, QWidget* parent);
 
@@ -49,6 +50,7 @@ class LessonColumn final : public Themed<QFrame> {
     void worksheetWanted();
     void answersWanted();
     void nextLessonWanted();
+    void exampleWanted(int index);
 
   private:
     QLabel* addLabel(const QString& text, TextStyle style, QBoxLayout& column);
@@ -59,7 +61,8 @@ class LessonColumn final : public Themed<QFrame> {
     void addTask();
     void addTakeaways();
     void addPapers();
-    void addEnding(const QString& nextLesson);
+    QWidget* makeExamplesButton(const QStringList& questions);
+    void addEnding(const Content& content);
 
     LessonPlayer& player_;
     const Glossary& glossary_;

@@ -12,6 +12,7 @@
 #include "ui/pages/course/lesson_panel.h"
 #include "ui/pages/course/lesson_screen.h"
 #include "ui/pages/course/student_worksheets.h"
+#include "ui/run/settings/presets.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
@@ -126,8 +127,14 @@ void LessonGuide::show() {
     const LessonEntry next = course.end() - here > 1 ? here[1] : LessonEntry();
     header_->setLesson(here == course.end() ? 0 : static_cast<int>(here - course.begin()) + 1,
                        QString::fromStdString(player_->lesson().title));
+    QStringList questions, files;
+    for (const Preset& example : findPresets(parts_.resources + QStringLiteral("/runs"))) {
+        if (here == course.end() || example.lesson != here->name || !example.partOf.isEmpty()) continue;
+        questions << QString::fromStdString(example.question.text);
+        files << example.file;
+    }
     screen_ = new LessonScreen({*player_, parts_.store, parts_.glossary, next.title,
-                                [this](const LessonView& view) { return makePanel(view); }},
+                                [this](const LessonView& view) { return makePanel(view); }, questions},
                                &parts_.window);
     screen_->stage().inviteTo(parts_.room.store());
     LessonColumn* column = &screen_->column();
@@ -146,6 +153,9 @@ void LessonGuide::show() {
         open(file);
     };
     connect(column, &LessonColumn::nextLessonWanted, this, openNext, Qt::QueuedConnection);
+    connect(
+        column, &LessonColumn::exampleWanted, this,
+        [this, files](int index) { Q_EMIT exampleWanted(files[index]); }, Qt::QueuedConnection);
     followClass();
     Q_EMIT opened();
 }

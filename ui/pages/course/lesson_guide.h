@@ -79,6 +79,7 @@ class LessonGuide final : public QObject {
     void starting();
     void labWanted(const rondo::RunSpec& settings);
     void clusterWanted(const rondo::JobsSpec& settings);
+    void exampleWanted(const QString& file);
     void termChosen(const QString& term);
 
   private:

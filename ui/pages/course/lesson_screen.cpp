@@ -22,6 +22,7 @@ LessonScreen::LessonScreen(const Parts& parts, QWidget* parent)
     : Themed(parent),
       player_(parts.player),
       nextLesson_(parts.nextLesson),
+      examples_(parts.examples),
       column_(new LessonColumn(parts.player, parts.glossary, this)),
       stage_(nullptr) {
     setObjectName(QStringLiteral("lessonScreen"));
@@ -162,7 +163,8 @@ void LessonScreen::fitColumn() {
     };
     LessonColumn::Content content{.controls = !player_.page().controls.empty(),
                                   .curves = !stage_->showsCurves(),
-                                  .nextLesson = nextLesson_};
+                                  .nextLesson = nextLesson_,
+                                  .examples = examples_};
     const auto fitsWithSomeCards = [&] {
         return std::ranges::any_of(std::array{false, true}, [&](bool compact) {
             content.compact = compact;

@@ -23,6 +23,7 @@ class LessonScreen final : public Themed<QWidget> {
         const Glossary& glossary;
         QString nextLesson = {};  ///< its title; empty if there is none
         LessonStage::ViewMaker makeView = {};
+        QStringList examples = {};  ///< as in LessonColumn::Content
     };
     explicit LessonScreen(const Parts& parts, QWidget* parent = nullptr);
 
@@ -61,6 +62,7 @@ class LessonScreen final : public Themed<QWidget> {
 
     LessonPlayer& player_;
     const QString nextLesson_;
+    const QStringList examples_;
     Theme scaled_;  ///< theme() scaled to the size, which the column and the stage are given
     QSize fittedTo_;
     QString form_;  ///< of the widgets that are shown

@@ -203,6 +203,9 @@ void QuestionPage::showCaption() {
     QString note = rates.isEmpty()
                        ? QString()
                        : tr("Each has its own learning rate: %1. ").arg(rates.join(QStringLiteral(", ")));
+    if (const auto& controls = example_.question.controls;
+        !controls.empty() && !controls.front().ownSettings.empty())
+        note = tr("Each has the settings that suit it best. ");
     QStringList tuned;
     for (const AnswerChart::Entry& entry : chart_.entries)
         if (entry.outcome && entry.outcome->tunedFrom && !chart_.isWithheld)
