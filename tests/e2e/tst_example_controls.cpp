@@ -167,7 +167,8 @@ class TestExampleControls final : public QObject {
         const QStringList before = shownResults();
         QStringList problems;
         bool isFirstChange = true;
-        for (const ExampleControl& control : example.question.controls) {
+        // The document has respelt the alternatives as the form does.
+        for (const ExampleControl& control : std::vector(document.example().question.controls)) {
             if (takesPictures_ && !isFirstChange) break;
             // The form's rows also have the defaults that the JSON leaves out.
             const std::vector<FormRow> rows = document.rows();
