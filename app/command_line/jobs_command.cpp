@@ -12,6 +12,7 @@
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/settings/described.h"
+#include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_examples.h"
 #include "engine/shared_cluster/jobs_json.h"
@@ -29,12 +30,6 @@ bool describesSingleRun(boost::json::value& json) {
                                [&](const char* key) { return findSetting(json, key) != nullptr; });
 }
 
-boost::json::value withAssignments(boost::json::value json, const std::vector<std::string>& assignments) {
-    for (const std::string& assignment : assignments)
-        json = valueOrThrow(withAssignment(std::move(json), assignment));
-    return json;
-}
-
 /// Assignments to `trace` say how the table is read, and the others change its cluster and jobs.
 JobsPlan planOfTrace(const std::string& file, std::string bytes,
                      const std::vector<std::string>& assignments) {
@@ -45,13 +40,13 @@ JobsPlan planOfTrace(const std::string& file, std::string bytes,
     TraceOptions options;
     Problems problems;
     readDescribed([&](SpecVisitor& v) { options.describe(v); },
-                  withAssignments(boost::json::object(), ofTrace).as_object(), problems);
+                  valueOrThrow(withAssignments(boost::json::object(), ofTrace)).as_object(), problems);
     if (!problems.empty()) throw BadInput(std::move(problems));
 
     JobTrace trace = readJobTrace(parseTraceTable(file, std::move(bytes)), options);
     boost::json::value json = toJson(trace.spec);
     json.as_object().erase("cluster");
-    json = withAssignments(std::move(json), ofCluster);
+    json = valueOrThrow(withAssignments(std::move(json), ofCluster));
     JobsSpec spec = valueOrThrow(jobsSpecFrom(json));
     if (!findSetting(json, "cluster.machines"))
         trace.notes.push_back(sizeClusterForJobs(spec) + " Use --set cluster.machines=N to change that.");
@@ -72,7 +67,7 @@ JobsPlan readJobsPlan(const SettingsOptions& options) {
     if (describesSingleRun(json))
         throw BadInput(Problem{
             options.file, "this describes a single run; use rondo-cli run, or name it as a job's \"run\""});
-    json = withAssignments(std::move(json), options.assignments);
+    json = valueOrThrow(withAssignments(std::move(json), options.assignments));
     return valueOrThrow(planJobs(valueOrThrow(jobsSpecFrom(json))));
 }
 

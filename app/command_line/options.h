@@ -18,6 +18,7 @@ namespace rondo::cli {
 struct SettingsOptions {
     std::string file;
     std::vector<std::string> assignments;
+    bool mayClip = true;  ///< see settingsForData()
 };
 /// Where the results of a run go.
 struct OutputOptions {

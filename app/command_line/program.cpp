@@ -68,26 +68,19 @@ std::string settingsFile(const std::string& written) {
 
 boost::json::value loadUnchecked(const SettingsOptions& options) {
     // A pipe can be read only once.
-    static std::map<std::pair<std::string, bool>, Result<boost::json::value>> read;
-    std::error_code unknown;
-    const bool earlierNames = std::ranges::count(options.assignments, kEarlierNames) > 0 &&
-                              std::filesystem::is_directory(options.file, unknown);
-    const std::pair key(options.file, earlierNames);
-    if (!read.contains(key)) {
+    static std::map<std::string, Result<boost::json::value>> read;
+    if (!read.contains(options.file)) {
         const std::string file = settingsFile(options.file);
-        const auto forData = settingsForData(file, earlierNames);
-        read.emplace(key, forData ? Result<boost::json::value>(*forData) : loadJson(file));
+        if (const auto forData = settingsForData(file, options.assignments, options.mayClip))
+            return valueOrThrow(withAssignments(*forData, options.assignments));
+        read.emplace(options.file, loadJson(file));
     }
-    auto json = read.at(key);
+    auto json = read.at(options.file);
     if (!json) throw BadInput(json.problems());
     if (isJobsDocument(*json))
         throw BadInput(
             Problem{options.file, "this describes a shared cluster, not a single run; use rondo-cli jobs"});
-    for (const std::string& assignment : options.assignments) {
-        json = withAssignment(*json, assignment);
-        if (!json) throw BadInput(json.problems());
-    }
-    return *std::move(json);
+    return valueOrThrow(withAssignments(*json, options.assignments));
 }
 
 RunSpec load(const SettingsOptions& options) {

@@ -34,9 +34,6 @@ int carryOut(const Command& command);
 /// code.
 int runProgram(int argc, char** argv);
 
-/// The assignment with which a folder of data is read as by Rondo 0.6.
-inline constexpr std::string_view kEarlierNames = "data.earlier_names=true";
-
 /// The settings with the changes of --set, validated. Throws BadInput.
 RunSpec load(const SettingsOptions& options);
 /// The model in a file of weights or a checkpoint. `settings`: the file with those of its run, for weights

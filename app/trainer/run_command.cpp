@@ -3,6 +3,7 @@
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
+#include "app/command_line/table_choices.h"
 #include "app/command_line/terminal_progress.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
@@ -56,6 +57,9 @@ int runCommand(const RunOptions& options) {
     const OutputOptions& output = options.output;
     const auto rank = glooRankOf(options.gloo, spec);
     if (rank && rank->rank > 0) return workAsRank(*rank, spec, output.quiet);
+    // A resumed run keeps the reading of its checkpoint.
+    if (!output.quiet && options.checkpoints.resume.empty())
+        std::fputs(tableChoicesText(options.settings, spec).c_str(), stderr);
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
     requireWeights(spec, output);

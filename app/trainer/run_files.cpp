@@ -14,6 +14,7 @@
 #include "engine/data/data_files.h"
 #include "engine/quantization/fused_layers.h"
 #include "engine/results/demo_file.h"
+#include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/stored_codecs.h"
 #include "engine/training/checkpoint/example_versions.h"
@@ -49,19 +50,25 @@ std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& given,
     const auto saved = readCheckpointSettings(checkpoints.resume);
     if (!saved) return {load(given), {}};
     SettingsOptions settings = given;
+    settings.mayClip = saved->clipNorm.has_value();
     if (namesWorkers(given.assignments))
         settings.assignments = assignmentsByRank(
             loadUnchecked({.file = given.file, .assignments = {}}), given.assignments,
             numbersToResume(*checkpointIn(checkpoints.resume), static_cast<int>(saved->workers)));
     if (const auto earlier = earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
         return {withCodecsOf(*saved, earlier->spec), earlier->note};
-    // The folder may have had other clients under the earlier reading of its names.
-    SettingsOptions asEarlier = settings;
-    asEarlier.assignments.emplace_back(kEarlierNames);
-    for (const SettingsOptions& options : {settings, asEarlier})
-        if (const auto spec = runSpecFrom(loadUnchecked(options));
-            spec && resumeProblems({.spec = *saved}, *spec).empty())
-            return {withCodecsOf(*saved, *spec), {}};
+    // The data may have had other clients, and so other defaults, under an earlier reading.
+    std::vector<SettingsOptions> readings(3, settings);
+    readings[1].assignments.emplace_back(kEarlierReading);
+    readings[2].assignments.emplace_back(kEarlierNames);
+    std::optional<RunSpec> usable;
+    for (const SettingsOptions& options : readings) {
+        const auto spec = runSpecFrom(loadUnchecked(options));
+        if (!spec || !resumeProblems({.spec = *saved}, *spec).empty()) continue;
+        if (spec->algorithm == saved->algorithm) return {withCodecsOf(*saved, *spec), {}};
+        if (!usable) usable = *spec;
+    }
+    if (usable) return {withCodecsOf(*saved, *usable), {}};
     return {load(settings), {}};
 }
 

@@ -76,21 +76,60 @@ std::optional<double> dateOf(std::string_view cell) {
     return days + (hours * 60 + takeDigits(cell, 2)) / 1440.0;
 }
 
-/// The cell without a sign of money at its beginning or end.
-std::string_view withoutCurrency(std::string_view cell) {
-    for (const std::string_view sign : {"$", "€", "£", "¥", "EUR", "USD", "GBP", "CHF"}) {
-        if (cell.starts_with(sign))
-            cell.remove_prefix(sign.size());
-        else if (cell.ends_with(sign))
-            cell.remove_suffix(sign.size());
+struct Currency {
+    std::string_view sign;
+    bool groupsByComma = false;
+    bool hasLakhs = false;  ///< 1,23,456 is 123456
+};
+constexpr auto kCurrencies = std::to_array<Currency>({{"US$", true},
+                                                      {"R$"},
+                                                      {"$", true},
+                                                      {"€"},
+                                                      {"£", true},
+                                                      {"¥", true},
+                                                      {"EUR"},
+                                                      {"USD", true},
+                                                      {"GBP", true},
+                                                      {"CHF"},
+                                                      {"₹", true, true},
+                                                      {"Rs.", true, true},
+                                                      {"Rs ", true, true},
+                                                      {"INR", true, true},
+                                                      {"₩", true},
+                                                      {"₱", true},
+                                                      {"₦", true},
+                                                      {"₽"},
+                                                      {"₺"}});
+
+/// Removes a sign of money from the beginning or the end of the cell.
+const Currency* takeCurrency(std::string_view& cell) {
+    for (const Currency& currency : kCurrencies) {
+        if (cell.starts_with(currency.sign))
+            cell.remove_prefix(currency.sign.size());
+        else if (cell.ends_with(currency.sign))
+            cell.remove_suffix(currency.sign.size());
         else
             continue;
         while (cell.starts_with(' ')) cell.remove_prefix(1);
         while (cell.ends_with(' ')) cell.remove_suffix(1);
         if (cell.ends_with("\u00A0")) cell.remove_suffix(2);
-        return cell;
+        return &currency;
     }
-    return cell;
+    return nullptr;
+}
+
+CellNumber amountIn(const Currency& currency, std::string_view amount) {
+    if (amount.empty() || !isPlainDigit(amount.back())) return {};
+    if (currency.hasLakhs && std::ranges::count(amount, ',') > 1) {
+        std::string plain(amount);
+        std::erase(plain, ',');
+        CellNumber number = cellNumber(plain);
+        if (number.isNumber()) number.mark = '.';
+        return number;
+    }
+    CellNumber number = cellNumber(amount);
+    number.groupsByComma = currency.groupsByComma;
+    return number;
 }
 
 /// All that cellNumber() doesn't read at once.
@@ -100,10 +139,9 @@ CellNumber unusualNumber(std::string_view cell) {
         (isLetter(cell.front()) && !isPlainDigit(cell.back())))
         return {};
     const bool debt = cell.starts_with('-');  // "-$5"
-    const std::string_view whole = cell.substr(debt ? 1 : 0), amount = withoutCurrency(whole);
-    if (amount.size() < whole.size()) {
-        CellNumber number =
-            !amount.empty() && isPlainDigit(amount.back()) ? cellNumber(amount) : CellNumber{};
+    std::string_view amount = cell.substr(debt ? 1 : 0);
+    if (const Currency* currency = takeCurrency(amount)) {
+        CellNumber number = amountIn(*currency, amount);
         if (debt) number.value = -number.value;
         return number;
     }

@@ -12,6 +12,7 @@
 #include "engine/data/column_guess.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/file_tree.h"
+#include "engine/data/project_files.h"
 #include "engine/data/row_reader.h"
 
 namespace rondo {
@@ -23,13 +24,6 @@ std::vector<DataFile> tableFilesIn(const std::string& folder) {
     constexpr std::array<std::string_view, 8> kEndings{".csv",  ".tsv", ".tab", ".arff",
                                                        ".data", ".dat", ".txt", ".xlsx"};
     return dataFilesIn(folder, kEndings);
-}
-
-std::string firstLineOf(const std::string& file) {
-    constexpr std::size_t kMaxBytes = 4096;
-    const auto bytes = filesOnDisk()->read(file, kMaxBytes);
-    const std::string text = bytes ? textFrom(*bytes) : std::string();
-    return text.substr(0, text.find('\n'));
 }
 
 /// Spaces count only between numbers, because a label may have several words.
@@ -160,7 +154,22 @@ std::vector<std::string> clientTablesIn(const std::string& folder) {
 DataFolder layoutOfTables(const std::string& folder, const LayoutRules& rules) {
     LayoutRules forTables = rules;
     forTables.arePair = canHoldLabelsOf;
-    return layoutOfFiles(tableFilesIn(folder), forTables);
+    std::vector<DataFile> files = tableFilesIn(folder), leftOut;
+    std::vector<std::string> warnings;
+    const auto leaveOut = [&](const std::set<std::string>& paths) {
+        const auto isLeftOut = [&](const DataFile& file) { return paths.contains(file.path); };
+        std::ranges::copy_if(files, std::back_inserter(leftOut), isLeftOut);
+        std::erase_if(files, isLeftOut);
+        return layoutOfFiles(files, forTables);
+    };
+    DataFolder layout =
+        leaveOut(rules.earlierReading ? std::set<std::string>() : derivedFilesAmong(files, warnings));
+    if (const auto strays = strayFilesIn(layout, warnings); !strays.empty()) layout = leaveOut(strays);
+    for (DataFile& file : leftOut) file.role = DataFile::Role::Unused;
+    std::ranges::move(leftOut, std::back_inserter(layout.files));
+    std::ranges::sort(layout.files, {}, &DataFile::path);
+    std::ranges::move(warnings, std::back_inserter(layout.warnings));
+    return layout;
 }
 
 void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& cells,
@@ -182,12 +191,12 @@ void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& ce
 }
 
 TableFile openClientTables(const std::string& setting, const std::string& folder, HeaderRow header,
-                           bool earlierNames, const LoadWatch& watch) {
+                           LayoutRules rules, const LoadWatch& watch) {
     using enum DataFile::Role;
     TableFile joined{setting, folder, Table(std::string())};
     const bool forTest = setting == "data.test_path";
-    const DataFolder layout =
-        layoutOfTables(folder, {.earlierNames = earlierNames, .needsTraining = !forTest});
+    rules.needsTraining = !forTest;
+    const DataFolder layout = layoutOfTables(folder, rules);
     if (!layout.problem.empty() && !(forTest && layout.has(Test))) joined.refuse(layout.problem);
     std::vector<DataFile> files = layout.files;
     std::erase_if(files, [role = forTest && layout.has(Test) ? Test : Train](const DataFile& file) {
@@ -204,7 +213,7 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
         const bool isFromPandas = header == HeaderRow::Auto && !source.labelsPath.empty() &&
                                   numbersItsColumns(source.path) && numbersItsColumns(source.labelsPath);
         const TableFile file = openTable(setting, source.path, isFromPandas ? HeaderRow::Yes : header,
-                                         SIZE_MAX, watch.part(0, 0), columns);
+                                         SIZE_MAX, watch.part(0, 0), columns, false, rules);
         std::optional<LabelColumn> labels;
         if (!source.labelsPath.empty()) labels = readLabelColumn(source.labelsPath, file);
         if (joined.parts.empty()) {

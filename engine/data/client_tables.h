@@ -22,7 +22,7 @@ DataFolder layoutOfTables(const std::string& folder, const LayoutRules& rules);
 /// clients, the last column names each row's. Columns match by name, and each file may have its own
 /// separator, encoding and decimal mark. Throws BadInput.
 TableFile openClientTables(const std::string& setting, const std::string& folder, HeaderRow header,
-                           bool earlierNames, const LoadWatch& watch);
+                           LayoutRules rules, const LoadWatch& watch);
 
 /// Ignores the features that would be useless in any one client's file: its row numbers, and that name.
 void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& cells,

@@ -13,12 +13,6 @@ namespace rondo {
 
 namespace {
 
-bool isNamedLikeId(const std::string& name) {
-    return name.ends_with("Id") || name.ends_with("ID") || name.ends_with("_id") || name.ends_with(" id") ||
-           hasNameAmong(name, {"id", "index", "idx", "no", "no.", "nr", "nr.", "s.no", "sno", "serial", "row",
-                               "#", "row number", "rownames", "obs", "level_0"});
-}
-
 /// The numbers of a column, as far as they could identify its rows.
 struct RowNumbers {
     bool whole = true, increasing = true, unique = true;
@@ -145,9 +139,8 @@ void guessType(ColumnSchema& column, std::size_t index, const Table::Column& sur
     if (column.type == ColumnType::Date && localDates > 0) column.dateOrder = *order;
 }
 
-LabelGuess guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
-                      std::span<const Table::Column> surveyed, const ColumnChoices& choices,
-                      const CsvData& data) {
+void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
+                std::span<const Table::Column> surveyed, const ColumnChoices& choices, const CsvData& data) {
     std::vector<ColumnSchema>& columns = schema.columns;
     const bool hasHeader =
         std::ranges::any_of(columns, [](const auto& column) { return !column.name.empty(); });
@@ -170,12 +163,9 @@ LabelGuess guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
         else
             candidates.push_back(i);
     }
-    if (candidates.empty()) return {};
-    const TargetKind target =
-        data.target == TargetKind::Auto && data.use.needsClasses ? TargetKind::Class : data.target;
-    LabelGuess guess =
-        choices.label ? LabelGuess{*choices.label} : guessLabel(schema, cells, candidates, target);
-    const std::size_t label = guess.column;
+    if (candidates.empty()) return;
+    const std::size_t label =
+        choices.label ? *choices.label : guessLabel(schema, cells, candidates, choices.client, data);
     columns[label].role = ColumnRole::Label;
     std::vector<std::string> identifiers;
     for (const std::size_t i : candidates) {
@@ -194,7 +184,6 @@ LabelGuess guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
             "These numeric features look like identifiers: " + listOfNames(identifiers) +
             ". List them in data.ignore or data.categorical, or confirm them in data.numeric");
     guessImage(schema, cells, data);
-    return guess;
 }
 
 std::size_t sideOfImage(std::size_t pixels) {
@@ -204,6 +193,12 @@ std::size_t sideOfImage(std::size_t pixels) {
 
 bool hasFreeText(std::size_t different, std::size_t rows) {
     return different > kMaxGuessedCategories || (rows >= kFewRows && 2 * different > rows);
+}
+
+bool isNamedLikeId(const std::string& name) {
+    return name.ends_with("Id") || name.ends_with("ID") || name.ends_with("_id") || name.ends_with(" id") ||
+           hasNameAmong(name, {"id", "index", "idx", "no", "no.", "nr", "nr.", "s.no", "sno", "serial", "row",
+                               "#", "row number", "rownames", "obs", "level_0"});
 }
 
 bool hasNameAmong(const std::string& name, std::initializer_list<const char*> names) {

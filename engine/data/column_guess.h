@@ -36,9 +36,8 @@ void guessType(ColumnSchema& column, std::size_t index, const Table::Column& sur
 
 /// Sets the role of each of the schema's columns, and whether the features are an image. Adds a note or a
 /// warning for each guess. `cells` and `surveyed` are by column of the schema.
-LabelGuess guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
-                      std::span<const Table::Column> surveyed, const ColumnChoices& choices,
-                      const CsvData& data);
+void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
+                std::span<const Table::Column> surveyed, const ColumnChoices& choices, const CsvData& data);
 
 /// The side of a square image with this many pixels; 0 if there is none.
 std::size_t sideOfImage(std::size_t pixels);
@@ -46,6 +45,7 @@ std::size_t sideOfImage(std::size_t pixels);
 /// True if the texts of a column are names or sentences rather than categories.
 bool hasFreeText(std::size_t different, std::size_t rows);
 
+bool isNamedLikeId(const std::string& name);
 bool hasNameAmong(const std::string& name, std::initializer_list<const char*> names);
 
 /// "a, b, c and 7 more"

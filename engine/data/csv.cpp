@@ -11,6 +11,7 @@
 #include "engine/data/numeric_target.h"
 #include "engine/data/overview.h"
 #include "engine/data/row_reader.h"
+#include "engine/data/table_checks.h"
 #include "engine/data/table_reading.h"
 
 namespace rondo {
@@ -141,7 +142,9 @@ DataOverview tableOverview(const CsvData& data, std::size_t most, const LoadWatc
     const TableReading reading(forBeginning(data, times), most, 1, watch);
     DataOverview overview{.schema = summarised(reading, data, times),
                           .whole = times == 1,
-                          .labelOptions = reading.labelOptions()};
+                          .suggestsLatest = reading.suggestsLatest(),
+                          .hasTestFiles = reading.hasTestInFolder() || !data.testPath.empty()};
+    if (!reading.clientColumn()) overview.likelyClient = likelyClientColumn(overview.schema, reading.train());
     if (overview.schema.image) {
         SampleNumbers first = reading.rows().train;
         std::ranges::sort(first);

@@ -40,9 +40,10 @@ struct DataFolder {
 };
 
 struct LayoutRules {
-    bool earlierNames = false;  ///< see CsvData::earlierNames
-    bool needsTraining = true;  ///< false where the files only have to provide a test set
-    bool areFolders = false;    ///< the names have no endings
+    bool earlierNames = false;    ///< see CsvData::earlierNames
+    bool earlierReading = false;  ///< see CsvData::earlierReading
+    bool needsTraining = true;    ///< false where the files only have to provide a test set
+    bool areFolders = false;      ///< the names have no endings
     /// Whether the second file can be the labels of the first, rather than the samples of a client called y.
     std::function<bool(const std::string&, const std::string&)> arePair = {};
 };

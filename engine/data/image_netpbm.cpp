@@ -62,8 +62,15 @@ DecodedImage decodeNetpbm(const std::string& file, std::string_view bytes) {
         const unsigned first = reader.byte();
         return white > 255 ? first << 8U | reader.byte() : first;
     };
-    DecodedImage image{width, height, kind == 2 ? 3U : 1U};
+    // A sensor often fills only the lower bits, so such a file's white level is left to the caller.
+    DecodedImage image{width, height, kind == 2 ? 3U : 1U, white == kMaxWhite};
     image.allocate();
+    for (std::size_t i = 0; image.sixteenBit && i < image.height * image.rowBytes(); i += 2) {
+        const unsigned value = std::min(nextValue(0), white);
+        image.pixels[i] = static_cast<std::uint8_t>(value >> 8U);
+        image.pixels[i + 1] = static_cast<std::uint8_t>(value);
+    }
+    if (image.sixteenBit) return image;
     for (std::size_t y = 0; y < image.height; ++y)
         for (std::size_t x = 0; x < image.rowBytes(); ++x)
             image.row(y)[x] =

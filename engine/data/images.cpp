@@ -49,11 +49,12 @@ std::vector<LabelledImage> pickImages(const std::vector<LabelledImage>& images, 
 
 /// Sensors with 10, 12 or 14 bits store their values in 16-bit files. Empty if there are no such files.
 std::optional<double> guessedWhiteLevel(const FileTree& files, std::span<const LabelledImage> images,
-                                        const LoadOptions& options) {
+                                        bool skipsNetpbm, const LoadOptions& options) {
     std::vector<int> brightest(images.size());
     shareWork(images.size(), options.threads, [&](std::size_t i) {
         if (options.watch.stop().stop_requested()) throw DataCancelled();
-        brightest[i] = brightest16BitValue(files, images[i].file);
+        if (!skipsNetpbm || !hasNetpbmName(images[i].file))
+            brightest[i] = brightest16BitValue(files, images[i].file);
     });
     const int largest = brightest.empty() ? 0 : std::ranges::max(brightest);
     if (largest == 0) return std::nullopt;
@@ -109,7 +110,8 @@ ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::si
         const std::span<const LabelledImage> images = spec.use.privateRows ? found.test : found.train;
         plan.whole = images.size() <= maxProbed;
         white = forDataPath(spec.path, expected, [&] {
-            return guessedWhiteLevel(*found.files, plan.whole ? images : images.first(maxProbed), options);
+            return guessedWhiteLevel(*found.files, plan.whole ? images : images.first(maxProbed),
+                                     spec.earlierReading, options);
         });
         if (white && *white != PictureFormat{}.white)
             schema.warnings.push_back(

@@ -83,8 +83,8 @@ bool isNamedLikeRegressionTarget(const std::string& name) {
 class LabelSearch {
   public:
     LabelSearch(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,
-                std::span<const std::size_t> candidates, TargetKind target)
-        : columns_(columns), cells_(cells), all_(candidates), kept_(candidates) {
+                std::span<const std::size_t> candidates, TargetKind target, bool asEarlier)
+        : columns_(columns), cells_(cells), all_(candidates), kept_(candidates), asEarlier_(asEarlier) {
         while (kept_.size() > 2 && isComment(kept_.back())) kept_ = kept_.first(kept_.size() - 1);
         label_ = labelByPosition(columns, cells, kept_);
         if (!isNamed(label_) || label_ != kept_.back()) preferUsualName();
@@ -135,6 +135,7 @@ class LabelSearch {
         const bool hasUsualPlace =
             label_ == kept_.back() || (label_ == kept_.front() && guessed.classes == 2);
         if (!isAsked && hasUsualPlace && !guessed.areQuantity()) return;
+        const bool isInMiddle = label_ != kept_.back() && label_ != kept_.front();
         const bool mayBeAnywhere = isAsked || guessed.areQuantity();
         for (const std::size_t i : kept_)
             if (isAsked && columns_[i].type == ColumnType::Number) label_ = i;
@@ -142,7 +143,8 @@ class LabelSearch {
             // Elsewhere than at the end, and beside a class, y is a coordinate.
             const bool isCoordinate = hasNameAmong(columns_[i].name, {"y"}) &&
                                       (i != kept_.back() || !mayBeAnywhere) && i != kept_.front();
-            if ((mayBeAnywhere || i == kept_.back()) && !isCoordinate && isLikelyQuantity(i)) label_ = i;
+            const bool beatsGuess = mayBeAnywhere || i == kept_.back() || (isInMiddle && !asEarlier_);
+            if (beatsGuess && !isCoordinate && isLikelyQuantity(i)) label_ = i;
         }
     }
     void preferUsualName() {
@@ -188,30 +190,55 @@ class LabelSearch {
     std::span<const TableColumn> cells_;
     std::span<const std::size_t> all_;
     std::span<const std::size_t> kept_;  ///< without the comments at the end
+    bool asEarlier_;
     std::size_t label_ = 0;
     std::optional<std::size_t> passedOver_;  ///< the last column, if one with fewer values was preferred
 };
 
+/// True if every client has a single value in this column.
+bool followsClient(const TableColumn& cells, const TableColumn& clients) {
+    std::vector<std::optional<double>> valueOf(clients.words.size());
+    for (std::size_t row = 0; row < std::min(cells.size(), clients.codes.size()); ++row) {
+        if (std::isnan(cells.value(row))) continue;
+        std::optional<double>& known = valueOf.at(clients.codes[row]);
+        if (known.value_or(cells.value(row)) != cells.value(row)) return false;
+        known = cells.value(row);
+    }
+    // With hardly more rows than clients, every column would.
+    return 2 * valueOf.size() <= cells.size();
+}
+
+bool cannotBeLabel(const ColumnSchema& column, const TableColumn& cells, const TableColumn* clients) {
+    const ColumnValues values(cells);
+    if (values.different < 2) return true;
+    // Clients may each have only one class, but then the label has to be called that.
+    if (labelHint(column.name) > 0) return false;
+    return isNamedLikeId(column.name) || (clients && followsClient(cells, *clients));
+}
+
 }  // namespace
 
-LabelGuess guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
-                      std::span<const std::size_t> candidates, TargetKind target) {
-    const LabelSearch search(schema.columns, cells, candidates, target);
-    LabelGuess guess{search.label()};
-    if (search.isCertain()) return guess;
-    for (const std::size_t i : candidates) {
-        const ColumnValues values(cells[i]);
-        const bool isNumber = schema.columns[i].type == ColumnType::Number && target != TargetKind::Class &&
-                              (target == TargetKind::Number || values.areQuantity());
-        if (i == guess.column || isNumber ||
-            (target != TargetKind::Number && values.fitLabel() && values.classes > 1))
-            guess.options.push_back({i, isNumber ? 0 : values.classes});
-    }
-    if (const std::vector<std::string> rivals = search.rivals(); !rivals.empty())
+std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
+                       std::vector<std::size_t> candidates, std::optional<std::size_t> client,
+                       const CsvData& data) {
+    const TargetKind target =
+        data.target == TargetKind::Auto && data.use.needsClasses ? TargetKind::Class : data.target;
+    const auto isUnfit = [&](std::size_t i) {
+        return !data.earlierReading &&
+               cannotBeLabel(schema.columns[i], cells[i], client ? &cells[*client] : nullptr);
+    };
+    // They are only removed if one was chosen, because an image has constant pixels, too.
+    if (isUnfit(LabelSearch(schema.columns, cells, candidates, target, data.earlierReading).label()) &&
+        !std::ranges::all_of(candidates, isUnfit) && !othersArePixels(cells, candidates))
+        std::erase_if(candidates, isUnfit);
+    const LabelSearch search(schema.columns, cells, candidates, target, data.earlierReading);
+    if (const std::vector<std::string> rivals =
+            search.isCertain() ? std::vector<std::string>() : search.rivals();
+        !rivals.empty())
         schema.warnings.push_back(
-            "The label is assumed to be " + plainCell(schema.columns[guess.column].title()) +
+            "The label is assumed to be " + plainCell(schema.columns[search.label()].title()) +
             ". Set data.label to confirm it, or to predict another column such as " + listOfNames(rivals, 3));
-    return guess;
+    return search.label();
 }
 
 std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,

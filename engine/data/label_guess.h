@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -14,24 +15,13 @@ namespace rondo {
 
 inline constexpr std::size_t kFewClasses = 10;  ///< more different numbers are probably a quantity
 
-/// A column whose values could be classes, or a number to predict.
-struct LabelOption {
-    std::size_t column = 0;
-    std::size_t classes = 0;  ///< 0 for a number
-};
-
-struct LabelGuess {
-    std::size_t column = 0;
-    /// What a user may choose from, including `column`. Empty if the label has a usual name.
-    std::vector<LabelOption> options = {};
-};
-
 /// Prefers a usual name, then the last or the first column, then the column with the fewest values. Comments
-/// at the end of the table are passed over. Adds a warning to `schema` if another column is plausible too.
-/// A quantity is chosen if `target` asks for one, or if it has the name of a usual target, such as a final
-/// price.
-LabelGuess guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
-                      std::span<const std::size_t> candidates, TargetKind target);
+/// at the end of the table are passed over, and so are constants, identifiers and what only repeats the
+/// `client` column. Adds a warning to `schema` if another column is plausible too. A quantity is chosen if
+/// the settings ask for one, or if it has the name of a usual target, such as a price.
+std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
+                       std::vector<std::size_t> candidates, std::optional<std::size_t> client,
+                       const CsvData& data);
 
 /// The last candidate, unless its values cannot be classes. This was the whole guess of Rondo 0.1.
 std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <map>
 #include <numeric>
 
 #include "engine/base/plain_number.h"
@@ -39,6 +40,42 @@ bool looksLikeQuantity(std::vector<double> values, std::size_t maxClasses, const
     // Under differential privacy these are the test samples alone, which may be too few to exceed the limit.
     if (use.privateRows && samples >= kFewRows && 10 * values.size() > 9 * samples) return true;
     return std::ranges::any_of(values, [](double value) { return value != std::floor(value); });
+}
+
+bool followsTrend(std::span<const double> labels, std::span<const float> inputs) {
+    const std::size_t width = labels.empty() ? 0 : inputs.size() / labels.size();
+    const auto count = static_cast<double>(labels.size());
+    std::map<double, std::vector<std::size_t>> samplesOf;
+    for (std::size_t i = 0; i < labels.size(); ++i) samplesOf[labels[i]].push_back(i);
+    const auto values = static_cast<double>(samplesOf.size());
+    const double meanLabel = std::accumulate(labels.begin(), labels.end(), 0.0) / count;
+    double labelSquares = 0;
+    for (const double label : labels) labelSquares += (label - meanLabel) * (label - meanLabel);
+    // An analysis of variance for each feature: what the label's values explain, and how much of that a line
+    // does. Both are fractions of the feature's variance, less what chance alone gives.
+    double byValues = 0, byLine = 0, bestByLine = 0;
+    for (std::size_t feature = 0; feature < width && count > values; ++feature) {
+        const auto inputOf = [&](std::size_t sample) { return double{inputs[sample * width + feature]}; };
+        double mean = 0, total = 0, between = 0, product = 0;
+        for (std::size_t i = 0; i < labels.size(); ++i) mean += inputOf(i) / count;
+        for (const auto& [label, samples] : samplesOf) {
+            double sum = 0;
+            for (const std::size_t sample : samples) {
+                sum += inputOf(sample) - mean;
+                total += (inputOf(sample) - mean) * (inputOf(sample) - mean);
+            }
+            between += sum * sum / static_cast<double>(samples.size());
+            product += sum * (label - meanLabel);
+        }
+        if (!(total > 0)) continue;
+        const double chance = (total - between) / (count - values), line = product * product / labelSquares;
+        byValues += (between - (values - 1) * chance) / total;
+        byLine += (line - chance) / total;
+        bestByLine = std::max(bestByLine, line / total);
+    }
+    // Among K codes in random order, a line explains about 1 / (K - 1) of the differences.
+    constexpr double kMinShareOfLine = 0.5, kMinChiSquare = 25;
+    return count * bestByLine >= kMinChiSquare && byLine >= kMinShareOfLine * byValues;
 }
 
 void fitTarget(DataSchema& schema, std::vector<double> reference, bool standardise) {

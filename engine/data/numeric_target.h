@@ -15,6 +15,10 @@ namespace rondo {
 /// decimals, or more than `maxClasses` different values.
 bool looksLikeQuantity(std::vector<double> values, std::size_t maxClasses, const DataUse& use);
 
+/// True if the features' means change steadily from one value of the label to the next, as they do for marks
+/// or ages, and do not for the codes of classes. `inputs` has the features of each sample in turn.
+bool followsTrend(std::span<const double> labels, std::span<const float> inputs);
+
 /// Measures the target on the reference samples, and warns in `schema` if its scale may hinder training.
 /// Throws BadInput if the values are all equal or too large.
 void fitTarget(DataSchema& schema, std::vector<double> reference, bool standardise);

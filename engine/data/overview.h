@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "engine/data/dataset.h"
-#include "engine/data/label_guess.h"
 
 namespace rondo {
 
@@ -18,7 +17,10 @@ struct DataOverview {
     std::vector<std::vector<std::string>> rows;  ///< its first ones as they are written, a text each column
     Samples pictures;                            ///< some, if the samples are pictures
     bool whole = true;                           ///< else only the beginning of a file was looked at
-    std::vector<LabelOption> labelOptions = {};  ///< empty unless the label of a table is only a guess
+    // What a table suggests for the user's choices.
+    std::optional<std::size_t> likelyClient = {};  ///< a column; empty if the table has clients already
+    bool suggestsLatest = false;                   ///< a random test set would leak
+    bool hasTestFiles = false;
 };
 
 /// Looks at the first `most` bytes of each file. If that is all, numbers are exact and all problems are

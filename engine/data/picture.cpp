@@ -41,15 +41,15 @@ DecodedImage decodeImage(const std::string& file, std::string_view bytes) {
 }
 
 /// Converts 16-bit values to 8 bits in place, and returns the largest colour value (0 for an 8-bit image).
-/// The white level does not apply to the alpha channel.
-int narrowTo8Bits(DecodedImage& image, double white) {
+/// The white level does not apply to the alpha channel. `rounds` matters only at the full white level.
+int narrowTo8Bits(DecodedImage& image, double white, bool rounds) {
     if (!image.sixteenBit) return 0;
     int brightest = 0;
     for (std::size_t i = 0; i < image.width * image.height * image.channels; ++i) {
         const int value = image.pixels[2 * i] << 8 | image.pixels[2 * i + 1];
         const bool alpha = image.channels % 2 == 0 && i % image.channels == image.channels - 1;
         if (!alpha) brightest = std::max(brightest, value);
-        image.pixels[i] = static_cast<std::uint8_t>(alpha || white == PictureFormat{}.white
+        image.pixels[i] = static_cast<std::uint8_t>(alpha || (white == PictureFormat{}.white && !rounds)
                                                         ? value >> 8
                                                         : std::min(255.0, std::round(value * 255.0 / white)));
     }
@@ -184,10 +184,12 @@ bool hasReadableImageName(std::string_view file) {
 int brightest16BitValue(const FileTree& files, const std::string& file) {
     constexpr std::size_t kBitDepthAt = 24;
     const auto head = files.read(file, kBitDepthAt + 1);
-    if (!head || head->size() <= kBitDepthAt || !head->starts_with("\x89PNG") || head->back() != 16) return 0;
+    if (!head) return 0;
+    const bool isDeepPng = head->size() > kBitDepthAt && head->starts_with("\x89PNG") && head->back() == 16;
+    if (!isDeepPng && !isNetpbm(*head)) return 0;
     const std::string bytes = readImageFile(files, file);
     DecodedImage image = decodeImage(file, bytes);
-    return narrowTo8Bits(image, PictureFormat{}.white);
+    return narrowTo8Bits(image, PictureFormat{}.white, false);
 }
 
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out) {
@@ -200,7 +202,7 @@ void readPicture(const FileTree& files, const std::string& file, const PictureFo
     const auto side = static_cast<std::size_t>(format.side),
                channels = static_cast<std::size_t>(format.channels());
     DecodedImage image = decodeImage(file, bytes);
-    narrowTo8Bits(image, format.white);
+    narrowTo8Bits(image, format.white, isNetpbm(bytes));
     const ScaledPicture picture =
         uprightPicture(scalePicture(image, side, channels), channels, exifOrientation(bytes));
     const std::size_t left = (side - picture.width) / 2, top = (side - picture.height) / 2;

@@ -29,8 +29,8 @@ bool hasNetpbmName(std::string_view file);
 /// True if the name ends like a file in a format that readPicture() decodes.
 bool hasReadableImageName(std::string_view file);
 
-/// The largest colour value of a PNG file with 16 bits per channel; 0 for any other file. Throws like
-/// readPicture().
+/// The largest colour value of a PNG, PGM or PPM file with 16 bits per channel; 0 for any other file. Throws
+/// like readPicture().
 int brightest16BitValue(const FileTree& files, const std::string& file);
 
 /// Reads a picture and writes its `format.bytes()` bytes, channel by channel. It is scaled by the mean over

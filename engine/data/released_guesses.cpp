@@ -108,10 +108,11 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
             saved.role != ColumnRole::Client)
             table->categorical.push_back("column " + std::to_string(saved.position));
     const auto label = std::ranges::find(schema.columns, ColumnRole::Label, &ColumnSchema::role);
-    if (!table->label.empty() || label == schema.columns.end() || surveyed.size() != schema.columns.size())
-        return data;
-    table->label = file.referenceTo(static_cast<std::size_t>(label - schema.columns.begin()));
-    // The type that is guessed for a column with both numbers and text depends on which one is the label.
+    if (label == schema.columns.end() || surveyed.size() != schema.columns.size()) return data;
+    if (table->label.empty())
+        table->label = file.referenceTo(static_cast<std::size_t>(label - schema.columns.begin()));
+    // The type that is guessed for a column with both numbers and text depends on which one is the label, and
+    // amounts in rupees were text.
     const ColumnChoices choices(*table, file);
     for (std::size_t i = 0; i < surveyed.size(); ++i) {
         const ColumnSchema& saved = schema.columns[i];
@@ -131,12 +132,27 @@ DataSpec withPooledRows(DataSpec data) {
     return data;
 }
 
+bool usesEarlierReading(const DataSpec& data) {
+    return withEarlierReading(data, false) != data;
+}
+
+DataSpec withEarlierReading(DataSpec data, bool on) {
+    std::visit(
+        [on](auto& kind) {
+            if constexpr (requires { kind.earlierReading; }) kind.earlierReading = on;
+        },
+        data);
+    return data;
+}
+
 std::vector<DataSpec> withEarlierLayouts(DataSpec data) {
+    data = withEarlierReading(std::move(data));
+    const DataSpec latest = data;
     setEarlierNames(data, true);
     if (const auto* images = std::get_if<ImagesData>(&data)) {
         ImagesData shallow = *images;
         shallow.shallowSearch = true;
-        return {data, shallow};
+        return {latest, data, shallow};
     }
     const auto* table = std::get_if<CsvData>(&data);
     if (!table) return {data};
@@ -144,7 +160,7 @@ std::vector<DataSpec> withEarlierLayouts(DataSpec data) {
     withTotals.keepTotals = true;
     CsvData withTitle = withTotals;
     withTitle.header = HeaderRow::Yes;
-    return {data, withTotals, withTitle};
+    return {latest, data, withTotals, withTitle};
 }
 
 DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {

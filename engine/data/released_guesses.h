@@ -20,8 +20,13 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data);
 DataSpec withPooledRows(DataSpec data);
 
 /// Earlier releases took some held-out files for clients, more rows of totals for samples, some titles for
-/// headers, and some wrapping folders for classes. This returns `data` once with each of these readings.
+/// headers, some wrapping folders for classes, and derived tables for clients. This returns `data` once with
+/// each of these readings.
 std::vector<DataSpec> withEarlierLayouts(DataSpec data);
+
+/// See CsvData::earlierReading. Kinds of data without that setting never have it.
+bool usesEarlierReading(const DataSpec& data);
+DataSpec withEarlierReading(DataSpec data, bool on = true);
 
 /// Earlier releases rescaled all arrays of images. This returns `data` so that it is scaled as for the saved
 /// model.

@@ -264,6 +264,8 @@ class Table::Survey {
                 table.separator_ == ';' ? Mark::Decimal : Mark::Unknown};
             if (points > 0 && commas == 0) marks = {Mark::Decimal, Mark::Thousands};
             if (commas > 0 && points == 0) marks = {Mark::Thousands, Mark::Decimal};
+            column.commaWithoutCurrency = marks.comma;
+            if (seen.groupedAmounts > 0 && seen.commas == 0) marks.comma = Mark::Thousands;
             column.marks = marks;
         }
     }
@@ -275,6 +277,7 @@ class Table::Survey {
         std::int64_t signs = 0;               ///< that a value is missing
         std::int64_t points = 0, commas = 0;  ///< numbers that prove this decimal mark
         std::int64_t openPoints = 0;          ///< numbers such as 1.234
+        std::int64_t groupedAmounts = 0;      ///< numbers such as $1,234
         std::int64_t dates = 0, localDates = 0;
         bool dayFirst = false, monthFirst = false, eitherOrder = false;  ///< what some local date requires
         bool bytes = true;
@@ -302,6 +305,7 @@ class Table::Survey {
             if (++numbers < 10'000) noteDistinct(someNumbers, cell.value, kManyNumbers);
             const bool open = cell.is == CellNumber::Is::Open;
             openPoints += open && cell.mark == '.';
+            groupedAmounts += open && cell.mark == ',' && cell.groupsByComma ? 1 : 0;
             dates += cell.date;
             points += !open && cell.mark == '.';
             commas += !open && cell.mark == ',';

@@ -67,6 +67,7 @@ class Table {
         /// Many different numbers and only a few different words, which then stand for missing values.
         bool wordsAreExceptions = false;
         Marks marks = {};
+        Mark commaWithoutCurrency = Mark::Unknown;
     };
 
     /// `text`: UTF-8 with "\n" at line ends. `cut`: it is the beginning of a longer one, so its last row may
@@ -107,6 +108,10 @@ class Table {
         std::optional<DateOrder> dateOrder = {};  ///< if set, local dates are numbers
         std::optional<Marks> marks = {};          ///< replaces what this table's own numbers prove
     };
+    /// Reads the comma in $58,633 by the other numbers alone, as Rondo 0.7 did.
+    void ignoreCurrencies() {
+        for (Column& column : columns_) column.marks.comma = column.commaWithoutCurrency;
+    }
     /// The cells of each wanted column. Unusable cells are counted there, because only the caller knows
     /// whether they matter.
     std::vector<TableColumn> read(std::span<const Wanted> wanted, const LoadWatch& watch = {}) const;

@@ -1,10 +1,14 @@
 #include "engine/data/table_checks.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <limits>
+#include <numeric>
+#include <set>
 
 #include "engine/base/text.h"
+#include "engine/base/typed_input.h"
 #include "engine/data/categories.h"
 #include "engine/data/class_coverage.h"
 #include "engine/data/column_guess.h"
@@ -52,7 +56,76 @@ double explainedVariance(const TableRows& rows, std::size_t column, const Sample
     return count >= kFewRows && xx * yy > 0 ? xy * xy / (xx * yy) : 0;
 }
 
+/// The fraction of the column's variance that its `few` most extreme rows have; 0 for a column of codes.
+double varianceOfExtremes(const TableColumn& cells, const SampleNumbers& chosen, std::size_t few) {
+    std::vector<double> values;
+    std::set<double> different;
+    for (const std::uint32_t row : chosen) {
+        if (std::isnan(cells.number(row))) continue;
+        values.push_back(cells.number(row));
+        if (different.size() <= kFewClasses) different.insert(values.back());
+    }
+    if (different.size() <= kFewClasses || values.size() <= few) return 0;
+    const double mean =
+        std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size());
+    for (double& value : values) value = (value - mean) * (value - mean);
+    const auto end = values.begin() + static_cast<std::ptrdiff_t>(few);
+    std::ranges::nth_element(values, end, std::greater());
+    return std::accumulate(values.begin(), end, 0.0) / std::accumulate(values.begin(), values.end(), 0.0);
+}
+
 }  // namespace
+
+void warnOfExtremeValues(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
+    // With normal errors, the most extreme 0.5% of the rows have 5% of the variance. A feature has to be
+    // worse than the label, because the model need not rely on it.
+    constexpr std::size_t kMinRows = 50, kRowsPerExtreme = 200;
+    constexpr double kOfLabel = 0.5, kOfFeature = 0.9;
+    if (!schema.target || schema.image || chosen.size() < kMinRows) return;
+    const std::size_t few = std::max<std::size_t>(1, chosen.size() / kRowsPerExtreme);
+    const std::string some = few == 1 ? "one row has" : std::to_string(few) + " rows have";
+    std::vector<std::string> features;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        const bool isLabel = column.role == ColumnRole::Label;
+        if (column.type != ColumnType::Number || (!isLabel && column.role != ColumnRole::Feature)) continue;
+        const double fraction = varianceOfExtremes(rows.cells()[i], chosen, few);
+        if (!isLabel && fraction >= kOfFeature) features.push_back(column.title());
+        if (isLabel && fraction >= kOfLabel)
+            schema.warnings.push_back(
+                "The label " + plainCell(column.title()) + " has extreme values: " + some + ' ' +
+                std::to_string(std::lround(100 * fraction)) +
+                "% of its variance, so the score depends on which rows are tested. Predict its "
+                "logarithm instead, or remove the outliers");
+    }
+    if (!features.empty())
+        schema.warnings.push_back(
+            "A few rows have extreme values in " + listOfNames(features, 3) +
+            ", so a single prediction can decide the score. Check these rows, or list the "
+            "column in data.ignore");
+}
+
+std::optional<std::size_t> likelyClientColumn(const DataSchema& schema, const TableRows& rows) {
+    constexpr std::size_t kMinRowsPerClient = 10;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        const auto isCalled = [&](const char* owner) {
+            return std::ranges::any_of(std::array{"", " id", " name"}, [&](const char* ending) {
+                return sameName(column.name, std::string(owner) + ending);
+            });
+        };
+        constexpr std::array kOwners{"client",  "site",        "hospital", "clinic",  "centre",
+                                     "center",  "institution", "user",     "subject", "device",
+                                     "station", "school",      "store",    "farm"};
+        if (column.role == ColumnRole::Label || std::ranges::none_of(kOwners, isCalled)) continue;
+        const TableColumn& cells = rows.cells()[i];
+        std::set<double> owners;
+        for (std::size_t row = 0; row < cells.size(); ++row)
+            if (!std::isnan(cells.value(row))) owners.insert(cells.value(row));
+        if (owners.size() > 1 && kMinRowsPerClient * owners.size() <= cells.size()) return i;
+    }
+    return std::nullopt;
+}
 
 void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
     constexpr std::size_t kMaxRows = 5000, kMaxCells = 1'000'000, kMinRows = 40;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,12 @@ namespace rondo {
 
 /// Warns of each feature that alone predicts the label in the `chosen` rows.
 void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen);
+
+/// Warns if a few of the `chosen` rows have most of the variance of a regression's label, or of a feature.
+void warnOfExtremeValues(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen);
+
+/// A column whose name and values suggest that it names the rows' owners, such as hospital or user_id.
+std::optional<std::size_t> likelyClientColumn(const DataSchema& schema, const TableRows& rows);
 
 /// Warns of classes that occur among the test rows but not among the training rows, and of a test file whose
 /// categories are mostly different ones.

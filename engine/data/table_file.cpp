@@ -163,10 +163,10 @@ std::vector<std::optional<std::size_t>> TableFile::placesOf(const std::vector<Co
 
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
                     const LoadWatch& watch, const std::vector<ColumnSchema>& expected, bool keepTotals,
-                    bool earlierNames) {
+                    const LayoutRules& rules) {
     TableFile file{setting, path, Table(std::string())};
     if (path.empty()) throw BadInput(Problem{setting, "is not set; choose a table"});
-    if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, earlierNames, watch);
+    if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, rules, watch);
     const std::string place = resolvedPath(path);
     const std::string tooLarge = "is larger than " + std::to_string(kMaxTableBytes / 1'000'000'000) +
                                  " GB, the limit for a table; remove rows or columns";
@@ -201,7 +201,12 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
         file.refuse(bad.what());
     }
     if (file.table.rows() == 0) file.refuse("has no data rows");
+    if (rules.earlierReading) file.table.ignoreCurrencies();
     return file;
+}
+
+LayoutRules layoutRulesOf(const CsvData& data) {
+    return {.earlierNames = data.earlierNames, .earlierReading = data.earlierReading || data.earlierNames};
 }
 
 }  // namespace rondo

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/result.h"
+#include "engine/data/folder_layout.h"
 #include "engine/data/schema.h"
 #include "engine/data/table.h"
 
@@ -48,6 +49,8 @@ struct TableFile {
 /// Throws BadInput.
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
                     const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {},
-                    bool keepTotals = false, bool earlierNames = false);
+                    bool keepTotals = false, const LayoutRules& rules = {});
+
+LayoutRules layoutRulesOf(const CsvData& data);
 
 }  // namespace rondo

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <limits>
 #include <map>
+#include <set>
 
 #include "engine/base/random.h"
 #include "engine/base/text.h"
@@ -16,6 +17,7 @@
 #include "engine/data/row_reader.h"
 #include "engine/data/table_checks.h"
 #include "engine/data/table_classes.h"
+#include "engine/data/table_series.h"
 
 namespace rondo {
 
@@ -126,8 +128,9 @@ TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t 
     countMissing(kept);
     findClients(kept.train);
     bind();
-    chooseRows(std::move(kept));
+    chooseRows(kept);
     measureColumns();
+    checkScore(kept);
     if (data.use.privateRows) warnOfUnknownCategories(schema_, train(), schema_.warnings);
     if (sealsTest()) warnOfUnknownCategories(schema_, test(), schema_.warnings);
     warnOfUnseenValues(schema_, train(), rows_.train, test(), rows_.test);
@@ -145,7 +148,7 @@ SampleShape TableReading::shape() const {
 
 ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
     TableFile file = openTable("data.path", data_.path, data_.header, most, watch.part(0, 0.8), {},
-                               data_.keepTotals, data_.earlierNames);
+                               data_.keepTotals, layoutRulesOf(data_));
     if (file.table.columns().size() < 2)
         file.refuse(
             "has only one column, but needs a label and a feature, separated by a comma, semicolon or tab");
@@ -159,6 +162,11 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
     // A total number of training or test rows cannot be drawn client by client.
     schema_.rowsByClient = client_ && data_.use.privateRows && !data_.use.pooledRows && data_.train == 0 &&
                            (data_.test < 1 || !data_.testPath.empty());
+    if (!test_ && data_.use.privateRows && data_.holdOut == HoldOut::Latest)
+        throw BadInput(
+            Problem{"data.hold_out",
+                    "under differential privacy, the test rows must not depend on the other rows' dates; "
+                    "use random, or put the latest rows into a test file"});
     if (!test_ && data_.use.privateRows) {
         // The test rows are set aside before any cell is looked at.
         std::vector<bool> heldOut(static_cast<std::size_t>(file.table.rows()));
@@ -178,12 +186,12 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
 }
 
 void TableReading::openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch) {
-    DataFolder layout = layoutOfTables(data_.path, {.earlierNames = data_.earlierNames});
+    DataFolder layout = layoutOfTables(data_.path, layoutRulesOf(data_));
     hasTestInFolder_ = data_.testPath.empty() && layout.has(DataFile::Role::Test);
     if (hasTestInFolder_) data_.testPath = data_.path;
     if (!data_.testPath.empty()) {
         TableFile file = openTable("data.test_path", data_.testPath, data_.header, most, watch,
-                                   schema_.columns, data_.keepTotals, data_.earlierNames);
+                                   schema_.columns, data_.keepTotals, layoutRulesOf(data_));
         test_ = std::make_unique<TableRows>(std::move(file), schema_.columns);
     }
     // The test file of a competition has every column but the label.
@@ -232,7 +240,7 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
     }
     first.require(schema_, ColumnRole::Feature);
     first.read(schema_, watch.part(0, 0.8), kMaxCategories);
-    labelOptions_ = guessRoles(schema_, first.cells(), surveyed, choices, data_).options;
+    guessRoles(schema_, first.cells(), surveyed, choices, data_);
     if (isFolder) ignoreColumnsOfFiles(schema_, first.cells(), choices);
     noteIgnoredColumns(schema_, choices);
     if (std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role) == 0)
@@ -368,7 +376,27 @@ bool TableReading::predictsNumber(const ColumnChoices& choices, const SampleChoi
     const std::size_t rows = kept.train.size();
     const bool rowsLimitClasses = rows >= kFewRows && !data_.use.privateRows;
     return looksLikeQuantity(labelValues(sealsTest() ? SampleChoice{kept.train, {}} : kept),
-                             rowsLimitClasses ? std::min(kMaxClasses, rows / 2) : kMaxClasses, data_.use);
+                             rowsLimitClasses ? std::min(kMaxClasses, rows / 2) : kMaxClasses, data_.use) ||
+           hasTrend(kept);
+}
+
+bool TableReading::hasTrend(const SampleChoice& kept) const {
+    constexpr std::size_t kMaxRows = 5000, kMaxInputs = 2'000'000;
+    const std::string name = foldedSpelling(schema_.columns[label_].name);
+    const bool isNamedLikeClass =
+        name.find("class") != std::string::npos || name.find("label") != std::string::npos;
+    if (data_.earlierReading || data_.use.needsClasses || schema_.image || isNamedLikeClass) return false;
+    const SampleNumbers& rows = data_.use.privateRows ? kept.test : kept.train;
+    const auto width = static_cast<std::size_t>(std::max<std::int64_t>(1, shape().features()));
+    const std::size_t count = std::min({rows.size(), kMaxRows, std::max(kFewRows, kMaxInputs / width)});
+    std::vector<double> labels;
+    std::vector<float> inputs;
+    for (std::size_t i = 0; i < count; ++i) {
+        const std::uint32_t row = rows[i * rows.size() / count];
+        labels.push_back(reference().target(row));
+        reference().appendInputs(schema_, row, inputs);
+    }
+    return std::set(labels.begin(), labels.end()).size() > kFewClasses && followsTrend(labels, inputs);
 }
 
 void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice& kept) {
@@ -466,7 +494,9 @@ void TableReading::chooseRows(SampleChoice kept) {
     rows_ = drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
     for (SampleNumbers* drawn : {&rows_.train, &rows_.test})
         for (std::uint32_t& row : *drawn) row = kept.train[row];
-    if (data_.groupCopies && !test_)
+    if (data_.holdOut == HoldOut::Latest && !test_)
+        holdOutLatest(kept.train);
+    else if (data_.groupCopies && !test_)
         keepCopiesTogether(rows_, [this](std::uint32_t row) {
             std::vector<float> inputs;
             train_->appendInputs(schema_, row, inputs);
@@ -484,6 +514,35 @@ void TableReading::chooseRows(SampleChoice kept) {
         rows_.train.resize(static_cast<std::size_t>(data_.train));
     schema_.train = std::ssize(rows_.train);
     schema_.test = std::ssize(rows_.test);
+}
+
+/// Keeps the number of test rows, and the random order of the others.
+void TableReading::holdOutLatest(const SampleNumbers& kept) {
+    const TableSeries series(schema_, *train_, kept, client_);
+    SampleNumbers latest = series.latest(rows_.test.size());
+    if (latest.empty()) return;  // every client has a single row, which is refused next
+    std::vector<bool> isLatest(train_->size());
+    for (const std::uint32_t row : latest) isLatest[row] = true;
+    rows_.train.insert(rows_.train.end(), rows_.test.begin(), rows_.test.end());
+    std::erase_if(rows_.train, [&](std::uint32_t row) { return isLatest[row]; });
+    rows_.test = std::move(latest);
+    const std::string rows = client_ ? "each client's " : "the ";
+    schema_.notes.push_back("The test set has " + rows +
+                            (series.dateColumn
+                                 ? "latest rows, by " + plainCell(schema_.columns[*series.dateColumn].title())
+                                 : "last rows, because no column has dates"));
+}
+
+/// Warns of what makes the test score misleading. The seed has no part in this.
+void TableReading::checkScore(const SampleChoice& kept) {
+    warnOfExtremeValues(schema_, reference(), data_.use.privateRows ? kept.test : kept.train);
+    if (test_ || schema_.image || data_.holdOut == HoldOut::Latest) return;
+    suggestsLatest_ = neighboursLeak(schema_, *train_, TableSeries(schema_, *train_, kept.train, client_));
+    if (suggestsLatest_)
+        schema_.warnings.emplace_back(
+            "Neighbouring rows are very alike, as in a time series, so a random test set may overstate the "
+            "score. "
+            "Set data.hold_out to latest to test on the latest rows");
 }
 
 void TableReading::measureColumns() {

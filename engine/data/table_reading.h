@@ -30,7 +30,7 @@ class TableReading {
     std::size_t usableRows() const { return usableRows_; }     ///< in the file at data.path
     bool hasTestInFolder() const { return hasTestInFolder_; }  ///< the folder at data.path has the test files
     std::optional<std::size_t> clientColumn() const { return client_; }
-    const std::vector<LabelOption>& labelOptions() const { return labelOptions_; }
+    bool suggestsLatest() const { return suggestsLatest_; }  ///< a random test set would leak
 
   private:
     ColumnChoices open(std::size_t most, const LoadWatch& watch);
@@ -43,12 +43,15 @@ class TableReading {
     /// The numeric labels of the reference rows.
     std::vector<double> labelValues(const SampleChoice& kept) const;
     bool predictsNumber(const ColumnChoices& choices, const SampleChoice& kept) const;
+    bool hasTrend(const SampleChoice& kept) const;
     void findClasses(const ColumnChoices& choices, const SampleChoice& kept);
     SampleChoice dropIncompleteRows();
     void countMissing(const SampleChoice& kept);
     void findClients(const SampleNumbers& kept);
     void chooseRows(SampleChoice kept);
+    void holdOutLatest(const SampleNumbers& kept);
     void measureColumns();
+    void checkScore(const SampleChoice& kept);
     void bind();
     const TableRows& reference() const { return data_.use.privateRows ? test() : train(); }
 
@@ -58,8 +61,7 @@ class TableReading {
     std::unique_ptr<TableRows> train_, test_;  ///< test_ is null if its rows are held out from train_
     std::size_t label_ = 0, usableRows_ = 0;
     std::optional<std::size_t> client_;
-    bool hasTestInFolder_ = false;
-    std::vector<LabelOption> labelOptions_;
+    bool hasTestInFolder_ = false, suggestsLatest_ = false;
     SampleChoice rows_;
 };
 

@@ -7,6 +7,7 @@
 #include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/algorithms/pipeline/schedule_text.h"
 #include "engine/base/version.h"
+#include "engine/data/released_guesses.h"
 #include "engine/spec/layer_words.h"
 #include "engine/spec/sites.h"
 
@@ -167,6 +168,13 @@ constexpr std::array kCapabilities{
                }},
     Capability{"earlier_names", "a choice of how file names are read", "data.earlier_names",
                [](const RunSpec& run) { return readsEarlierNames(run.data); }},
+    Capability{"earlier_reading", "a choice of how data is read", "data.earlier_reading",
+               [](const RunSpec& run) { return usesEarlierReading(run.data); }},
+    Capability{"latest_rows", "a test set of the latest rows", "data.hold_out",
+               [](const RunSpec& run) {
+                   const auto* table = std::get_if<CsvData>(&run.data);
+                   return table && table->holdOut == HoldOut::Latest;
+               }},
     Capability{
         "client_arrays", "an .npz file for each client", "split.kind",
         [](const RunSpec& run) { return isKind<NpyData>(run.data) && isKind<ColumnSplit>(run.split); }},

@@ -4,6 +4,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <filesystem>
+#include <tuple>
 
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
@@ -12,6 +13,8 @@
 #include "engine/data/data_files.h"
 #include "engine/data/file_tree.h"
 #include "engine/data/image_folder.h"
+#include "engine/data/released_guesses.h"
+#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -52,19 +55,9 @@ std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
     return endsWith({".zip"}) ? std::optional<DataSpec>(images) : std::nullopt;
 }
 
-}  // namespace
-
-std::optional<boost::json::value> settingsForData(const std::string& path, bool earlierNames) {
-    const std::string place = resolvedPath(path);
-    std::error_code unknown;
-    std::optional<DataSpec> data =
-        std::filesystem::exists(place, unknown) ? dataAt(place, earlierNames) : std::nullopt;
-    if (!data) return std::nullopt;
-    if (auto* arrays = std::get_if<NpyData>(&*data); arrays && holdsTimeSeries(*arrays))
-        arrays->readAs = ReadAs::Table;
-    if (auto* images = std::get_if<ImagesData>(&*data)) images->clientFolders = looksLikeClientFolders(place);
+boost::json::object defaultsFor(const DataSpec& data, const std::string& place,
+                                const std::optional<FileFacts>& facts) {
     constexpr std::int64_t kWorkers = 2, kEpochs = 20, kMinSteps = 300, kMaxSteps = 3000, kLenetSide = 28;
-    const std::optional<FileFacts> facts = factsOfFiles(*data);
     const std::int64_t samples = facts ? facts->train : 1000;
     const std::int64_t batch = std::clamp<std::int64_t>(samples / (4 * kWorkers), 1, 32);
     const std::int64_t steps =
@@ -72,7 +65,7 @@ std::optional<boost::json::value> settingsForData(const std::string& path, bool 
     const bool largeImages = facts && facts->shape.dims.size() == 3 &&
                              std::min(facts->shape.dims[1], facts->shape.dims[2]) >= kLenetSide;
     RunSpec described;
-    described.data = *data;
+    described.data = data;
     const std::filesystem::path file(place);
     boost::json::object settings{
         {"name", (file.has_filename() ? file : file.parent_path()).filename().string()},
@@ -95,6 +88,112 @@ std::optional<boost::json::value> settingsForData(const std::string& path, bool 
     settings["stop"] = boost::json::object{{"rounds", kRounds}};
     settings["evaluate_every"] = 1;
     return settings;
+}
+
+/// One far value in a feature can make a client's local steps diverge, which clipping prevents.
+constexpr double kDefaultClipNorm = 1;
+bool needsClipping(const std::optional<FileFacts>& facts) {
+    return facts && facts->clients > 1 && facts->shape.isRegression();
+}
+
+bool assigns(const std::string& assignment, std::initializer_list<std::string_view> paths) {
+    const std::string path = standardPath(assignment.substr(0, assignment.find('=')));
+    return std::ranges::count(paths, path) > 0;
+}
+
+Result<RunSpec> finalSettings(const boost::json::value& settings,
+                              const std::vector<std::string>& assignments) {
+    const auto changed = withAssignments(settings, assignments);
+    return changed ? runSpecFrom(*changed) : Result<RunSpec>(changed.problems());
+}
+
+/// As far as they can be read.
+RunSpec specIn(const boost::json::value& settings) {
+    RunSpec spec;
+    Problems unchecked;
+    readInto(spec, settings.as_object(), unchecked);
+    return spec;
+}
+
+/// The data with the assignments that say what its columns and files mean.
+DataSpec withChoices(const boost::json::value& settings, std::vector<std::string> assignments) {
+    std::erase_if(assignments, [](const std::string& one) {
+        return !assigns(
+            one, {"data.label", "data.target", "data.client", "data.hold_out", "data.ignore", "data.numeric",
+                  "data.categorical", "data.header", "data.date_order", "data.earlier_reading"});
+    });
+    const auto changed = withAssignments(settings, assignments);
+    return specIn(changed ? *changed : settings).data;
+}
+
+}  // namespace
+
+std::optional<boost::json::value> settingsForData(const std::string& path,
+                                                  const std::vector<std::string>& assignments, bool mayClip) {
+    const std::string place = resolvedPath(path);
+    std::error_code unknown;
+    const auto turnsOn = [&](const char* assignment) {
+        return std::ranges::count(assignments, assignment) > 0;
+    };
+    const bool earlierNames = turnsOn(kEarlierNames) && std::filesystem::is_directory(place, unknown);
+    std::optional<DataSpec> data =
+        std::filesystem::exists(place, unknown) ? dataAt(place, earlierNames) : std::nullopt;
+    if (!data) return std::nullopt;
+    if (auto* arrays = std::get_if<NpyData>(&*data); arrays && holdsTimeSeries(*arrays))
+        arrays->readAs = ReadAs::Table;
+    if (auto* images = std::get_if<ImagesData>(&*data)) images->clientFolders = looksLikeClientFolders(place);
+    const bool asEarlier = earlierNames || turnsOn(kEarlierReading);
+    if (turnsOn(kEarlierReading)) data = withEarlierReading(*data);
+    std::optional<FileFacts> facts = factsOfFiles(*data);
+    boost::json::object settings = defaultsFor(*data, place, facts);
+    if (asEarlier) return settings;
+
+    if (const auto chosen = factsOfFiles(withChoices(settings, assignments))) {
+        const bool hasOtherStrategy = !facts || facts->clients != chosen->clients;
+        if (const auto suited = defaultsFor(*data, place, chosen);
+            hasOtherStrategy && (finalSettings(suited, assignments) || !finalSettings(settings, assignments)))
+            settings = suited;
+        facts = chosen;
+    }
+    const auto setsOptimiser = [](const std::string& one) {
+        return assigns(one, {"optimizer", "optimizer.kind"});
+    };
+    if (!mayClip || !needsClipping(facts) || std::ranges::any_of(assignments, setsOptimiser)) return settings;
+    boost::json::object clipped = settings;
+    clipped["optimizer"].as_object()["clip_norm"] = kDefaultClipNorm;
+    const Result<RunSpec> result = finalSettings(clipped, assignments);
+    return result && clientsOf(*result) ? clipped : settings;
+}
+
+Result<boost::json::value> withAssignments(boost::json::value settings,
+                                           const std::vector<std::string>& assignments) {
+    Result<boost::json::value> changed = std::move(settings);
+    for (const std::string& assignment : assignments)
+        if (changed) changed = withAssignment(*changed, assignment);
+    return changed;
+}
+
+RunSpec withTableChoices(RunSpec spec, const CsvData& chosen, bool hasOtherClients) {
+    const auto defaultsOf = [&](const DataSpec& data) {
+        const std::optional<FileFacts> facts = factsOfFiles(data);
+        RunSpec defaults = specIn(defaultsFor(data, chosen.path, facts));
+        if (needsClipping(facts)) defaults.clipNorm = kDefaultClipNorm;
+        return defaults;
+    };
+    const RunSpec before = defaultsOf(spec.data), after = defaultsOf(chosen);
+    const auto follow = [&](auto setting) {
+        if (hasOtherClients || spec.*setting == before.*setting) spec.*setting = after.*setting;
+    };
+    const bool hasDefaultTraining = spec.optimizer == before.optimizer &&
+                                    spec.algorithm == before.algorithm &&
+                                    spec.compression == before.compression;
+    if (hasOtherClients || hasDefaultTraining) follow(&RunSpec::clipNorm);
+    if (spec.model == before.model) spec.model = after.model;
+    std::apply([&](auto... settings) { (follow(settings), ...); },
+               std::tuple(&RunSpec::split, &RunSpec::algorithm, &RunSpec::optimizer, &RunSpec::batch,
+                          &RunSpec::stop, &RunSpec::evaluateEvery));
+    spec.data = chosen;
+    return spec;
 }
 
 }  // namespace rondo

@@ -154,7 +154,7 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
 Result<RunSpec> runSpecWithEarlierClients(const json::value& value) {
     auto spec = runSpecFrom(value);
     if (spec) return spec;
-    for (const char* const reading : {"data.keep_totals", "data.earlier_names"})
+    for (const char* const reading : {"data.earlier_reading", "data.keep_totals", "data.earlier_names"})
         if (const auto changed = withValue(value, reading, true))
             if (auto earlier = runSpecFrom(*changed)) return earlier;
     return spec;

@@ -130,6 +130,16 @@ void namesInFolder(SpecVisitor& v, bool& earlierNames) {
               earlierNames);
 }
 
+void readingOfRelease(SpecVisitor& v, bool& earlierReading) {
+    v.boolean(
+        {.key = "earlier_reading",
+         .label = "Read as in 0.7",
+         .help =
+             "Guess the label and its type, and read folders, amounts and 16-bit PGM files, as Rondo 0.7 did",
+         .unset = !earlierReading},
+        earlierReading);
+}
+
 }  // namespace
 
 TargetKind targetOf(const DataSpec& data) {
@@ -183,6 +193,15 @@ void CsvData::describe(SpecVisitor& v) {
             .help = "Rows held out for testing: a fraction if below 1, otherwise a count",
             .applies = testPath.empty()},
            test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
+    choose(
+        v,
+        {.key = "hold_out",
+         .label = "Test set",
+         .help = "random holds out rows at random; latest holds out each client's latest rows, by the date "
+                 "column or else by the file's order",
+         .applies = testPath.empty(),
+         .unset = holdOut == HoldOut::Random},
+        holdOut);
     v.file({"test_path", "Test file",
             "Separate table with the test rows; if empty, rows of the main table are held out"},
            testPath);
@@ -228,6 +247,7 @@ void CsvData::describe(SpecVisitor& v) {
     whiteLevel(v, pixelMax);
     copiesOfRows(v, groupCopies);
     namesInFolder(v, earlierNames);
+    readingOfRelease(v, earlierReading);
 }
 
 void ImagesData::describe(SpecVisitor& v) {
@@ -245,6 +265,7 @@ void ImagesData::describe(SpecVisitor& v) {
     ownSamples(v, test, train);
     whiteLevel(v, pixelMax);
     namesInFolder(v, earlierNames);
+    readingOfRelease(v, earlierReading);
 }
 
 void NpyData::describe(SpecVisitor& v) {

@@ -1,4 +1,5 @@
 // A table that is dropped on the real window is trained on by the real training process.
+#include <QDialog>
 #include <QDropEvent>
 #include <QLabel>
 #include <QMimeData>
@@ -25,7 +26,7 @@ class TestDroppedData final : public QObject {
     }
 
   private Q_SLOTS:
-    void droppedTable_trainsAtOnce_andItsLeakIsShown() {
+    void droppedTable_trainsAfterItsSheet_andItsLeakIsShown() {
         const test::WindowFolder folder(test::kEngine);
         std::string text = "Id,Survived,Age,Alive,Embarked\n";
         for (int i = 0; i < 200; ++i)
@@ -35,6 +36,10 @@ class TestDroppedData final : public QObject {
         const auto window = folder.open(false);
         window->show();
         drop(*window, folder.write("passengers.csv", text));
+        QTRY_VERIFY(window->findChild<QDialog*>("tableSheet"));
+        auto* sheet = window->findChild<QDialog*>("tableSheet");
+        QVERIFY(sheet->findChild<QLabel*>("sheetWarnings")->text().contains("Alive"));
+        QTest::keyClick(sheet, Qt::Key_Return);
         QTRY_VERIFY(window->controller().busy());
         QTRY_VERIFY_WITH_TIMEOUT(!window->controller().busy(), 120'000);
         QVERIFY(window->store().state() == RunState::Finished);

@@ -164,8 +164,8 @@ class Others(ManagedJourney):
 
         self.xdotool("key", "ctrl+o")
         self.open_file(self.home / "wine.csv")
-        self.expect("labelQuestion", "QComboBox", "Run")
-        self.leave("labelQuestion")
+        self.expect("tableSheet", "QComboBox", "Run")
+        self.leave("tableSheet")
         self.find("Finished.*", "TopBar")
 
         self.click("Jobs", "TopBar")

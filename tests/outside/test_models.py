@@ -202,6 +202,14 @@ class Models(CommandLineTest):
             torch.testing.assert_close(torch.jit.load(self.folder / "model.pt")(self.x), trained(self.x) if make is not cnn
                                        else trained[-1].out(trained[:-1](self.x).flatten(1)))
 
+    def test_a_guard_is_followed_only_if_shapes_decide_it(self):
+        x, layer = torch.randn(3, 4), nn.Linear(4, 4)
+        for index, guard in enumerate((lambda x: x.dim() == 1, lambda x: len(x.shape) > 2, lambda x: x.size(1) != 4, lambda x: x.ndim < 2)):
+            convert(Custom(lambda m, x, guard=guard: m.a(x * 2 if guard(x) else x), a=layer), x, self.folder / str(index))
+        for guard in lambda x: x.size(0) == 1, lambda x: len(x) > 4, lambda x: x.abs().max().item() > 100:
+            with self.assertRaisesRegex(UnsupportedModelError, "cannot trace"):
+                convert(Custom(lambda m, x, guard=guard: m.a(x * 2 if guard(x) else x), a=layer), x, self.folder / "refused")
+
     def test_other_operations_are_refused_by_name_and_line(self):
         def in_place(m, x):
             x.mul_(2)

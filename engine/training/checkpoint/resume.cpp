@@ -16,6 +16,7 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/comm/control/recovery.h"
+#include "engine/data/released_guesses.h"
 #include "engine/results/answer.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_resume.h"
@@ -117,6 +118,7 @@ RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
     if (auto* table = std::get_if<CsvData>(&now.data); table && saved && !saved->keepTotals)
         table->keepTotals = false;
     setEarlierNames(now.data, readsEarlierNames(checkpoint.spec.data));
+    now.data = withEarlierReading(now.data, usesEarlierReading(checkpoint.spec.data));
     // Naming the target that was guessed changes nothing. The fingerprint shows whether it is the same.
     if (checkpoint.schema && withTarget(checkpoint.spec.data, targetOf(now.data)) == now.data)
         now.data = checkpoint.spec.data;

@@ -98,7 +98,6 @@ class TestSchema : public QObject {
         QFETCH(QString, header);
         const CsvData data{.path = students(header)};
         QCOMPARE(schemaOf(data).label, "passed");
-        QVERIFY(!tableOverview(data, SIZE_MAX, {}).labelOptions.empty());
     }
 
     void lastColumn_withManyClasses_staysTheLabel() {

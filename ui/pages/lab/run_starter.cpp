@@ -6,8 +6,8 @@
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/checkpoint/example_versions.h"
 #include "ui/pages/lab/training_place.h"
-#include "ui/run/settings/label_question.h"
 #include "ui/run/settings/setup_form.h"
+#include "ui/run/settings/table_sheet.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
@@ -50,7 +50,12 @@ QString RunStarter::note() const {
 }
 
 void RunStarter::prepare(const std::function<void()>& begin) {
-    if (canRun()) confirmLabel(document_, window_, [this, begin] { choosePlace(begin); });
+    if (!canRun()) return;
+    const auto proceed = [this, begin] { choosePlace(begin); };
+    // Accepting the sheet names the label, and whoever has saved the settings has made these choices.
+    const auto* table = std::get_if<CsvData>(&document_.validSpec().data);
+    const bool isUnconfirmed = table && table->label.empty() && document_.file().isEmpty();
+    if (!isUnconfirmed || !TableSheet::open(document_, window_, tr("&Run"), proceed)) proceed();
 }
 
 void RunStarter::choosePlace(const std::function<void()>& begin) {

@@ -8,6 +8,7 @@
 #include <QLabel>
 #include <QLineEdit>
 #include <QPainter>
+#include <QPushButton>
 #include <QStringListModel>
 #include <QVBoxLayout>
 #include <algorithm>
@@ -17,6 +18,7 @@
 #include "engine/data/schema_text.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/sample_picture.h"
+#include "ui/kit/widgets.h"
 #include "ui/run/settings/setting_labels.h"
 
 namespace rondo::ui {
@@ -39,6 +41,7 @@ std::string pathOf(const DataSpec& data) {
 
 DataPreviewBox::DataPreviewBox(QWidget* parent)
     : Themed(parent),
+      sheet_(styledButton(tr("Choose what to predict…"), ButtonStyle::Link, this)),
       table_(new ColumnTable(this)),
       pictures_(new QLabel(this)),
       icon_(new QLabel(this)),
@@ -58,6 +61,9 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
     line->setSpacing(5);
     line->addWidget(icon_, 0, Qt::AlignTop);
     line->addWidget(words_, 1);
+    sheet_->setFocusPolicy(Qt::TabFocus);
+    connect(sheet_, &QPushButton::clicked, this, &DataPreviewBox::sheetWanted);
+    column->addWidget(sheet_, 0, Qt::AlignLeft);
     column->addWidget(table_);
     column->addWidget(pictures_);
     column->addLayout(line);
@@ -102,6 +108,7 @@ void DataPreviewBox::present(const DataSpec& data, const ImageTransforms& transf
     const std::string path = pathOf(data);
     const bool showsDigits = transforms.augments() && std::holds_alternative<DigitsData>(data);
     setVisible(!path.empty() || showsDigits);
+    sheet_->setVisible(std::holds_alternative<CsvData>(data));
     if (std::exchange(transforms_, transforms) != transforms) drawPictures();
     if (data == data_ && (overview_ || !showsDigits)) return;
     const bool elsewhere = path != pathOf(data_) || data.index() != data_.index();

@@ -14,6 +14,7 @@
 
 class QCompleter;
 class QLabel;
+class QPushButton;
 
 namespace rondo::ui {
 
@@ -39,6 +40,7 @@ class DataPreviewBox final : public Themed<QWidget> {
 
   Q_SIGNALS:
     void labelWanted(const QString& column);
+    void sheetWanted();
     /// The box is about to get another height. The receiver calls `change`, and can keep fields in their
     /// places.
     void resizing(const std::function<void()>& change);
@@ -63,6 +65,7 @@ class DataPreviewBox final : public Themed<QWidget> {
     QFileSystemWatcher watcher_;  ///< of the path: a mended table is looked at again
     bool looking_ = false, isProblem_ = false;
     QString saidElsewhere_;
+    QPushButton* sheet_;
     ColumnTable* table_;
     QLabel *pictures_, *icon_, *words_, *warnings_;
     QCompleter* columns_;

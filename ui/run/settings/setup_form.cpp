@@ -23,6 +23,7 @@
 #include "ui/run/settings/setting_labels.h"
 #include "ui/run/settings/settings_page.h"
 #include "ui/run/settings/strategy_tiles.h"
+#include "ui/run/settings/table_sheet.h"
 
 namespace rondo::ui {
 
@@ -85,6 +86,8 @@ void SetupForm::connectAttachments() {
                 document_.modify(use == ColumnUse::Client ? "split" : "data",
                                  [&](RunSpec& spec) { setColumnUse(spec, schema, column, use); });
             });
+    connect(preview_, &DataPreviewBox::sheetWanted, this,
+            [this] { TableSheet::open(document_, *window(), tr("&Apply"), [] {}); });
     connect(preview_, &DataPreviewBox::resizing, this, &SetupForm::keepingRowInPlace);
     connect(stages_, &StageTable::cutWanted, this,
             [this](const RunSpec& spec) { document_.changeTo(spec, "algorithm.partition"); });

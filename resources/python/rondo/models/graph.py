@@ -8,7 +8,7 @@ import operator
 import os
 import traceback
 from types import FrameType
-from typing import Any, Iterable, NamedTuple
+from typing import Any, Callable, Iterable, NamedTuple
 
 import torch
 from torch import fx, nn
@@ -17,6 +17,7 @@ from .layers import LOG_SOFTMAX, MODULE_OF, Layer, NoLayerError, UnsupportedMode
 
 LIBRARIES = tuple(os.path.dirname(file) + os.sep for file in (torch.__file__, __file__))
 RESHAPES = ("view", "reshape", "flatten", "squeeze", "unsqueeze")
+MAX_QUESTIONS = 200
 
 
 class InputError(UnsupportedModelError):
@@ -39,12 +40,85 @@ def line_of(error: BaseException) -> str:
     return user_line(reversed(list(traceback.walk_tb(error.__traceback__))))
 
 
+class OpenQuestion(Exception):
+    """The code needs the truth or the length of a traced value."""
+
+    def __init__(self, node: fx.Node, ask: Callable[[Any], int]) -> None:
+        super().__init__("its control flow depends on a tensor's values or on the batch size")
+        self.node, self.ask = node, ask
+
+
+class AskingProxy(fx.Proxy):  # type: ignore[misc]
+    def __len__(self) -> int:
+        tracer: LineTracer = self.tracer
+        return tracer.answer(self.node, len)
+
+    def __getattr__(self, name: str) -> AskingAttribute:
+        return AskingAttribute(self, name)
+
+
+class AskingAttribute(fx.proxy.Attribute, AskingProxy):  # type: ignore[misc]
+    pass
+
+
 class LineTracer(fx.Tracer):  # type: ignore[misc]
+    """It takes the answers to the code's questions from a list, and stops at the first one that is still open."""
+
+    def __init__(self, answers: list[int]) -> None:
+        super().__init__()
+        self.answers = iter(answers)
+
+    def answer(self, node: fx.Node, ask: Callable[[Any], int]) -> int:
+        known = next(self.answers, None)
+        if known is None:
+            raise OpenQuestion(node, ask)
+        return known
+
+    def proxy(self, node: fx.Node) -> AskingProxy:
+        return AskingProxy(node, self)
+
+    def to_bool(self, value: fx.Proxy) -> bool:
+        return bool(self.answer(value.node, bool))
+
     def create_node(self, *args: Any, **kwargs: Any) -> fx.Node:
         node = super().create_node(*args, **kwargs)
-        frames = itertools.takewhile(lambda entry: entry[0].f_code is not Graph.__init__.__code__, traceback.walk_stack(None))
+        frames = itertools.takewhile(lambda entry: entry[0].f_code is not graph_of.__code__, traceback.walk_stack(None))
         node.meta["line"] = user_line(frames)
         return node
+
+
+def asks_size(node: fx.Node) -> bool:
+    return node.target in ("size", "dim", "ndimension", "numel", getattr)
+
+
+def answer_from_shapes(question: OpenQuestion, model: nn.Module, example: torch.Tensor) -> int | None:
+    """None unless the answer follows from shapes alone, and is the same for every batch size."""
+    question.node.graph.output(question.node)
+    module = fx.GraphModule(copy.deepcopy(model).eval(), question.node.graph)
+    answers = set()
+    for size in (1, 2, len(example), 2 * len(example) + 1):
+        interpreter = fx.Interpreter(module, garbage_collect_values=False)
+        answers.add(question.ask(interpreter.run(example[torch.arange(size) % len(example)])))
+
+    def follows_from_shapes(node: fx.Node) -> bool:
+        if isinstance(interpreter.env[node], torch.Tensor):
+            return False
+        return asks_size(node) or all(map(follows_from_shapes, node.all_input_nodes))
+
+    return answers.pop() if len(answers) == 1 and follows_from_shapes(question.node) else None
+
+
+def graph_of(model: nn.Module, example: torch.Tensor) -> fx.Graph:
+    """Nothing can be computed during a trace, so it begins again after each test such as `if x.dim() == 1`."""
+    answers: list[int] = []
+    while True:
+        try:
+            return LineTracer(answers).trace(model)
+        except OpenQuestion as question:
+            answer = answer_from_shapes(question, model, example) if len(answers) < MAX_QUESTIONS else None
+            if answer is None:
+                raise
+            answers.append(answer)
 
 
 def set_mode(model: nn.Module, training: bool, evaluating: list[nn.Module]) -> None:
@@ -78,7 +152,7 @@ class Graph:
         self.model, self.training, self.input_shape = model, training, example.shape
         self.idle = {part for part in model.modules() if not part.training}
         try:
-            graph = LineTracer().trace(model)
+            graph = graph_of(model, example)
             interpreter = fx.Interpreter(fx.GraphModule(model.eval(), graph), garbage_collect_values=False)
             interpreter.run(example.clone())
         except Exception as error:
@@ -93,8 +167,7 @@ class Graph:
 
     def is_operation(self, node: fx.Node) -> bool:
         """False for arithmetic on sizes, and for a bare parameter, whose user is refused instead."""
-        asks_size = node.target in ("size", "dim", "numel", getattr)
-        return node.op != "get_attr" and (self.is_tensor(node) or (bool(self.inputs(node)) and not asks_size))
+        return node.op != "get_attr" and (self.is_tensor(node) or (bool(self.inputs(node)) and not asks_size(node)))
 
     def inputs(self, node: fx.Node) -> list[fx.Node]:
         return [one for one in node.all_input_nodes if self.is_tensor(one)]

@@ -2,7 +2,10 @@
 // made here.
 #include <QComboBox>
 #include <QDialog>
+#include <QHeaderView>
+#include <QPushButton>
 #include <QSignalSpy>
+#include <QTableWidget>
 #include <QTemporaryDir>
 #include <QTest>
 #include <QWidget>
@@ -72,10 +75,11 @@ class TestRunStarting final : public QObject {
         QVERIFY(parts_->starter.latest() == parts_->document.validSpec());
     }
 
-    void guessedLabel_isConfirmedBeforeTheRun() {
-        QByteArray table = "hours,major,passed\n";
-        for (int i = 0; i < 60; ++i)
-            table += QByteArray::number(i * 0.5) + ',' + "ABC"[i % 3] + ',' + "01"[i % 2] + '\n';
+    void openedTable_isConfirmedInASheet_whoseChoicesDecideTheStrategy() {
+        QByteArray table = "site,hours,age,major,passed\n";
+        for (int i = 0; i < 90; ++i)
+            table += QByteArray(1, "NSW"[i % 3]) + ',' + QByteArray::number(i * 37 % 61 * 0.5) + ',' +
+                     QByteArray::number(18 + i % 7) + ',' + "ABCD"[i % 4] + ',' + "01"[i % 5 < 2] + '\n';
         const QString file = parts_->folder.filePath("students.csv");
         QCOMPARE(saveFile(file, table), "");
         parts_->document.load(*runSpecFrom(*settingsForData(file.toStdString())));
@@ -83,18 +87,30 @@ class TestRunStarting final : public QObject {
         const auto ask = [&] {
             QCoreApplication::sendPostedEvents(nullptr, QEvent::DeferredDelete);
             parts_->starter.run();
-            return parts_->window.findChild<QDialog*>("labelQuestion");
+            return parts_->window.findChild<QDialog*>("tableSheet");
         };
         ask()->reject();
-        QDialog* question = ask();
+        QDialog* sheet = ask();
         QCOMPARE(starting.count(), 0);
-        auto* columns = question->findChild<QComboBox*>();
-        QCOMPARE(question->focusWidget(), columns);
-        QCOMPARE(columns->currentText(), "passed (2 values)");
-        columns->setCurrentText("major (3 values)");
-        question->accept();
+        auto* label = qobject_cast<QComboBox*>(sheet->focusWidget());
+        QVERIFY(label);
+        QCOMPARE(label->currentText(), "passed");
+        QTest::keyClick(label, Qt::Key_H);
+        QCOMPARE(label->currentText(), "hours");
+        for (QPushButton* button : sheet->findChildren<QPushButton*>())
+            if (button->text() == "Make each site a client") button->click();
+        const QHeaderView* header = sheet->findChild<QTableWidget*>()->horizontalHeader();
+        for (const int column : {2, 3, 3, 1})  // The label cannot be left out.
+            QTest::mouseClick(header->viewport(), Qt::LeftButton, {},
+                              {header->sectionViewportPosition(column) + header->sectionSize(column) / 2, 5});
+        QTest::keyClick(label, Qt::Key_Return);
         QCOMPARE(starting.count(), 1);
-        QCOMPARE(std::get<CsvData>(parts_->starter.latest().data).label, "major");
+        const RunSpec& spec = parts_->starter.latest();
+        const auto& data = std::get<CsvData>(spec.data);
+        QCOMPARE(data.label, "hours");
+        QCOMPARE(data.client, "site");
+        QVERIFY(data.ignore == std::vector<std::string>{"age"} && data.holdOut == HoldOut::Random);
+        QVERIFY(clientsOf(spec) && clientsOf(spec)->clients == 3 && spec.clipNorm == 1);
         QVERIFY(!ask());
     }
 
