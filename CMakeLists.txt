@@ -38,6 +38,10 @@ if(CMAKE_UNITY_BUILD)
     # GCC cannot tell which source an unnamed type belongs to when several are compiled as one.
     add_compile_options(-Wno-subobject-linkage)
 endif()
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(aarch64|arm64)$")
+    # Workers must compute the same bits as on x86-64, where char is signed and the compiler fuses no × and + by itself.
+    add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)
+endif()
 if(RONDO_SANITIZE)
     add_compile_options(-fsanitize=${RONDO_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
     add_compile_definitions(_GLIBCXX_ASSERTIONS)  # checks the indices of containers and spans, and access to optionals

@@ -36,6 +36,13 @@ void adamLoop(float* __restrict w, float* __restrict m, float* __restrict v, con
     }
 }
 
+/// Every 64-bit ARM processor has it. Its replicas then stay identical to those of x86 with AVX2.
+#ifdef __aarch64__
+constexpr bool kAlwaysHasFma = true;
+#else
+constexpr bool kAlwaysHasFma = false;
+#endif
+
 /// Calls `loop(hasFma, begin, length)` for parts of the weights, on the worker's threads.
 void updateInParts(std::size_t count, auto loop) {
     constexpr std::int64_t kMinWeightsPerThread = 50'000;
@@ -44,7 +51,7 @@ void updateInParts(std::size_t count, auto loop) {
             if (usesAvx2())
                 vectorised([=] { loop(std::true_type(), begin, static_cast<std::size_t>(length)); });
             else
-                loop(std::false_type(), begin, static_cast<std::size_t>(length));
+                loop(std::bool_constant<kAlwaysHasFma>(), begin, static_cast<std::size_t>(length));
         });
 }
 
