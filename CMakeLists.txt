@@ -81,7 +81,7 @@ endfunction()
 # Loading the OpenCV and FFmpeg that Debian 12's LibTorch links takes a third of a program's start. The programs of the build find
 # empty stand-ins first, as those of the archives do. `folder` leads from the program to them.
 find_program(RONDO_PYTHON3 python3 PATHS /usr/bin NO_DEFAULT_PATH)
-if(RONDO_PYTHON3 AND TORCH_INSTALL_PREFIX STREQUAL /usr)
+if(RONDO_PYTHON3 AND TORCH_INSTALL_PREFIX STREQUAL /usr AND NOT CMAKE_CROSSCOMPILING)
     get_target_property(torch_cpu torch_cpu LOCATION)
     set(stamp ${PROJECT_BINARY_DIR}/app/stand_ins/written)
     add_custom_command(OUTPUT ${stamp} DEPENDS ${torch_cpu} app/setup/stand_ins.py app/setup/bundle.py VERBATIM
