@@ -43,6 +43,8 @@ if(RONDO_UI)
     rondo_install(rondo desktop rondo)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/recordings ${PROJECT_SOURCE_DIR}/resources/lessons ${PROJECT_SOURCE_DIR}/resources/traces
             DESTINATION share/rondo COMPONENT desktop)
+    install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/browser DESTINATION share/rondo COMPONENT desktop
+            REGEX "__pycache__|\\.json$|\\.d\\.ts$" EXCLUDE)
     install(FILES ${PROJECT_SOURCE_DIR}/resources/glossary.md DESTINATION share/rondo COMPONENT desktop)
     install(FILES ${PROJECT_SOURCE_DIR}/resources/icons/rondo.svg DESTINATION share/icons/hicolor/scalable/apps
         COMPONENT desktop)
@@ -76,6 +78,7 @@ learning, on a simulated cluster, this computer or the machines of a class. It
 also predicts, replays, compares and exports runs.")
 set(CPACK_DEBIAN_DESKTOP_PACKAGE_NAME rondo)
 set(CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS "rondo-worker (= ${CPACK_DEBIAN_PACKAGE_VERSION}), qt6-wayland, fonts-inter, fonts-dejavu-core")
+set(CPACK_DEBIAN_DESKTOP_PACKAGE_SUGGESTS "tigervnc-standalone-server, novnc, python3-websockify, openbox")  # for --browser
 if(Qt6_VERSION VERSION_GREATER_EQUAL 6.8)
     string(APPEND CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS ", qt6-svg-plugins")
 endif()

@@ -153,7 +153,8 @@ void hideCode(int argc, char** argv, const std::string& code) {
 void addExportOptions(CLI::App& app, Arguments& arguments, ui::RunPageOptions& page) {
     const auto add = [&app](const char* name, const char* type, std::string& path, const char* help) {
         CLI::Option* option = app.add_option(name, path, help)->type_name(type);
-        for (const char* other : {"--start", "--screenshot", "--join", "--watch"}) option->excludes(other);
+        for (const char* other : {"--start", "--screenshot", "--join", "--watch", "--browser"})
+            option->excludes(other);
         return option->check(
             [](const std::string& given) { return given.empty() ? "the path is empty" : ""; });
     };
@@ -234,6 +235,16 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
                  "Print the time to the first frame on standard error");
     app.add_flag("--try-display", request.onlyTryDisplay,
                  "Only check for a display: exit with 0 if a window could be opened");
+    auto* browser =
+        app.add_flag("--browser", request.inBrowser,
+                     "Show the window in a browser tab, and print its address. It needs no display")
+            ->excludes(screenshots)
+            ->excludes("--size")
+            ->excludes("--try-display");
+    app.add_option("--port", request.port,
+                   "With --browser, the port on this computer, or 0 for any. Default: 6080 if it is free")
+        ->needs(browser)
+        ->check(CLI::Range(0, 65535).description({}));
     ClassArguments& given = arguments.otherClass;
     add("--join", "URL", given.join, "Join the class at ws://HOST:PORT or wss://HOST:PORT as a worker");
     add("--watch", "URL", given.watch, "Watch the runs of the class at this address");

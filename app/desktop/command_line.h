@@ -20,6 +20,8 @@ struct Request {
     QString theme;        ///< empty: the one of last time
     QSize size;           ///< invalid: the one of last time
     bool startupTime = false, onlyTryDisplay = false;
+    bool inBrowser = false;
+    std::optional<int> port;                   ///< of the browser's page
     std::optional<ui::JoinPlace> join, watch;  ///< the class of another computer
     QString html, animation, course;           ///< the file or folder to export, instead of opening a window
     ui::RunPageOptions runPage;

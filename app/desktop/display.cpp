@@ -33,6 +33,7 @@ std::string explanation(const QString& why) {
     else
         reason = "There is no display to open a window on.";
     return reason +
+           "\nTo see the window in a browser tab, use: rondo --browser"
            "\nTo train in the terminal instead, use: rondo-cli run FILE.json"
            "\nTo take screenshots without a display, use: rondo FILE.json --screenshot FOLDER";
 }

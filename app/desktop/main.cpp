@@ -2,12 +2,15 @@
 #include <QBuffer>
 #include <QDir>
 #include <QFile>
+#include <QFontDatabase>
 #include <QStandardPaths>
 #include <QTimer>
 #include <csignal>
 #include <iostream>
 #include <optional>
+#include <stdexcept>
 
+#include "app/desktop/browser_display.h"
 #include "app/desktop/command_line.h"
 #include "app/desktop/display.h"
 #include "app/desktop/exports.h"
@@ -17,12 +20,19 @@
 #include "engine/base/version.h"
 #include "ui/kit/plain_numbers.h"
 #include "ui/kit/save_file.h"
+#include "ui/window/browser_tab.h"
 #include "ui/window/main_window.h"
 
 namespace {
 
-/// The portable archive brings fonts for systems that have none (app/setup/bundle.py).
-void useBundledFontsIfNeeded(const QString& resources) {
+/// The portable archive brings its typeface (app/setup/bundle.py).
+void loadBundledTypeface(const QString& resources) {
+    for (const QFileInfo& file : QDir(resources + QStringLiteral("/fonts")).entryInfoList({"Inter-*.otf"}))
+        QFontDatabase::addApplicationFont(file.filePath());
+}
+
+/// On a system without fontconfig's files, the archive also supplies those, and fonts to fall back on.
+void configureFontsIfNeeded(const QString& resources) {
     const QString bundled = resources + QStringLiteral("/fonts/fonts.conf");
     if (qEnvironmentVariableIsEmpty("FONTCONFIG_FILE") && QFile::exists(bundled) &&
         !QFile::exists(QStringLiteral("/etc/fonts/fonts.conf")))
@@ -69,11 +79,19 @@ int main(int argc, char** argv) {
     const bool pictures = !request->screenshots.isEmpty();
     if (pictures) rondo::desktop::needNoDisplay();
     if (request->exports()) qputenv("QT_QPA_PLATFORM", "offscreen");  // the pages do not depend on a screen
-    useBundledFontsIfNeeded(resources);
+    std::optional<rondo::desktop::BrowserDisplay> browser;
+    try {
+        if (request->inBrowser) browser.emplace(resources, request->port);
+    } catch (const std::runtime_error& error) {
+        std::cerr << error.what() << '\n';
+        return 1;
+    }
+    configureFontsIfNeeded(resources);
     rondo::desktop::explainMissingDisplay(true);
     QApplication application(argc, argv);
     rondo::desktop::explainMissingDisplay(false);
     if (request->onlyTryDisplay) return 0;
+    loadBundledTypeface(resources);
     rondo::ui::usePlainNumbers(application);
     QApplication::setOrganizationName(QStringLiteral("Rondo"));
     QApplication::setApplicationName(QStringLiteral("Rondo"));
@@ -93,7 +111,9 @@ int main(int argc, char** argv) {
     window.resize(1366, 768);
     window.restoreSession(request->file.isEmpty() && !request->start && !request->watch);
     if (!request->theme.isEmpty()) window.setTheme(rondo::ui::Theme::byName(request->theme));
-    if (request->size.isValid()) {
+    if (browser) {
+        new rondo::ui::BrowserTab(window);
+    } else if (request->size.isValid()) {
         window.setWindowState(Qt::WindowNoState);
         window.resize(request->size);
     } else if (QGuiApplication::platformName() != QStringLiteral("offscreen")) {
@@ -110,6 +130,7 @@ int main(int argc, char** argv) {
     QObject::connect(&window, &rondo::ui::MainWindow::firstFramePainted, &window, [&] {
         if (request->startupTime)
             std::cerr << "first frame after " << rondo::platform::secondsSinceStart() << " s\n";
+        if (browser) browser->printAddress();
         if (pictures) takePictures(window, *request);
         if (request->start && !recording) window.startUnattended();
         if (request->join) window.join(*request->join);

@@ -1,0 +1,214 @@
+"""`rondo --browser`, used through Chromium. Usage: test_browser.py BUILD"""
+import base64
+import contextlib
+import http.client
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import test_map
+from journey import BUILD, ROOT, Journey
+from ssh_room import free_port
+
+sys.path.append(str(ROOT / "tests/web"))
+from browser import Browser, Tab  # noqa: E402
+from teacher import wait_for  # noqa: E402
+
+MODIFIERS = {"alt": ("Alt", 18, 1), "ctrl": ("Control", 17, 2), "meta": ("Meta", 91, 4)}
+KEYS = {"Return": ("Enter", 13), "Escape": ("Escape", 27), "Left": ("ArrowLeft", 37), "Up": ("ArrowUp", 38), "Right": ("ArrowRight", 39),
+        "Down": ("ArrowDown", 40), "F5": ("F5", 116), "F11": ("F11", 122)}
+UPGRADE = {"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg=="}
+
+
+class Served(Journey):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home, self.probe, self.expected_problems = self.folder / "home", self.folder / "probe.json", []
+        self.home.mkdir()
+        self.environment = {"HOME": str(self.home), "XDG_RUNTIME_DIR": str(self.folder), "PATH": os.environ["PATH"], "LANG": "C.UTF-8"}
+
+    def serve(self, *options, **variables):
+        probe = {"LD_LIBRARY_PATH": str(BUILD / "tests"), "LD_PRELOAD": "libwindow_probe.so", "RONDO_PROBE": str(self.probe)}
+        self.rondo = self.spawn([BUILD / "app/rondo", "--browser", *(options or ["--port", "0"])], cwd=self.home, text=True,
+                                env={**self.environment, **probe, **variables}, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        self.address = self.rondo.stdout.readline().strip()
+        self.assertRegex(self.address, r"^http://127\.0\.0\.1:\d+/\?token=\w{32,}$")
+        self.port, self.token = urlsplit(self.address).port, self.address.partition("=")[2]
+
+    def processes(self):
+        """The environment and the arguments of each process that has this test's home folder."""
+        found = {}
+        for process in Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                variables = dict(entry.partition("=")[::2] for entry in (process / "environ").read_text(errors="replace").split("\0"))
+                if variables.get("HOME") == str(self.home):
+                    found[int(process.name)] = variables, (process / "cmdline").read_text().split("\0")
+        return found
+
+
+class Access(Served):
+    def status(self, path, headers={}):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
+            connection.request("GET", path, headers=headers)
+            return connection.getresponse().status
+
+    def test_everything_needs_the_token(self):
+        self.serve()
+        wrong = self.token[:-1] + "x"
+        for path in "/", "/?token=", f"/?token={wrong}", "/?token=%C3%A4", "/page.js", "/core/rfb.js", "/vnc", f"/{wrong}/vnc":
+            self.assertEqual((self.status(path), self.status(path, UPGRADE)), (403, 403), path)
+        for name, status in ("core/rfb.js", 200), ("serve.py", 404), ("../web/page.js", 404):
+            self.assertEqual(self.status(f"/{self.token}/{name}"), status, name)
+        self.assertEqual(self.status(f"/{self.token}/vnc", UPGRADE), 101)
+        self.assertNotIn(self.token, str(self.processes()))
+
+    def test_the_servers_are_closed_to_others(self):
+        self.serve()
+        processes = self.processes()
+        sockets = {os.readlink(file) for process in processes for file in Path(f"/proc/{process}/fd").iterdir() if file.exists()}
+        rows = [line.split() for table in ("tcp", "tcp6") if (file := Path("/proc/net", table)).exists()
+                for line in file.read_text().splitlines()[1:]]
+        self.assertEqual([row[1] for row in rows if row[3] == "0A" and f"socket:[{row[9]}]" in sockets], [f"0100007F:{self.port:04X}"])
+        variables = next(variables for variables, arguments in processes.values() if arguments[0] == "openbox")
+        self.assertEqual(Path(variables["XAUTHORITY"]).parent.stat().st_mode & 0o777, 0o700)
+        for authority, is_admitted in (variables["XAUTHORITY"], True), (os.devnull, False):
+            done = subprocess.run(["xdotool", "getmouselocation"], env={**variables, "XAUTHORITY": authority}, capture_output=True)
+            self.assertEqual(done.returncode == 0, is_admitted)
+
+    def test_a_signal_ends_every_process(self):
+        for number in signal.SIGINT, signal.SIGKILL:
+            port = free_port()
+            self.serve("--port", str(port), "welcome", "--start", SSH_CONNECTION="192.0.2.7 50000 192.0.2.1 2222")
+            wait_for(lambda: "engine" in str([arguments for _, arguments in self.processes().values()]), "the training process")
+            folder = next(Path(each["XAUTHORITY"]).parent for each, _ in self.processes().values() if "XAUTHORITY" in each)
+            self.rondo.send_signal(number)
+            wait_for(lambda: not self.processes(), "the end of all processes")
+            self.assertFalse(folder.exists())
+            self.assertRegex(self.rondo.stderr.read(), rf"ssh -L {port}:127.0.0.1:{port} -N -p 2222 \S+@192.0.2.1")
+
+    def test_a_busy_port_is_named(self):
+        with socket.create_server(("127.0.0.1", 0)) as busy:
+            port = str(busy.getsockname()[1])
+            done = subprocess.run([BUILD / "app/rondo", "--browser", "--port", port], env=self.environment, capture_output=True, text=True)
+        self.assertEqual((done.returncode, done.stdout, self.processes()), (1, "", {}))
+        self.assertRegex(done.stderr, f"{port}.*--port")
+
+
+class InChromium(Served):
+    picture, place_of, drag, gesture = test_map.Map.picture, test_map.Map.place_of, test_map.Map.drag, test_map.Map.gesture
+
+    def start(self):
+        self.serve()
+        browser = Browser(self.folder / "chromium")
+        self.addCleanup(browser.close)
+        context = browser.call("Target.createBrowserContext")["browserContextId"]
+        browser.call("Browser.grantPermissions", permissions=["clipboardReadWrite", "clipboardSanitizedWrite"], browserContextId=context)
+        self.tab, self.mouse, self.gestures = Tab(browser, context, 1366, 768), {"x": 0, "y": 0, "buttons": 0}, 0
+        self.tab.call("Emulation.setTouchEmulationEnabled", enabled=False)
+        self.tab.call("Emulation.setFocusEmulationEnabled", enabled=True)
+        self.tab.open(self.address)
+        self.await_picture(1366, 768)
+
+    def await_picture(self, width, height):
+        shown = "document.getElementById('note')?.hidden && (c => [c.width, c.height])(document.querySelector('canvas'))"
+        wait_for(lambda: self.tab.evaluate_while_loading(shown) == [width, height], "the picture")
+        self.until(lambda: [0, 0, width, height] in [each["box"] for each in self.widgets(path="#mainWindow$")], "the window's new size")
+
+    def press(self, combination):
+        *held, name = combination.split("+") if len(combination) > 1 else [combination]
+        key, number = KEYS.get(name) or (name, ord(name.upper()))
+        strokes = [(MODIFIERS[each][0], MODIFIERS[each][0] + "Left", MODIFIERS[each][1]) for each in held]
+        strokes.append((key, f"Key{key.upper()}" if re.fullmatch("[A-Za-z]", key) else key, number))
+        for kind, order in ("rawKeyDown", strokes), ("keyUp", strokes[::-1]):
+            for key, code, number in order:
+                self.tab.call("Input.dispatchKeyEvent", type=kind, key=key, code=code, windowsVirtualKeyCode=number,
+                              modifiers=sum(MODIFIERS[each][2] for each in held))
+
+    def send_mouse(self, kind, **changes):
+        self.mouse.update(changes)
+        self.tab.call("Input.dispatchMouseEvent", type=kind, button="left" if self.mouse["buttons"] or kind != "mouseMoved" else "none",
+                      clickCount=1, **self.mouse)
+
+    def xdotool(self, *arguments):
+        """The commands that the other journeys give to xdotool go to the browser instead."""
+        words = list(arguments)
+        while words:
+            command = words.pop(0)
+            if command == "mousemove":
+                self.send_mouse("mouseMoved", x=words.pop(0), y=words.pop(0))
+            elif command in ("key", "type"):
+                for key in words if command == "key" else words[-1]:
+                    self.press(key)
+                break
+            elif words.pop(0):
+                for kind in {"click": (1, 0), "mousedown": (1,), "mouseup": (0,)}[command]:
+                    self.send_mouse("mousePressed" if kind else "mouseReleased", buttons=kind)
+        frame = self.state()["frame"]
+        self.until(lambda: self.state()["frame"] >= frame + 4, "a new frame")
+
+    def screenshot(self, name, moves_mouse=True):
+        if folder := os.environ.get("RONDO_SCREENSHOTS"):
+            self.tab.call("Runtime.evaluate", expression="new Promise(done => setTimeout(done, 1000))", awaitPromise=True)
+            Path(folder, f"{name}.png").write_bytes(base64.b64decode(self.tab.call("Page.captureScreenshot")["data"]))
+
+    def clipboard(self, call):
+        return self.tab.call("Runtime.evaluate", expression=f"navigator.clipboard.{call}", awaitPromise=True)["result"].get("value")
+
+    def test_an_example_the_map_and_a_reload(self):
+        self.start()
+        self.open_example("server or ring", "Is a server or a ring faster?")
+        self.find("Finished.*", "TopBar")
+        self.screenshot("browser-example")
+        self.choose("f", "New.*")
+        self.click("Map", "viewSwitch")
+        self.drag("Worker 1", "+ Site")
+        self.find(path="Popover.*QLineEdit")
+        self.xdotool("type", "Attic")
+        self.xdotool("key", "Return")
+        self.tab.reload()
+        self.await_picture(1366, 768)
+        self.drag("Worker 2", "Attic")
+        self.place_of("Worker 2, in Attic")
+        self.screenshot("browser-map")
+        for width, height in (1100, 640), (1600, 900):
+            self.xdotool("key", "F11")
+            self.xdotool("key", "F11")
+            self.tab.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
+            self.await_picture(width, height)
+        errors = [each for each in self.tab.browser.seen("Log.entryAdded") if each["entry"]["level"] == "error"]
+        self.assertEqual(self.tab.browser.seen("Runtime.exceptionThrown") + errors, [])
+
+    def test_dialogs_the_clipboard_and_quitting(self):
+        self.start()
+        self.clipboard("writeText('Größe → ring')")
+        self.xdotool("key", "meta+k")
+        self.xdotool("key", "ctrl+v")
+        self.find("Größe → ring", "QLineEdit")
+        self.click("Runs", "TopBar")
+        self.click(".*[Ff]older.*", "QPushButton")
+        self.find(f".*{self.home}.*", "QMessageBox")
+        self.screenshot("browser-folder")
+        self.xdotool("key", "Return")
+        wait_for(lambda: self.clipboard("readText()").startswith(str(self.home)), "the path in the browser's clipboard")
+        self.xdotool("key", "ctrl+o")
+        self.find(path="QFileDialog")
+        self.screenshot("browser-dialog")
+        self.xdotool("key", "Escape")
+        self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the dialog")
+        self.until(lambda: any(each.get("focus") for each in self.widgets()), "the return of the focus")
+        self.press("ctrl+q")
+        self.assertEqual(self.rondo.wait(120), 0)
+        self.tab.sees("Rondo has quit")
+        wait_for(lambda: not self.processes(), "the end of all processes")
+
+
+if __name__ == "__main__":
+    unittest.main()
