@@ -1,6 +1,9 @@
 #include "app/room/room.h"
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
+#include <cstdlib>
+#include <stdexcept>
 
 #include "engine/results/memory_need.h"
 #include "engine/training/coordinator/coordinated_run.h"
@@ -9,6 +12,23 @@
 #include "net/browser/phone_class.h"
 
 namespace rondo::cli {
+
+namespace {
+
+/// Behind a published or forwarded port, others reach the host at an address that it does not have itself.
+std::string advertisedAddress() {
+    const char* given = std::getenv("RONDO_ADVERTISE");
+    if (!given || *given == '\0') return {};
+    const std::string address = given;
+    const bool isIpv6 = std::ranges::count(address, ':') > 1;
+    const auto url = net::readUrl("ws://" + (isIpv6 ? '[' + address + ']' : address));
+    if (!url || url->host != address)
+        throw std::runtime_error(
+            "RONDO_ADVERTISE must be a name or an address without a port, such as 192.168.1.20");
+    return address;
+}
+
+}  // namespace
 
 Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
     const net::HostHandlers handlers{
@@ -66,7 +86,9 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
         .beat = [this] { pool_->beat(*relay_); },
         .placeChanged = options_.placeChanged,
     };
-    host_ = std::make_unique<net::Host>(io_, options_.host, handlers);
+    net::HostOptions hosting = options_.host;
+    if (net::HostAddress{hosting.address}.everywhere()) hosting.advertise = advertisedAddress();
+    host_ = std::make_unique<net::Host>(io_, hosting, handlers);
     relay_.emplace(io_, net::Relay::Options{}, [host = host_.get()](Rank rank, const net::Relayed& relayed) {
         for (const net::MemberInfo& member : host->roster())
             if (member.rank == rank && member.present()) host->send(member.member, relayed);

@@ -13,7 +13,7 @@ class Scripts(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="with space ")))
         self.stand_in("app/prepare", 'echo "prepare $*"')
-        for script in "app/run", "tests/run":
+        for script in "app/run", "app/container/run", "tests/run":
             self.stand_in(script, "")
             shutil.copy(ROOT / script, self.root / script)
 
@@ -43,6 +43,11 @@ class AppRun(Scripts):
         for arguments, command in cases:
             self.assertEqual(self.call("app/run", *arguments, DISPLAY=""), ["prepare rondo-cli", f"rondo-cli {command}"])
             self.assertIn("no display", self.errors)
+            self.assertIn("app/run --browser", self.errors)
+
+    def test_only_the_browser_option_installs_its_packages_and_it_prints_nothing_else(self):
+        self.assertEqual(self.call("app/run", "ring", "--browser", "--port", "7000"), ["rondo ring --browser --port 7000"])
+        self.assertEqual(self.errors.splitlines(), ["prepare rondo rondo-cli", "prepare --browser"])
 
     def test_a_display_or_a_platform_gets_the_window(self):
         for environment in {"DISPLAY": ":0"}, {"WAYLAND_DISPLAY": "wayland-0"}, {"QT_QPA_PLATFORM": "vnc"}:
@@ -55,6 +60,37 @@ class AppRun(Scripts):
     def test_a_display_that_cannot_be_opened_falls_back_to_the_terminal(self):
         self.assertEqual(self.call("app/run", "ring", DISPLAY=":9")[-1], "rondo-cli run ring")
         self.assertIn("Cannot open it.", self.errors)
+
+
+class ContainerRun(Scripts):
+    def setUp(self):
+        super().setUp()
+        self.stand_in("bin/id", "echo 501")
+
+    def start(self, engine, *options, code=0):
+        """Returns the options of the engine's run command."""
+        self.stand_in(f"bin/{engine}", f'case $1 in --version) echo "{engine} version";; run) printf "%s\\n" "$@";; esac')
+        return self.call("app/container/run", *options, code=code, HOME=str(self.root), RONDO_ENGINE=engine)
+
+    def values(self, words, option):
+        return [value for name, value in zip(words, words[1:]) if name == option]
+
+    def test_only_the_window_is_published_and_only_on_loopback(self):
+        for engine, namespace in ("docker", []), ("podman", ["keep-id"]):
+            words = self.start(engine)
+            self.assertEqual([self.values(words, option) for option in ("--publish", "--user", "--volume", "--userns")],
+                             [["127.0.0.1:6080:6080"], ["501:501"], ["Rondo:/home/rondo"], namespace])
+            self.assertTrue((self.root / "Rondo").is_dir())
+
+    def test_a_class_gets_its_port_and_the_laptops_address(self):
+        words = self.start("docker", "--class", "192.0.2.5", "--port", "7000", "--", "welcome")
+        self.assertEqual(self.values(words, "--publish"), ["7077:7077", "127.0.0.1:7000:7000"])
+        self.assertIn("RONDO_ADVERTISE=192.0.2.5", self.values(words, "--env"))
+        self.assertEqual(words[-4:], ["--browser", "--port", "7000", "welcome"])
+
+    def test_wrong_options_start_nothing(self):
+        for options in "--class", "--class --port 7000", "--port 80", "--port 7077", "--port 0.0.0.0:7000", "--folder a:b", "welcome":
+            self.assertEqual(self.start("docker", *options.split(), code=2), [])
 
 
 class TestsRun(Scripts):
