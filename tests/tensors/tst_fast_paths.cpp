@@ -99,6 +99,29 @@ class TestFastPaths : public QObject {
         }
     }
 
+    void convolutionWithOneOutputPixel_hasTheBitsOfLibTorch() {
+        for (const auto& [batch, height, width, kernel, stride, padding] : {std::array{32, 1, 1, 3, 1, 1},
+                                                                            {5, 1, 1, 3, 1, 1},
+                                                                            {32, 2, 2, 3, 2, 1},
+                                                                            {3, 1, 2, 3, 2, 1},
+                                                                            {20, 2, 2, 5, 2, 2},
+                                                                            {4, 3, 3, 3, 3, 1}}) {
+            const torch::Tensor x =
+                torch::empty({batch, 256, height, width}, torch::kFloat, torch::MemoryFormat::ChannelsLast)
+                    .normal_()
+                    .requires_grad_();
+            const torch::Tensor weight = torch::randn({96, 256, kernel, kernel}).requires_grad_();
+            const torch::Tensor expected = torch::conv2d(x, weight, {}, stride, padding),
+                                dy = torch::randn(expected.sizes());
+            weight.mutable_grad() = torch::zeros_like(weight);
+            const torch::Tensor actual =
+                accumulatingConv(x, weight, {}, {stride, stride}, {padding, padding}, 1);
+            actual.backward(dy);
+            QVERIFY(actual.equal(expected) &&
+                    x.grad().equal(torch::autograd::grad({expected}, {x}, {dy})[0]));
+        }
+    }
+
     void convolutionOfTinyImages_equalsLibTorch() {
         for (const int threads : {1, 3})
             for (const auto& [batch, height, width, stride, padding] : {std::array{1, 1, 1, 1, 1},

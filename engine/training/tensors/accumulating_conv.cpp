@@ -3,6 +3,7 @@
 #include <torch/csrc/autograd/custom_function.h>
 
 #include "engine/training/tensors/filter_layout.h"
+#include "engine/training/tensors/live_taps.h"
 #include "engine/training/tensors/tiny_conv.h"
 
 namespace rondo {
@@ -30,6 +31,7 @@ struct AccumulatingConv : torch::autograd::Function<AccumulatingConv> {
         context->saved_data["stride"] = stride;
         context->saved_data["padding"] = padding;
         context->saved_data["bias"] = bias && bias->requires_grad();
+        if (torch::Tensor y = convOfLiveTaps(x, weight, bias, stride, padding); y.defined()) return y;
         return torch::conv2d(x, channelsLastFilters(weight), bias, stride, padding);
     }
 
@@ -42,6 +44,9 @@ struct AccumulatingConv : torch::autograd::Function<AccumulatingConv> {
                                 context->saved_data["padding"].toIntVector()};
         const torch::Tensor tinyBias = addTinyConvGradient(pass, weight.grad(), learnsBias);
         const bool isTiny = tinyBias.defined();
+        if (isTiny && x.requires_grad())
+            if (const torch::Tensor dx = inputGradientOfLiveTaps(pass, weight); dx.defined())
+                return {dx, {}, learnsBias ? tinyBias : torch::Tensor(), {}, {}};
         auto [dx, dw, db] =
             pass.byLibTorch(channelsLastFilters(weight), {x.requires_grad(), !isTiny, learnsBias && !isTiny});
         if (isTiny)
