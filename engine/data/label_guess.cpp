@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "engine/data/categories.h"
 #include "engine/data/column_guess.h"
@@ -208,12 +209,23 @@ bool followsClient(const TableColumn& cells, const TableColumn& clients) {
     return 2 * valueOf.size() <= cells.size();
 }
 
+/// True if the column counts each client's rows, like a time step.
+bool numbersRowsOfClients(const TableColumn& cells, const TableColumn& clients) {
+    std::vector<std::optional<double>> latest(clients.words.size());
+    for (std::size_t row = 0; row < std::min(cells.size(), clients.codes.size()); ++row) {
+        const auto previous = std::exchange(latest.at(clients.codes[row]), cells.value(row));
+        if (previous && cells.value(row) != *previous + 1) return false;
+    }
+    return !cells.hasWords() && kFewClasses * latest.size() < cells.size();
+}
+
 bool cannotBeLabel(const ColumnSchema& column, const TableColumn& cells, const TableColumn* clients) {
     const ColumnValues values(cells);
     if (values.different < 2) return true;
     // Clients may each have only one class, but then the label has to be called that.
     if (labelHint(column.name) > 0) return false;
-    return isNamedLikeId(column.name) || (clients && followsClient(cells, *clients));
+    if (isNamedLikeId(column.name)) return true;
+    return clients && (followsClient(cells, *clients) || numbersRowsOfClients(cells, *clients));
 }
 
 }  // namespace

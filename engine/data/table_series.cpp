@@ -10,6 +10,9 @@ namespace rondo {
 
 namespace {
 
+/// Of a longer table, only the beginning is checked for neighbours that leak.
+constexpr std::size_t kMaxNeighbours = 50'000;
+
 /// By row. It also reads a column that is ignored as a feature.
 std::vector<double> datesOf(const DataSchema& schema, const TableRows& rows, std::size_t column) {
     const ColumnSchema& own = schema.columns[column];
@@ -62,13 +65,12 @@ class NeighbourRatio {
 
 using NeighbourVisit = std::function<void(std::size_t client, std::uint32_t row, std::uint32_t previous)>;
 
-/// Returns the number of pairs. Of a long series it visits only the beginning.
+/// Returns the number of pairs.
 std::size_t visitNeighbours(const TableSeries& series, const NeighbourVisit& visit) {
-    constexpr std::size_t kMaxPairs = 50'000;
     std::size_t pairs = 0;
     for (std::size_t client = 0; client < series.byClient.size(); ++client) {
         const SampleNumbers& own = series.byClient[client];
-        for (std::size_t i = 1; i < own.size() && pairs < kMaxPairs; ++i, ++pairs)
+        for (std::size_t i = 1; i < own.size() && pairs < kMaxNeighbours; ++i, ++pairs)
             visit(client, own[i], own[i - 1]);
     }
     return pairs;
@@ -97,6 +99,52 @@ std::optional<double> labelRatio(const DataSchema& schema, const TableRows& rows
     }
     constexpr double kMinChanges = 20;
     return expected >= kMinChanges ? std::optional(changes / expected) : std::nullopt;
+}
+
+bool areNeighboursAlike(const DataSchema& schema, const TableRows& rows, const TableSeries& series) {
+    constexpr double kAlike = 0.5;
+    constexpr std::size_t kMaxFeatures = 50, kGroupsPerClient = 256;
+    if (labelRatio(schema, rows, series).value_or(1) >= kAlike) return false;
+    if (series.dateColumn) return true;
+    // A table that is only sorted by its label also has neighbours with the same label. Their features are
+    // then no closer than those of any two rows with that label.
+    const auto binOf = [&](std::uint32_t row) -> std::size_t {
+        if (!schema.target) return rows.label(row).value_or(0);
+        const std::vector<double>& deciles = schema.target->deciles;
+        return static_cast<std::size_t>(std::ranges::lower_bound(deciles, rows.target(row)) -
+                                        deciles.begin());
+    };
+    std::size_t features = 0, alike = 0;
+    for (std::size_t column = 0; column < schema.columns.size() && features < kMaxFeatures; ++column) {
+        const ColumnSchema& own = schema.columns[column];
+        if (own.role != ColumnRole::Feature || own.type != ColumnType::Number) continue;
+        const TableColumn& cells = rows.cells()[column];
+        NeighbourRatio ratio;
+        visitNeighbours(series, [&](std::size_t client, std::uint32_t row, std::uint32_t previous) {
+            ratio.add(client * kGroupsPerClient + binOf(row), cells.number(row), cells.number(previous));
+        });
+        const std::optional<double> value = ratio.value();
+        features += value ? 1 : 0;
+        alike += value.value_or(1) < kAlike ? 1 : 0;
+    }
+    // One such feature may be what the table was sorted by.
+    return alike >= 2 && 3 * alike >= features;
+}
+
+/// Divides the beginning of a single series by a column. Empty unless that has only a few values.
+std::optional<TableSeries> seriesByValue(const TableSeries& whole, const TableColumn& cells) {
+    constexpr std::size_t kMinRowsPerSeries = 20;
+    const SampleNumbers& rows = whole.byClient.front();
+    const std::size_t count = std::min(rows.size(), kMaxNeighbours);
+    std::map<double, SampleNumbers> byValue;
+    for (std::size_t i = 0; i < count; ++i) {
+        if (!std::isnan(cells.value(rows[i]))) byValue[cells.value(rows[i])].push_back(rows[i]);
+        if (kMinRowsPerSeries * byValue.size() > count) return std::nullopt;
+    }
+    TableSeries apart = whole;
+    apart.byClient.clear();
+    for (auto& [value, own] : byValue) apart.byClient.push_back(std::move(own));
+    return apart;
 }
 
 }  // namespace
@@ -143,33 +191,17 @@ SampleNumbers TableSeries::latest(std::size_t count) const {
 }
 
 bool neighboursLeak(const DataSchema& schema, const TableRows& rows, const TableSeries& series) {
-    constexpr double kAlike = 0.5;
-    constexpr std::size_t kMaxFeatures = 50, kGroupsPerClient = 256;
-    if (schema.image || labelRatio(schema, rows, series).value_or(1) >= kAlike) return false;
-    if (series.dateColumn) return true;
-    // A table that is only sorted by its label also has neighbours with the same label. Their features are
-    // then no closer than those of any two rows with that label.
-    const auto binOf = [&](std::uint32_t row) -> std::size_t {
-        if (!schema.target) return rows.label(row).value_or(0);
-        const std::vector<double>& deciles = schema.target->deciles;
-        return static_cast<std::size_t>(std::ranges::lower_bound(deciles, rows.target(row)) -
-                                        deciles.begin());
-    };
-    std::size_t features = 0, alike = 0;
-    for (std::size_t column = 0; column < schema.columns.size() && features < kMaxFeatures; ++column) {
-        const ColumnSchema& own = schema.columns[column];
-        if (own.role != ColumnRole::Feature || own.type != ColumnType::Number) continue;
-        const TableColumn& cells = rows.cells()[column];
-        NeighbourRatio ratio;
-        visitNeighbours(series, [&](std::size_t client, std::uint32_t row, std::uint32_t previous) {
-            ratio.add(client * kGroupsPerClient + binOf(row), cells.number(row), cells.number(previous));
-        });
-        const std::optional<double> value = ratio.value();
-        features += value ? 1 : 0;
-        alike += value.value_or(1) < kAlike ? 1 : 0;
+    if (schema.image) return false;
+    if (areNeighboursAlike(schema, rows, series)) return true;
+    if (series.byClient.size() != 1) return false;
+    // The rows of several stations or shops may take turns.
+    constexpr std::size_t kMaxTriedColumns = 30;
+    for (std::size_t column = 0; column < std::min(schema.columns.size(), kMaxTriedColumns); ++column) {
+        if (schema.columns[column].role != ColumnRole::Feature) continue;
+        const std::optional<TableSeries> apart = seriesByValue(series, rows.cells()[column]);
+        if (apart && areNeighboursAlike(schema, rows, *apart)) return true;
     }
-    // One such feature may be what the table was sorted by.
-    return alike >= 2 && 3 * alike >= features;
+    return false;
 }
 
 }  // namespace rondo

@@ -60,7 +60,8 @@ class TableChoices(CommandLineTest):
         self.assertIsNone(settings["optimizer"].get("clip_norm"))
 
     def test_the_label_is_no_constant_identifier_or_client(self):
-        for name, cell in ("version", lambda client, i: 1), ("patient_id", lambda client, i: i % 20), ("region", lambda client, i: client):
+        for name, cell in (("version", lambda client, i: 1), ("patient_id", lambda client, i: i % 20),
+                           ("region", lambda client, i: client), ("t", lambda client, i: i)):
             with self.subTest(name):
                 for client in range(3):
                     self.table(f"{name}/{client}.csv", f"a,b,mood,{name}",
@@ -99,8 +100,10 @@ class TableChoices(CommandLineTest):
     def test_only_a_series_gets_the_warning(self):
         steps = numpy.random.default_rng(3).normal(size=(600, 4))
         by_label = steps[steps[:, 3].argsort()]
-        for rows, is_series in (steps.cumsum(0), True), (steps, False), (by_label, False):
-            self.table("t.csv", "a,b,c,target", rows.round(3).tolist())
+        shop = numpy.arange(600) % 4
+        in_turns = steps.reshape(-1, 4, 4).cumsum(0).reshape(-1, 4) + 50 * shop[:, None]
+        for rows, is_series in (steps.cumsum(0), True), (steps, False), (by_label, False), (in_turns, True):
+            self.table("t.csv", "shop,a,b,c,target", numpy.c_[shop, rows].round(3).tolist())
             self.assertEqual("data.hold_out" in " ".join(self.schema("t.csv").get("warnings", [])), is_series)
 
     def test_extreme_values_are_named(self):
