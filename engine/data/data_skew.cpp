@@ -77,11 +77,13 @@ double featureSkewOf(const ClientSplit& split, const Samples& train) {
 }  // namespace
 
 bool DataSkew::hasLabelSkew() const {
+    // Small clients differ by chance, so the skew must exceed that of a random split in both ways.
     constexpr double kMinExcess = 0.1, kMinRatio = 1.25;
     return labels >= std::max(labelsIfIid + kMinExcess, kMinRatio * labelsIfIid);
 }
 
 bool DataSkew::hasFeatureSkew() const {
+    // Of the variance within a class, which knowing a sample's client explains.
     constexpr double kMinFraction = 0.05;
     return features >= kMinFraction;
 }

@@ -204,6 +204,8 @@ std::string classesText(const std::vector<std::string>& classes) {
 }
 
 double marginOver(double baseline) {
+    // Three points, but less where the baseline is near 0 or 1. The limits are 13% for ten classes, and 91.5%
+    // for a baseline of 90%.
     return std::min({0.03, 0.3 * baseline, 0.15 * (1 - baseline)});
 }
 

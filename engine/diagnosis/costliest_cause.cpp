@@ -70,6 +70,7 @@ std::string stepsOfCause(const SharedCause& cause, const std::string& step) {
 
 Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSeconds, const std::string& step,
                           const std::string& worker) {
+    // A worker, link or interruption that took less of the whole run is not mentioned.
     constexpr double kNotableLoss = 0.1, kNearlyAll = 0.9;
     std::vector<SharedCause> causes = groupByCause(periods);
     // If no cause is notable, the longest part of the run speaks for it.

@@ -118,6 +118,7 @@ class TrainingDiagnosis {
     }
 
   private:
+    // The fraction of a paced step beyond its simulation from which the PC cannot keep up, or barely does.
     static constexpr double kLagAsCause = 0.2, kLagAsRemark = 0.1;
     enum class Source { Measurement, Simulation, Repetition };
 

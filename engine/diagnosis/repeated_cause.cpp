@@ -287,6 +287,7 @@ std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input) {
         std::vector<SlowPart> suspects = suspectsOf(spec, machines, input.prediction.delay);
         if (suspects.empty()) return std::nullopt;
         RunReplay replay(finished, input.measured.steps);
+        // Costs are only as good as the repetition. A real run has noise that no simulation repeats.
         const double seconds = replay.secondsWith(spec),
                      tolerance = real.runOn == RunOn::Virtual ? 0.01 : 0.15;
         if (!(std::abs(seconds / input.measured.seconds - 1) <= tolerance)) return std::nullopt;

@@ -120,7 +120,9 @@ std::optional<PoorLearning> poorLearningOf(const Report& report) {
         return PoorLearning{"The loss rose again", "The test loss rose again, and the " + scoreNoun(score) +
                                                        " fell from " + measureText(score, best) + " to " +
                                                        measureText(score, accuracy) + '.'};
-    constexpr double kLittleLoss = 0.7, kLittleAccuracy = 0.4;  // of the way from guessing
+    // A fraction of a guess's loss, and of the way from guessing to a perfect score. A hard task looks the
+    // same, so the run also needs a suspect.
+    constexpr double kLittleLoss = 0.7, kLittleAccuracy = 0.4;
     constexpr std::int64_t kLongRun = 100;
     const double guess = scoreOfGuessing(report),
                  lossOfGuess = std::log(static_cast<double>(classesOf(report)));

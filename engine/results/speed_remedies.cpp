@@ -285,6 +285,7 @@ std::optional<double> predictedSpeedup(const ResolvedRun& run, const RunSpec& ch
 
 std::vector<RunRemedy> speedRemedies(const ResolvedRun& run, const std::optional<MinorDelay>& cause,
                                      const std::stop_token& stop) {
+    // Of the predicted throughput. A smaller gain is not worth offering.
     constexpr double kMinSpeedup = 1.05;
     const RunSpec& spec = run.spec();
     if (spec.runOn != RunOn::Virtual || !traitsOf(spec).trains || !spec.faults.empty() ||

@@ -131,6 +131,7 @@ class VerdictRules {
         return known_.bottleneck.rank && known_.bottleneck.kind != BottleneckKind::Server;
     }
     bool bottleneckDominates() const {
+        // A verdict on another subject also names a bottleneck that costs this much of the time.
         constexpr double kMinFraction = 0.5;
         return known_.bottleneck.kind != BottleneckKind::None && known_.bottleneck.fraction >= kMinFraction;
     }

@@ -124,7 +124,7 @@ class TestInstalled final : public QObject {
     }
 
     void manual_isInstalledWithItsImages() {
-        QVERIFY(read("rondo/manual/README.md").contains("getting-started.md"));
+        QVERIFY(read("rondo/manual/README.md").contains("walkthrough-demo.md"));
         QVERIFY(QFile::exists(tree_ + "/share/rondo/manual/images/getting-started.png"));
     }
 

@@ -3,6 +3,7 @@ import os
 import re
 import unittest
 
+import test_map
 from journey import Journey
 from ssh_room import free_port
 
@@ -17,6 +18,9 @@ class Walkthrough(Journey):
 
 class OwnRun(Walkthrough):
     """walkthrough-own-run.md"""
+
+    picture, place_of, drag, gesture = test_map.Map.picture, test_map.Map.place_of, test_map.Map.drag, test_map.Map.gesture
+    type, set, gestures = test_map.Map.type, test_map.Map.set, 0
 
     def test_from_a_new_experiment_to_real_workers_and_a_comparison(self):
         self.start()
@@ -49,6 +53,17 @@ class OwnRun(Walkthrough):
         self.screenshot("own-run-comparison")
         self.xdotool("key", "Escape")
         self.find("Run", "TopBar")
+
+        self.click("Simulated")
+        self.click("Map", "viewSwitch")
+        self.drag("Worker 2", "+ Site")
+        self.type("Annex")
+        self.drag("Worker 3", "Annex")
+        self.xdotool("mousemove", *self.place_of("Annex"), "click", 1)
+        self.set("Uplink", "20 Mbit/s")
+        self.click("Run", "TopBar")
+        self.assertRegex(self.await_run(4)["verdict"]["text"], "uplink.*Annex|Annex.*uplink")
+        self.screenshot("own-run-map")
         self.xdotool("key", "ctrl+s")
         self.choose_file("Save settings", self.home / "mine.json")
         self.until((self.home / "mine.json").exists, "saving")

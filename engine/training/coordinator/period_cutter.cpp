@@ -45,6 +45,7 @@ void PeriodCutter::extend(StepMark mark) {
 }
 
 std::optional<StepPeriod> PeriodCutter::add(StepMark mark, bool isLast) {
+    // Steps must be this many times slower or faster, for this long, to tell a change from noise.
     constexpr double kChange = 1.5, kPlainChange = 2.5, kMinPeriodSeconds = 1;
     constexpr std::int64_t kMinFinalSteps = 4;
     const double typical = typicalStepSeconds();

@@ -102,6 +102,7 @@ void RunPeriods::follow(const World& world) {
 }
 
 bool RunPeriods::takeFreeze(const StepMark& mark) {
+    // A worker without a heartbeat for this long is frozen or unplugged, though not yet lost.
     constexpr std::chrono::milliseconds kMinSilence{1800};
     const StepPeriod block{cutter_->current().end, mark};
     const Nanoseconds lasted = block.end.at - block.begin.at;
