@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
@@ -239,9 +240,10 @@ std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
         return !data.earlierReading &&
                cannotBeLabel(schema.columns[i], cells[i], client ? &cells[*client] : nullptr);
     };
-    // They are only removed if one was chosen, because an image has constant pixels, too.
+    // They are only removed if one was chosen, because an image has constant pixels, too. A label and a
+    // feature must remain.
     if (isUnfit(LabelSearch(schema.columns, cells, candidates, target, data.earlierReading).label()) &&
-        !std::ranges::all_of(candidates, isUnfit) && !othersArePixels(cells, candidates))
+        std::ranges::count_if(candidates, std::not_fn(isUnfit)) >= 2 && !othersArePixels(cells, candidates))
         std::erase_if(candidates, isUnfit);
     const LabelSearch search(schema.columns, cells, candidates, target, data.earlierReading);
     if (const std::vector<std::string> rivals =

@@ -212,12 +212,19 @@ std::vector<PartIndices> groupsOf(std::vector<SlowPart>& all) {
 }
 
 RunSpec withoutSuspects(RunSpec spec, const std::vector<SlowPart>& all, const PartIndices& removed) {
+    const std::vector<WorkerOverride> before = spec.cluster.overrides;
     for (const std::size_t i : removed)
         if (const auto& fault = all[i].fault)
             std::erase_if(spec.faults, [&](const FaultSpec& one) { return isSameFault(one, *fault); });
         else
             all[i].repair(spec.cluster);
-    // `auto` chose fair sharing for links that may be equal now.
+    // `auto` chose fair sharing for links that may be equal now. For clients, any override counts.
+    std::erase_if(spec.cluster.overrides, [&, &link = spec.cluster.link](WorkerOverride own) {
+        if (std::ranges::count(before, own) > 0) return false;
+        if (own.gbitPerS == link.gbitPerS) own.gbitPerS.reset();
+        if (own.latencyUs == link.latencyUs) own.latencyUs.reset();
+        return own == WorkerOverride{own.worker};
+    });
     if (spec.cluster.link.sharing == LinkSharing::Fair) resolveSharing(spec);
     return spec;
 }

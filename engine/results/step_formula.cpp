@@ -15,8 +15,13 @@ namespace rondo {
 
 namespace {
 
+/// A rounded time keeps its last zeros, as in the plots beside the formula: "56.0 ms".
 std::string timeOfTerm(double seconds) {
-    return quantityText(seconds, Quantity::Time);
+    const DecimalUnit unit = timeUnitFor(seconds * 1.0005);
+    const double value = seconds / unit.size;
+    if (!(value >= 1 && value < 99.95) || std::abs(value - std::round(value)) < 1e-9 * value)
+        return quantityText(seconds, Quantity::Time);
+    return formatText("%.*f\u00a0%s", value < 9.995 ? 2 : 1, value, unit.name);
 }
 
 /// "Step = symbols = numbers = total", with a term for what the symbols leave of `stepSeconds`.

@@ -78,7 +78,7 @@ class TestBench : public QObject {
         const Outcome outcome = call({"bench", "paced", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonArray runs = outcome.json()["results"].toArray();
-        QCOMPARE(runs.size(), exhaustive() ? 8 : 2);
+        QCOMPARE(runs.size(), exhaustive() ? 12 : 2);
         for (const auto& run : runs)
             QVERIFY(run.toObject()["same_weights"].toBool() && run.toObject()["ratio"].toDouble() > 0);
         QVERIFY(runs[1]["paced_bubble"].toDouble() > 0);

@@ -44,7 +44,10 @@ class TestExampleControls final : public QObject {
     }
     void shorten() const {
         RunSpec spec = window_->document().validSpec();
-        const bool changesLater = !spec.faults.empty() || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
+        const bool hasBatteries = std::ranges::any_of(
+            spec.cluster.devices, [](const auto& kind) { return kind.batteryJoules.has_value(); });
+        const bool changesLater =
+            !spec.faults.empty() || hasBatteries || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
         if (takesPictures_ || changesLater || serves(spec) || traitsOf(spec).represented) return;
         if (clientsOf(spec) && spec.stop.epochs) return;
         spec.stop = clientsOf(spec)         ? StopSpec{.rounds = 2, .accuracy = spec.stop.accuracy}

@@ -145,7 +145,9 @@ class TestOwnDemo final : public QObject {
         restart();
         QVERIFY(settles());
         QCOMPARE(listedWorkers(), QList<qint64>({3}));
-        window_->kept().setShown(window_->kept().entries().front().id, true);
+        QCOMPARE(window_->kept().stored().size(), 0U);
+        for (const bool isTicked : {false, true})
+            window_->kept().setShown(window_->kept().entries().front().id, isTicked);
         QCOMPARE(window_->kept().stored().size(), 1U);
     }
 

@@ -164,7 +164,8 @@ class Regression(CommandLineTest):
         for command in ("replay", "run.rondo"), ("run", "run.json", "--sweep", "seed=1,2"), ("run", "run.json", "--explain"):
             done = self.cli(*command)
             self.assertNotIn("accura", (done.stdout + done.stderr).lower())
-        self.assertRegex(done.stdout, r"The learning rate is too low, which costs 0\.\d+ of R²")
+        self.assertRegex(done.stdout, r"costs 0\.\d+ of R²")
+        self.assertRegex(done.stdout, r"A learning rate of .* 0\.9\d\d .*--set optimizer.learning_rate")
 
     def test_earlier_files_keep_their_classes(self):
         """Their settings have no data.target."""

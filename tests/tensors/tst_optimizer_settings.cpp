@@ -4,6 +4,7 @@
 #include <torch/nn/utils/clip_grad.h>
 #include <torch/optim/adamw.h>
 
+#include <QRegularExpression>
 #include <QTest>
 #include <boost/json/parse.hpp>
 #include <numbers>
@@ -273,8 +274,8 @@ class TestOptimizerSettings : public QObject {
             return to->takeBytes();
         };
         const std::string csv = exported(specWith(), csvExport(CsvTable::Curve));
-        QVERIFY(csv.find("test_accuracy,learning_rate\r\n") != std::string::npos);
-        QVERIFY(csv.find(",0.05\r\n5,") != std::string::npos);
+        QVERIFY(csv.find("test_accuracy,learning_rate,macro_f1\r\n") != std::string::npos);
+        QVERIFY(QString::fromStdString(csv).contains(QRegularExpression(",0\\.05,[\\d.]*\r\n5,")));
         const RunSpec constant = specWith(R"("optimizer": {"kind": "sgd"})");
         QVERIFY(exported(constant, csvExport(CsvTable::Curve)).find("learning_rate") == std::string::npos);
     }

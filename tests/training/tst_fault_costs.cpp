@@ -2,6 +2,7 @@
 // RONDO_SEED and RONDO_DRAWS choose other draws.
 #include <QRegularExpression>
 #include <QTest>
+#include <boost/json/serialize.hpp>
 #include <random>
 #include <set>
 
@@ -172,6 +173,7 @@ class TestFaultCosts : public QObject {
                 qWarning("seed %d, %s, %d workers, %d steps: %s %.3f; said %.3f. %s", seed,
                          std::string(traitsOf(spec).title).c_str(), static_cast<int>(spec.workers),
                          static_cast<int>(report.steps), what, gain, found.fraction, found.text().c_str());
+                qWarning("%s", boost::json::serialize(toJson(spec)).c_str());
             };
             std::set<std::int64_t> struck;
             for (const WorkerOverride& own : spec.cluster.overrides) struck.insert(own.worker);
@@ -238,4 +240,5 @@ RONDO_TEST(TestFaultCosts)
 
 }  // namespace tst_fault_costs
 
+#include "engine/settings/run_spec_json.h"
 #include "tst_fault_costs.moc"

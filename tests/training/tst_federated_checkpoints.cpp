@@ -69,7 +69,8 @@ Report run(const RunSpec& spec, TrainingOptions options = {}) {
 }
 
 /// The report without what depends on real time or on the workers.
-std::string comparable(const Report& report) {
+std::string comparable(Report report) {
+    report.signs.resumedWithChanges = false;  // the number of workers changes
     json::object all = toJson(report);
     for (const char* name : {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted"})
         all.erase(name);

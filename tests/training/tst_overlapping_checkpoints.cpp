@@ -131,7 +131,7 @@ void compareExactly(const TrainingResult& resumed, const TrainingResult& whole, 
     const json::object a = toJson(resumed.report), b = toJson(whole.report);
     for (const auto& [key, value] : b) {
         if (key == "wall_seconds" || key == "spec" || key == "predicted" || key == "bottleneck" ||
-            key == "verdict")
+            key == "verdict" || key == "resumed_with_changes")
             continue;
         if (key == "notices" || (key == "status" && atItsEnd)) continue;  // see tst_resume_notices
         QVERIFY2(a.at(key) == value,

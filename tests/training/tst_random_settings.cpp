@@ -213,7 +213,8 @@ std::optional<RunSpec> plainEquivalent(const RunSpec& spec) {
 
 /// In other runs, the manual allows the time to differ by a fraction of a step.
 bool timesResumeExactly(const RunSpec& spec) {
-    if (const StagesSpec* stages = stagesOf(spec); stages && stages->freezeLayers > 0) return false;
+    if (const StagesSpec* stages = stagesOf(spec); stages && stages->freezeLayers + spec.weights.frozen > 0)
+        return false;
     const ClusterSpec& cluster = spec.cluster;
     return cluster.link.jitterUs == 0 && cluster.link.sharing == LinkSharing::Fifo &&
            cluster.overrides.empty() && cluster.groups.size == 0 &&

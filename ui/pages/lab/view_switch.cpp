@@ -60,10 +60,14 @@ void ViewSwitch::refresh() {
     const PanelPlace place = panels_.featured().place;
     const TopologyView& picture = panels_.get<TopologyView>();
     // An example shows the picture that it is about, and leaves the other to the menu.
-    choice_->option(kNetworkOption).setVisible(!compact_ || !picture.map());
-    choice_->option(kMapOption).setVisible(compact_ ? picture.map() != nullptr : picture.offersMap());
     const bool hasAnswer =
         place == PanelPlace::Answer || panels_.explains() || (compact_ && panels_.offersAnswer());
+    const bool isAboutOtherView =
+        place != PanelPlace::Picture && panels_.alternative().place != PanelPlace::Curves;
+    const bool offersPicture = !compact_ || !hasAnswer || !isAboutOtherView;
+    choice_->option(kNetworkOption).setVisible(offersPicture && (!compact_ || !picture.map()));
+    choice_->option(kMapOption)
+        .setVisible(offersPicture && (compact_ ? picture.map() != nullptr : picture.offersMap()));
     const bool menuOnly = compact_ && !hasAnswer && panels_.featured().place == PanelPlace::Picture &&
                           panels_.alternative().place == PanelPlace::Curves;
     restyle(*others_, "named", menuOnly);

@@ -238,7 +238,7 @@ class TestInspector final : public QObject {
         QCOMPARE(lab_->undoStack().count(), 1);
     }
 
-    void popover_staysInThePicture_offItsSubject_andLegible() {
+    void popover_staysInSight_offItsSubject_andLegible() {
         SKIP_UNLESS_EXHAUSTIVE();
         for (const Theme* theme : {&Theme::projector(), &Theme::light()}) {
             lab_->window->setTheme(*theme);
@@ -247,10 +247,14 @@ class TestInspector final : public QObject {
                 lab_->load(preset(name));
                 const auto check = [&] {
                     const QRect box = lab_->popover.geometry();
-                    QVERIFY2(lab_->popover.isVisible() && lab_->picture.rect().contains(box), name);
+                    // It moves from the picture to the window if it would cover its subject.
+                    const QWidget* host = lab_->popover.parentWidget();
+                    const QRect subject =
+                        lab_->picture.selectionRect().translated(lab_->picture.mapTo(host, QPoint()));
+                    QVERIFY2(lab_->popover.isVisible() && host->rect().contains(box), name);
                     QVERIFY2(box.contains(lab_->popover.childrenRect().translated(box.topLeft())), name);
                     const QRect card = box - QMargins(1, 1, 1, 1) * theme->space(2);  // without its shadow
-                    QVERIFY2(!card.intersects(lab_->picture.selectionRect()), name);
+                    QVERIFY2(!card.intersects(subject), name);
                     QCOMPARE(test::textProblems(lab_->popover), QStringList());
                 };
                 for (int rank = 0; rank < lab_->spec().workers; ++rank) {
