@@ -180,6 +180,8 @@ void TableSheet::themeChanged() {
     rows_->setFixedHeight((static_cast<int>(kPreviewRows) + 2) * row);
     setMinimumWidth(50 * theme().fontPixels);
     showRows();
+    QMetaObject::invokeMethod(this, &TableSheet::fitHeight,
+                              Qt::QueuedConnection);  // once the labels have their fonts
 }
 
 std::optional<std::size_t> TableSheet::columnCalled(const std::string& name) const {
@@ -280,8 +282,13 @@ void TableSheet::showChoices() {
     }
     warnings_->setText(warnings.join('\n'));
     warnings_->setVisible(!warnings.isEmpty());
-    // Wrapped text needs a height that a dialog's minimum size does not include.
-    if (isVisible()) resize(width(), std::max(height(), layout()->totalHeightForWidth(width())));
+    if (isVisible()) fitHeight();
+}
+
+/// Wrapped text needs a height that a dialog's minimum size does not include.
+void TableSheet::fitHeight() {
+    layout()->invalidate();
+    setMinimumHeight(layout()->totalHeightForWidth(width()));
 }
 
 void TableSheet::showRows() {

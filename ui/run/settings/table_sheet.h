@@ -45,6 +45,7 @@ class TableSheet final : public Themed<QDialog> {
     std::optional<std::size_t> columnCalled(const std::string& name) const;
     void read();
     void showChoices();
+    void fitHeight();
     void showRows();
 
     const TableFile file_;
