@@ -19,7 +19,7 @@ namespace {
 std::string advertisedAddress() {
     const char* given = std::getenv("RONDO_ADVERTISE");
     if (!given || *given == '\0') return {};
-    const std::string address = given;
+    std::string address = given;
     const bool isIpv6 = std::ranges::count(address, ':') > 1;
     const auto url = net::readUrl("ws://" + (isIpv6 ? '[' + address + ']' : address));
     if (!url || url->host != address)

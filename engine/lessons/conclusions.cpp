@@ -7,6 +7,7 @@
 
 #include "engine/algorithms/unused_settings.h"
 #include "engine/base/resources.h"
+#include "engine/lessons/figure.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/suspects/learning_change.h"

@@ -19,10 +19,9 @@ class BrowserTab final : public QObject {
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 
-  private Q_SLOTS:
-    void showWhereItIs(const QUrl& place);
-
   private:
+    Q_INVOKABLE void showWhereItIs(const QUrl& place);
+
     QWidget& window_;
 };
 
