@@ -158,6 +158,9 @@ class Net:
         for group in self.groups:
             subprocess.run(["rmdir", group], capture_output=True)
         for name in self.names:
+            # Without its cable, an SSH session would wait for hours.
+            if left := subprocess.run(["ip", "netns", "pids", name], capture_output=True, text=True).stdout.split():
+                subprocess.run(["kill", "-KILL", *left], capture_output=True)
             subprocess.run(["ip", "netns", "del", name], capture_output=True)
             shutil.rmtree(f"/etc/netns/{name}", ignore_errors=True)
 
