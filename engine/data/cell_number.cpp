@@ -78,28 +78,29 @@ std::optional<double> dateOf(std::string_view cell) {
 
 struct Currency {
     std::string_view sign;
+    const char* usualSign;
     bool groupsByComma = false;
     bool hasLakhs = false;  ///< 1,23,456 is 123456
 };
-constexpr auto kCurrencies = std::to_array<Currency>({{"US$", true},
-                                                      {"R$"},
-                                                      {"$", true},
-                                                      {"€"},
-                                                      {"£", true},
-                                                      {"¥", true},
-                                                      {"EUR"},
-                                                      {"USD", true},
-                                                      {"GBP", true},
-                                                      {"CHF"},
-                                                      {"₹", true, true},
-                                                      {"Rs.", true, true},
-                                                      {"Rs ", true, true},
-                                                      {"INR", true, true},
-                                                      {"₩", true},
-                                                      {"₱", true},
-                                                      {"₦", true},
-                                                      {"₽"},
-                                                      {"₺"}});
+constexpr auto kCurrencies = std::to_array<Currency>({{"US$", "$", true},
+                                                      {"R$", "R$"},
+                                                      {"$", "$", true},
+                                                      {"€", "€"},
+                                                      {"£", "£", true},
+                                                      {"¥", "¥", true},
+                                                      {"EUR", "€"},
+                                                      {"USD", "$", true},
+                                                      {"GBP", "£", true},
+                                                      {"CHF", "CHF"},
+                                                      {"₹", "₹", true, true},
+                                                      {"Rs.", "₹", true, true},
+                                                      {"Rs ", "₹", true, true},
+                                                      {"INR", "₹", true, true},
+                                                      {"₩", "₩", true},
+                                                      {"₱", "₱", true},
+                                                      {"₦", "₦", true},
+                                                      {"₽", "₽"},
+                                                      {"₺", "₺"}});
 
 /// Removes a sign of money from the beginning or the end of the cell.
 const Currency* takeCurrency(std::string_view& cell) {
@@ -132,17 +133,33 @@ CellNumber amountIn(const Currency& currency, std::string_view amount) {
     return number;
 }
 
+/// Reads ($1,200) and $(1,200). Without a currency, a number in parentheses may be a code or a footnote.
+CellNumber amountInParentheses(std::string_view cell) {
+    std::string plain(cell.substr(0, cell.size() - 1));
+    const std::size_t opening = plain.find('(');
+    if (opening == std::string::npos || plain.find_first_of("0123456789") < opening) return {};
+    plain.erase(opening, 1);
+    if (plain.find_first_of("()-") != std::string::npos) return {};
+    CellNumber number = cellNumber(plain);
+    if (!number.isNumber() || !number.currency) return {};
+    number.value = -number.value;
+    number.inParentheses = true;
+    return number;
+}
+
 /// All that cellNumber() doesn't read at once.
 CellNumber unusualNumber(std::string_view cell) {
     const auto isLetter = [](char c) { return (c | 32) >= 'a' && (c | 32) <= 'z'; };
     if (cell.empty() || cell.size() > kLongestNumber ||
         (isLetter(cell.front()) && !isPlainDigit(cell.back())))
         return {};
+    if (cell.ends_with(')')) return amountInParentheses(cell);
     const bool debt = cell.starts_with('-');  // "-$5"
     std::string_view amount = cell.substr(debt ? 1 : 0);
     if (const Currency* currency = takeCurrency(amount)) {
         CellNumber number = amountIn(*currency, amount);
         if (debt) number.value = -number.value;
+        number.currency = currency->usualSign;
         return number;
     }
     if (const auto days = dateOf(cell)) return {CellNumber::Is::Sure, 0, *days, true};

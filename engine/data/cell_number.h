@@ -19,8 +19,10 @@ struct CellNumber {
     char mark = 0;  ///< '.' or ',': if Sure, the decimal mark that the cell proves, if any; if Open, its mark
     double value = 0;   ///< if Open, with a decimal mark
     bool date = false;  ///< `value` is days since 1970
-    bool groupsByComma =
-        false;  ///< its currency, such as the dollar, is written with commas between thousands
+    /// Its currency, such as the dollar, is written with commas between thousands.
+    bool groupsByComma = false;
+    bool inParentheses = false;      ///< a negative amount as accountants write it: ($1,200)
+    const char* currency = nullptr;  ///< the same text for all signs of a currency, such as $ and USD
 
     bool isNumber() const { return is != Is::None; }
     double withThousands() const { return std::round(value * 1000); }

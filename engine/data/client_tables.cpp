@@ -256,6 +256,7 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
         std::ranges::copy(file.table.skippedLines(), std::back_inserter(part.skippedLines));
     }
     joined.table = Table(std::move(text), false, watch, hasHeader ? HeaderRow::Yes : HeaderRow::No);
+    if (rules.earlierReading) joined.table.ignoreCurrencies();
     return joined;
 }
 

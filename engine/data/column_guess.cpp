@@ -183,6 +183,11 @@ void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
         schema.warnings.push_back(
             "These numeric features look like identifiers: " + listOfNames(identifiers) +
             ". List them in data.ignore or data.categorical, or confirm them in data.numeric");
+    for (const std::size_t i : candidates)
+        if (columns[i].type == ColumnType::Number && surveyed[i].currencies.size() > 1)
+            schema.warnings.push_back("The column " + plainCell(columns[i].title()) + " mixes currencies (" +
+                                      listOfNames(surveyed[i].currencies) +
+                                      "), and Rondo reads only the numbers. Convert them to one currency");
     guessImage(schema, cells, data);
 }
 

@@ -78,13 +78,19 @@ void noteExample(TableColumn::Example& example, std::size_t line, std::string_vi
     example.text = plainCell(text);
 }
 
+CellNumber numberIn(std::string_view text, bool readsParentheses) {
+    const CellNumber number = cellNumber(text);
+    return number.inParentheses && !readsParentheses ? CellNumber() : number;
+}
+
 /// Appends cells to a column.
 class ColumnReader {
   public:
     ColumnReader(const Table::Wanted& wanted, const Table::Column& surveyed, std::int64_t rows)
         : wanted_(wanted),
           marks_(wanted.marks.value_or(surveyed.marks)),
-          bytes_(surveyed.bytes && surveyed.numbers == rows) {
+          bytes_(surveyed.bytes && surveyed.numbers == rows),
+          readsParentheses_(surveyed.readsParentheses) {
         const auto size = static_cast<std::size_t>(rows);
         if (wanted.asWords)
             column_.codes.reserve(size);
@@ -118,7 +124,7 @@ class ColumnReader {
         column_.codes.push_back(known == codes_.end() ? 0 : known->second);
     }
     double numberOf(std::string_view text, std::size_t line) {
-        const CellNumber number = cellNumber(text);
+        const CellNumber number = numberIn(text, readsParentheses_);
         if (!number.isNumber()) {
             if (wanted_.dateOrder)
                 if (const auto days = localDate(text).read(*wanted_.dateOrder)) return *days;
@@ -133,7 +139,7 @@ class ColumnReader {
 
     Table::Wanted wanted_;
     Table::Marks marks_;
-    bool bytes_;
+    bool bytes_, readsParentheses_;
     TableColumn column_;
     std::unordered_map<std::string, std::uint32_t> codes_;
     std::string word_;  ///< kept for its memory
@@ -141,7 +147,8 @@ class ColumnReader {
 
 /// A cell that means the same in a comma-separated table with decimal points.
 std::string standardCell(const Cell& cell, const Table::Column& column, const RowReader& reader) {
-    const CellNumber number = column.numbers > column.words ? cellNumber(cell.text) : CellNumber();
+    const CellNumber number =
+        column.numbers > column.words ? numberIn(cell.text, column.readsParentheses) : CellNumber();
     if (!number.isNumber() || number.date || number.mark == 0) {
         if (cell.text.find_first_of(",\"\n") == std::string_view::npos) return std::string(cell.text);
         return cell.quoted ? '"' + std::string(cell.text) + '"' : quotedCell(cell.text);
@@ -267,11 +274,12 @@ class Table::Survey {
             column.commaWithoutCurrency = marks.comma;
             if (seen.groupedAmounts > 0 && seen.commas == 0) marks.comma = Mark::Thousands;
             column.marks = marks;
+            column.currencies.assign(seen.currencies.begin(), seen.currencies.end());
         }
     }
 
   private:
-    static constexpr std::size_t kManyNumbers = 16, kManyWords = 5;
+    static constexpr std::size_t kManyNumbers = 16, kManyWords = 5, kManyCurrencies = 3;
     struct Seen {
         std::int64_t numbers = 0, words = 0;
         std::int64_t signs = 0;               ///< that a value is missing
@@ -282,7 +290,7 @@ class Table::Survey {
         bool dayFirst = false, monthFirst = false, eitherOrder = false;  ///< what some local date requires
         bool bytes = true;
         std::vector<double> someNumbers;
-        std::vector<std::string_view> someWords;
+        std::vector<std::string_view> someWords, currencies;
 
         std::optional<DateOrder> dateOrder() const {
             if (dayFirst != monthFirst) return dayFirst ? DateOrder::DayFirst : DateOrder::MonthFirst;
@@ -306,6 +314,7 @@ class Table::Survey {
             const bool open = cell.is == CellNumber::Is::Open;
             openPoints += open && cell.mark == '.';
             groupedAmounts += open && cell.mark == ',' && cell.groupsByComma ? 1 : 0;
+            if (cell.currency) noteDistinct(currencies, std::string_view(cell.currency), kManyCurrencies);
             dates += cell.date;
             points += !open && cell.mark == '.';
             commas += !open && cell.mark == ',';
@@ -392,6 +401,13 @@ Table Table::select(const std::vector<bool>& mask, bool value, const LoadWatch& 
     part.end_ = part.text_.size();
     survey.describe(part);
     return part;
+}
+
+void Table::ignoreCurrencies() {
+    for (Column& column : columns_) {
+        column.marks.comma = column.commaWithoutCurrency;
+        column.readsParentheses = false;
+    }
 }
 
 std::string Table::nameOf(std::size_t column) const {

@@ -68,6 +68,8 @@ class Table {
         bool wordsAreExceptions = false;
         Marks marks = {};
         Mark commaWithoutCurrency = Mark::Unknown;
+        bool readsParentheses = true;              ///< ($1,200) is a negative amount
+        std::vector<std::string> currencies = {};  ///< the first few that its amounts have
     };
 
     /// `text`: UTF-8 with "\n" at line ends. `cut`: it is the beginning of a longer one, so its last row may
@@ -108,10 +110,8 @@ class Table {
         std::optional<DateOrder> dateOrder = {};  ///< if set, local dates are numbers
         std::optional<Marks> marks = {};          ///< replaces what this table's own numbers prove
     };
-    /// Reads the comma in $58,633 by the other numbers alone, as Rondo 0.7 did.
-    void ignoreCurrencies() {
-        for (Column& column : columns_) column.marks.comma = column.commaWithoutCurrency;
-    }
+    /// Reads the comma in $58,633 by the other numbers alone, and ($5) as text, as Rondo 0.7 did.
+    void ignoreCurrencies();
     /// The cells of each wanted column. Unusable cells are counted there, because only the caller knows
     /// whether they matter.
     std::vector<TableColumn> read(std::span<const Wanted> wanted, const LoadWatch& watch = {}) const;

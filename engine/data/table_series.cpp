@@ -6,6 +6,8 @@
 #include <functional>
 #include <map>
 
+#include "engine/data/column_guess.h"
+
 namespace rondo {
 
 namespace {
@@ -35,6 +37,17 @@ double orderliness(const std::vector<double>& dates) {
         ++changes;
     }
     return changes > 0 ? std::abs(balance) / changes : -1;
+}
+
+/// The orderliness that a column needs to count as the rows' time; empty if it never does.
+std::optional<double> neededOrderliness(const ColumnSchema& column) {
+    // A year or a time may also be a house's age or a duration, so the file has to follow it.
+    constexpr double kSorted = 0.8;
+    if (column.role == ColumnRole::Label || column.type == ColumnType::Category) return std::nullopt;
+    if (column.type == ColumnType::Date) return 0;
+    if (hasNameAmong(column.name, {"date", "datetime", "timestamp", "unix", "unix time"})) return 0;
+    if (hasNameAmong(column.name, {"time", "year"})) return kSorted;
+    return std::nullopt;
 }
 
 /// How much neighbours differ, as a fraction of how much any two rows of their group differ.
@@ -105,7 +118,7 @@ bool areNeighboursAlike(const DataSchema& schema, const TableRows& rows, const T
     constexpr double kAlike = 0.5;
     constexpr std::size_t kMaxFeatures = 50, kGroupsPerClient = 256;
     if (labelRatio(schema, rows, series).value_or(1) >= kAlike) return false;
-    if (series.dateColumn) return true;
+    if (series.dateColumn && schema.columns[*series.dateColumn].type == ColumnType::Date) return true;
     // A table that is only sorted by its label also has neighbours with the same label. Their features are
     // then no closer than those of any two rows with that label.
     const auto binOf = [&](std::uint32_t row) -> std::size_t {
@@ -157,11 +170,11 @@ TableSeries::TableSeries(const DataSchema& schema, const TableRows& rows, const 
     std::vector<double> dates;
     double best = -kClearlyMore - 0.01;
     for (std::size_t column = 0; column < schema.columns.size(); ++column) {
-        const ColumnSchema& own = schema.columns[column];
-        if (own.type != ColumnType::Date || own.role == ColumnRole::Label) continue;
+        const std::optional<double> needed = neededOrderliness(schema.columns[column]);
+        if (!needed) continue;
         std::vector<double> candidate = datesOf(schema, rows, column);
         const double order = orderliness(candidate);
-        if (order <= best + kClearlyMore) continue;
+        if (order < *needed || order <= best + kClearlyMore) continue;
         best = order;
         dateColumn = column;
         dates = std::move(candidate);

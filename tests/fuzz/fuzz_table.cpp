@@ -32,8 +32,11 @@ static void check(Input input) {
 }
 
 static std::vector<std::string> seeds() {
-    return {"a,b,c\n1.5,red,x\n2.5,\"blue, \"\"sky\"\"\",y\n", "sep=;\r\na;b\r\n1,5;x\r\n1.234,5;y\r\n",
-            "Title\n\n1\t255\t0\n2\t3\t1\n", "1.234,x\n\"9,876\",y\n5,x\n",
+    return {"a,b,c\n1.5,red,x\n2.5,\"blue, \"\"sky\"\"\",y\n",
+            "sep=;\r\na;b\r\n1,5;x\r\n1.234,5;y\r\n",
+            "Title\n\n1\t255\t0\n2\t3\t1\n",
+            "1.234,x\n\"9,876\",y\n5,x\n",
+            "a;b\n($1,200);₹1,23,456\n12 €;Rs. 5\n",
             "@relation r\n@attribute 'a b' real\n@attribute d date\n@data\n1,1/31/24\n?,'Jan 2, 2024'\n"};
 }
 

@@ -97,6 +97,14 @@ class TableChoices(CommandLineTest):
             self.assertEqual((report["data"]["test"], report["test_accuracy"]), (60, 0))
             self.assertIn("late", " ".join(report["data"]["warnings"]))
 
+    def test_latest_follows_dates_that_are_numbers(self):
+        rows = [[day, *self.normal(1), "late" if day >= 160 else "xy"[day % 2]] for day in range(200)]
+        newest_first, shuffled = rows[::-1], self.draw.sample(rows, len(rows))
+        for name, order, is_time in ("timestamp", shuffled, True), ("Year", newest_first, True), ("year", shuffled, False):
+            self.table("t.csv", f"{name},a,label", order)
+            data = self.schema("t.csv", "--set=data.hold_out=latest", "--set=data.test=0.2")
+            self.assertEqual('"late"' in " ".join(data.get("warnings", [])), is_time, data)
+
     def test_only_a_series_gets_the_warning(self):
         steps = numpy.random.default_rng(3).normal(size=(600, 4))
         by_label = steps[steps[:, 3].argsort()]
@@ -128,6 +136,21 @@ class TableChoices(CommandLineTest):
             self.table("t.csv", "income,label", [[written(amount), label] for amount, label in rows])
             means.add(self.schema("t.csv")["columns"][0]["mean"])
         self.assertEqual(len(means), 1, means)
+
+    def test_an_amount_in_parentheses_is_negative(self):
+        gains = [self.draw.randrange(1000, 90000) for _ in range(98)]
+
+        def mean(loss, *options):
+            self.table("t.csv", "profit,label", [[cell, i % 2] for i, cell in enumerate([loss] * 3 + [f"${gain:,}" for gain in gains])])
+            return self.schema("t.csv", *options)["columns"][0]["mean"]
+        self.assertEqual({mean(loss) for loss in ("($700,000)", "$(700,000)", "$ (700,000)")}, {mean("-700000")})
+        gains = [gain % 1000 for gain in gains]
+        self.assertEqual(mean("($700)", "--set=data.earlier_reading=true"), mean("NA"))
+
+    def test_mixed_currencies_get_a_warning(self):
+        for other, is_mixed in ("¥", True), ("USD ", False):
+            self.table("t.csv", "fee,label", [[f"{other if i % 3 else '$'}{i}", i % 2] for i in range(100)])
+            self.assertEqual("fee mixes currencies" in " ".join(self.schema("t.csv").get("warnings", [])), is_mixed)
 
     def test_sixteen_bit_netpbm_keeps_its_low_bits(self):
         for i in range(40):

@@ -61,6 +61,7 @@ class TestTable : public QObject {
                                           std::pair("12345678901234567", 12345678901234567.0),
                                           std::pair("$12.50", 12.5),
                                           std::pair("-$1,200.50", -1200.5),
+                                          std::pair("($1,200.50)", -1200.5),
                                           std::pair("12,50 €", 12.5),
                                           std::pair("EUR 3", 3.0),
                                           std::pair("1970-01-11", 10.0),
@@ -77,8 +78,10 @@ class TestTable : public QObject {
         QCOMPARE(number.value, value);
     }
     void otherCells_areNoNumbers() {
-        for (const char* text : {"", "-", ".", "nan", "inf", "-inf", "n/a", "5 cm", "2024-13-15", "12:30",
-                                 "1.2.24", "01/02/2024", "0x10", "1e300", "1,23,4", "$", "€", "US$"})
+        for (const char* text :
+             {"",      "-",      ".",          "nan",  "inf",   "-inf",   "n/a",   "5 cm", "2024-13-15",
+              "12:30", "1.2.24", "01/02/2024", "0x10", "1e300", "1,23,4", "$",     "€",    "US$",
+              "(5)",   "($)",    "()",         ")",    "(-$5)", "$1(2)",  "(($5))"})
             QVERIFY2(!cellNumber(text).isNumber(), text);
     }
     void cellOfManySigns_isNoNumber() { QVERIFY(!cellNumber(std::string(1'000'000, '$') + '5').isNumber()); }
