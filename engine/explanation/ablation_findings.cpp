@@ -54,6 +54,7 @@ Explanation::Trend trendOf(const RunOutcome& run) {
     if (losses.size() < 3 || scores.size() < 3) return Explanation::Trend::Unknown;
     const auto [loss, lossBefore] = lastQuarters(losses);
     const auto [score, scoreBefore] = lastQuarters(scores);
+    if (scores.back().y < -1) return Explanation::Trend::Unknown;  // such an R² swings by whole units
     const bool hasJustRisen = scores.back().y >= (scores.end() - 3)->y + Explanation::kMinGap;
     if (lossBefore > kNotableRatio * loss || score >= scoreBefore + kNotableRise || hasJustRisen)
         return Explanation::Trend::StillLearning;

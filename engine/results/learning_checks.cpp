@@ -136,6 +136,27 @@ std::optional<PoorLearning> poorLearningOf(const Report& report) {
                             ", and guessing has " + measureText(score, guess) + '.'};
 }
 
+bool failsToGeneralise(const Report& report) {
+    // A low loss is a fraction of a guess's, which is only known for a standardised label or balanced
+    // classes. The whole second half of the run counts, because a late collapse also leaves the test loss
+    // high.
+    constexpr double kLowLoss = 0.25, kLossRatio = 4;
+    constexpr int kMinEvaluations = 3;
+    const DataSchema& data = report.data;
+    const bool knowsGuess = data.target ? data.standardised : !data.majority;
+    // The clients' local loss says nothing about the shared model.
+    if (!knowsGuess || !isJudged(report) || traitsOf(report.spec).trainsLocally()) return false;
+    const double lossOfGuess = data.target ? 1 : std::log(static_cast<double>(classesOf(report)));
+    int evaluations = 0;
+    for (const HistoryEntry& entry : report.history) {
+        if (2 * entry.step < report.steps || !entry.trainLoss || !entry.testLoss) continue;
+        if (*entry.trainLoss > kLowLoss * lossOfGuess || *entry.testLoss < kLossRatio * *entry.trainLoss)
+            return false;
+        ++evaluations;
+    }
+    return evaluations >= kMinEvaluations && notableSuspects(report.spec, report.signs.skew).empty();
+}
+
 std::string pointsText(double difference, Metric mainScore) {
     if (mainScore == Metric::TestR2) return plainNumber(std::round(100 * std::abs(difference)) / 100);
     return counted(std::llround(100 * std::abs(difference)), "point");

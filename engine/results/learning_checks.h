@@ -28,6 +28,9 @@ struct PoorLearning {
 /// Set if the accuracy fell while the loss rose, if it swung widely, or if a run with suspects learnt little.
 std::optional<PoorLearning> poorLearningOf(const Report& report);
 
+/// True if the training loss stayed low and the test loss far above it, and no setting is suspect.
+bool failsToGeneralise(const Report& report);
+
 /// A difference of two scores: "12 points" of accuracy, or "0.12" of R².
 std::string pointsText(double difference, Metric mainScore);
 /// "A gradient was 7 updates old on average."; empty if none was stale.

@@ -310,9 +310,12 @@ class VerdictRules {
         else
             verdict.headline = known_.report->data.majority ? "No better than the majority class"
                                                             : "The model learnt nothing";
-        return cause || isOutside(spec_)
-                   ? verdict
-                   : endingWith({suspectsSentence(spec_, known_.signs.skew, !known_.attack)}, verdict);
+        if (cause || isOutside(spec_)) return verdict;
+        if (diverged || !failsToGeneralise(*known_.report))
+            return endingWith({suspectsSentence(spec_, known_.signs.skew, !known_.attack)}, verdict);
+        verdict.headline = "The model does not generalise";
+        return endingWith({"It fits its training data well, so either it overfits or the test data differs."},
+                          verdict);
     }
 
     Found memory() const {

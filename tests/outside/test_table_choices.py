@@ -114,6 +114,14 @@ class TableChoices(CommandLineTest):
             self.table("t.csv", "shop,a,b,c,target", numpy.c_[shop, rows].round(3).tolist())
             self.assertEqual("data.hold_out" in " ".join(self.schema("t.csv").get("warnings", [])), is_series)
 
+    def test_a_model_that_fits_only_the_past_does_not_blame_its_rate(self):
+        rows = [[a, b, a + b if i < 400 else -a - b] for i, (a, b) in enumerate(self.normal(2) for _ in range(500))]
+        self.table("t.csv", "a,b,target", rows)
+        options = "--set=data.hold_out=latest", "--set=data.test=0.2", "--set=run_on=simulated"
+        for rate, blames_rate in (0.003, False), (1e-9, True):
+            text = self.json("run", "t.csv", *options, f"--set=optimizer.learning_rate={rate}")["verdict"]["text"]
+            self.assertEqual(("learning rate" in text, "fits its training data" in text), (blames_rate, not blames_rate), text)
+
     def test_extreme_values_are_named(self):
         rows = [self.normal(3) for _ in range(400)]
         rows[17][1] = 5000
