@@ -28,7 +28,7 @@ std::string boundedText(Metric score, double value) {
     return score == Metric::TestR2 && value <= 0 ? "0 or less" : measureText(score, value);
 }
 
-std::string namesIn(const Findings& findings) {
+std::string listedNames(const Findings& findings) {
     std::vector<std::string> names(findings.size());
     std::ranges::transform(findings, names.begin(), &Explanation::Finding::name);
     return joinedWithAnd(names);
@@ -148,7 +148,7 @@ std::string Explanation::headline() const {
     sentences.push_back(remainderSentence(*this));
     const bool isPlural = harmless.size() > 1 || (!harmless.empty() && harmless.front().isPlural);
     if (!harmless.empty())
-        sentences.push_back(capitalised((causes.empty() ? "" : "apart from that, ") + namesIn(harmless)) +
+        sentences.push_back(capitalised((causes.empty() ? "" : "apart from that, ") + listedNames(harmless)) +
                             costText(isPlural, "nothing measurable."));
     return (isProvisional ? "Provisional, from one seed: " : "") + asText(sentences);
 }
@@ -169,7 +169,7 @@ std::string Explanation::details() const {
         sentences.emplace_back("The causes hide each other, so their costs do not add up.");
     sentences.insert(sentences.end(), notes.begin(), notes.end());
     if (!uncertain.empty())
-        sentences.push_back("The seeds disagree on the cost of " + namesIn(uncertain) + '.');
+        sentences.push_back("The seeds disagree on the cost of " + listedNames(uncertain) + '.');
     if (isProvisional) return asText(sentences);
     if (causes.empty()) sentences.push_back(trendSentence(*this));
     if (!untested.empty()) sentences.push_back("Rondo could not judge " + joinedWithAnd(untested) + '.');
