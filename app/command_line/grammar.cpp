@@ -137,6 +137,7 @@ void addRun(Grammar& cli) {
              "Explain the test accuracy: compare the run with one worker, and simulate what closes the gap");
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
+    cli.current().add_option("--kept-weights", run.keptWeights)->group("");
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");
     cli.option("--rank", run.gloo.rank,
                "This process's rank; rank 0 coordinates the run and writes the report. Default: $RANK");

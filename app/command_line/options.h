@@ -50,6 +50,7 @@ struct RunOptions {
     std::optional<int> seeds;        ///< with `answer`: how many seeds each alternative runs with
     bool fair = false;               ///< the same, with each alternative at its best learning rate
     bool explain = false;            ///< then trains variants of the run, to find what costs it accuracy
+    std::string keptWeights;         ///< for the window: as StartRun::weightsFile
 };
 /// Continues a run from one of its steps with other settings.
 struct BranchOptions {

@@ -12,6 +12,7 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/run_files.h"
+#include "app/trainer/trained_model.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/json/read_json.h"
@@ -23,6 +24,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
+#include "engine/training/checkpoint/earlier_model.h"
 #include "engine/training/coordinator/branch_run.h"
 #include "engine/training/tensors/machine.h"
 #include "net/browser/phone_class.h"
@@ -169,6 +171,9 @@ void EngineService::saveModel(const WriteModel& command) {
                 return refuse("no run has finished yet.");
             if (!last.get() || last.get()->weights.empty())
                 return refuse("the last run produced no weights.");
+            const bool hasDiverged = last.get()->report.signs.diverged || !areFinite(last.get()->weights);
+            if (hasDiverged && holdsWork(file))
+                return refuse("training diverged, so the existing file is kept. Choose a new name.");
             Problems problems = checkOutputsOf(last.get()->report.spec, {{"", file}});
             if (problems.empty()) problems = writeModel(file, *last.get());
             if (!problems.empty()) return refuse(problems.front().text());
@@ -251,6 +256,7 @@ void EngineService::begin(const StartRun& start) {
     if (withPhones_) options.phones = room_.phones();
     options.run = run_;
     options.live = &live_;
+    keepLastWeights(options, start.weightsFile);
     options.checkpoints = {
         .file = start.checkpointFile, .every = start.checkpointEvery, .resumedFile = start.resumeFile};
     try {

@@ -8,6 +8,7 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/run_files.h"
+#include "app/trainer/trained_model.h"
 #include "engine/base/scope_exit.h"
 #include "engine/base/text.h"
 #include "engine/model/learning_rates.h"
@@ -27,6 +28,7 @@ class InterruptedTraining {
         if (interruption.resumesAt > savedSteps_) {
             trainUntil(interruption.resumesAt, file_);
             saved_ = checkpointIn(file_);
+            std::filesystem::remove(file_);  // or a diverged state would be written beside it
             savedSteps_ = interruption.resumesAt;
         }
         if (interruption.step > savedSteps_) trainUntil(interruption.step, {});
@@ -84,10 +86,11 @@ TrainedJob trainJob(const SimulatedJobs& jobs, int index, const OutputOptions& o
         if (interruption.resumesAt > 0) ++resumes;
     }
     const TrainingResult result = training.finish();
-    if (!output.weights.empty())
-        if (const Problems problems = writeModel(jobWeightsFile(output.weights, index), result);
-            !problems.empty())
-            throw std::runtime_error(textOf(problems));
+    if (!output.weights.empty()) {
+        const Result<std::string> note = writeModelSafely(jobWeightsFile(output.weights, index), result);
+        if (!note) throw std::runtime_error(note.error());
+        if (!note->empty()) std::fprintf(stderr, "rondo-cli: %s\n", note->c_str());
+    }
     return {result.report.weightsSha256, result.report.testAccuracy, resumes};
 }
 

@@ -9,6 +9,7 @@
 #include "app/trainer/commands.h"
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
+#include "app/trainer/trained_model.h"
 #include "engine/explanation/ablation.h"
 #include "engine/training/coordinator/training_run.h"
 
@@ -62,6 +63,7 @@ int runCommand(const RunOptions& options) {
         std::fputs(tableChoicesText(options.settings, spec).c_str(), stderr);
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
+    keepLastWeights(training, options.keptWeights);
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));

@@ -9,6 +9,7 @@
 #include "app/trainer/explain_run.h"
 #include "app/trainer/lasting_numbers.h"
 #include "app/trainer/model_file.h"
+#include "app/trainer/trained_model.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
@@ -18,23 +19,9 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/stored_codecs.h"
 #include "engine/training/checkpoint/example_versions.h"
-#include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/resume.h"
 
 namespace rondo::cli {
-
-namespace {
-
-/// A failed run replaces no earlier model. One whose workers never returned is saved even without --weights.
-std::string fileForLastModel(const std::string& wanted, const TrainingResult& result) {
-    if (wanted.empty()) return result.abandoned ? newFileName("latest-weights", ".safetensors") : wanted;
-    std::error_code unknown;
-    if (!std::filesystem::is_regular_file(wanted, unknown) || std::filesystem::is_empty(wanted, unknown))
-        return wanted;
-    return newFileNameAtStep(wanted, result.weightsStep);
-}
-
-}  // namespace
 
 std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file) {
     if (file.empty()) return nullptr;
@@ -90,25 +77,6 @@ void requireWeights(const RunSpec& spec, const OutputOptions& output) {
     if (modelKindOf(output.weights) == "c") valueOrThrow(fuseLayers(resolveRun(spec).model()));
 }
 
-Problems writeModel(const std::string& file, const TrainingResult& result) {
-    const std::string_view kind = modelKindOf(file);
-    const RunSpec& spec = result.report.spec;
-    TrainedWith trained{spec.name, spec.data, spec.seed, {}, result.report.data};
-    if (kind.empty() || kind == "c")
-        trained.ranges = rangesAfter(result.model, result.weights, result.firstSamples);
-    if (kind.empty()) return writeWeights(file, spec.model, result.model, result.weights, trained);
-    try {
-        ModelPlan unfrozen = planModel(spec.model, result.model.input);
-        unfrozen.setNormalisation(result.model.normalisation());
-        exportModel({std::move(unfrozen), result.weights, std::move(trained)}, kind, file);
-    } catch (const BadInput& bad) {
-        return bad.problems();
-    } catch (const std::runtime_error& unwritten) {
-        return {{"", unwritten.what()}};
-    }
-    return {};
-}
-
 RunOutputs::RunOutputs(const OutputOptions& options, WhenFull whenFull) : options_(options) {
     if (!options.record.empty()) {
         auto created = Recorder::create(options.record, whenFull);
@@ -148,23 +116,25 @@ bool RunOutputs::finishRecording(std::vector<std::string>& notices) {
 bool RunOutputs::writeFinalWeights(const TrainingResult& result, std::vector<std::string>& notices) const {
     const bool failed = result.report.status == RunState::Failed;
     std::string file = options_.weights;
-    if (failed && !result.weights.empty()) file = fileForLastModel(file, result);
+    // A run whose workers never returned is saved even without --weights.
+    if (file.empty() && result.abandoned && !result.weights.empty())
+        file = newFileName("latest-weights", ".safetensors");
     if (file.empty()) return true;
     if (failed && result.weights.empty()) {
         std::fprintf(stderr, "rondo-cli: %s: not written, because the run failed without a complete model\n",
                      file.c_str());
         return false;
     }
-    const Problems problems = writeModel(file, result);
-    for (const Problem& problem : problems) {
+    const Result<std::string> note = writeModelSafely(file, result);
+    for (const Problem& problem : note ? Problems() : note.problems()) {
         std::fprintf(stderr, "rondo-cli: %s\n", problem.text().c_str());
         notices.push_back("The weights were not saved: " + problem.text() + ".");
     }
-    if (failed && problems.empty())
-        std::fprintf(stderr,
-                     "rondo-cli: The run failed. Its last complete model, from step %lld, is saved in %s.\n",
-                     static_cast<long long>(result.weightsStep), file.c_str());
-    return problems.empty();
+    if (note && !note->empty()) {
+        std::fprintf(stderr, "rondo-cli: %s\n", note->c_str());
+        notices.push_back(*note);
+    }
+    return note.ok();
 }
 
 int RunOutputs::finish(const TrainingResult& result, bool explains) {

@@ -27,9 +27,6 @@ std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file);
 /// cannot be quantised.
 void requireWeights(const RunSpec& spec, const OutputOptions& output);
 
-/// The model at the end of a run: as weights, or in the form that the file's name asks for (model_file.h).
-Problems writeModel(const std::string& file, const TrainingResult& result);
-
 /// What a run produces, as the options ask: progress on the terminal, the recording, report and weights.
 class RunOutputs {
   public:

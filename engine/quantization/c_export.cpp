@@ -247,7 +247,7 @@ std::string cStringOf(std::string_view text) {
 std::string schemaSection(const ExportedData& data) {
     if (!data.schema) return {};
     const DataSchema& schema = *data.schema;
-    std::string text = "/* Classes\n";
+    std::string text = "/* Origin: " + data.origin + "\n *\n * Classes\n";
     for (std::size_t i = 0; i < schema.classes.size(); ++i)
         text += formatText(" *   %zu: \"", i) + commentText(schema.classes[i]) + "\"\n";
     std::int64_t input = 0, rawIndex = 0;

@@ -26,6 +26,7 @@ std::vector<std::pair<std::string, std::string>> ExportedData::metadata() const 
                      "is replaced by the mean, and numbers are ") +
                  (schema->standardised ? "standardised: (value - mean) / std." : "not scaled.");
     return {{"rondo_schema", boost::json::serialize(toJson(*schema))},
+            {"rondo_origin", origin},
             {"inputs", raw ? "raw" : "preprocessed"},
             {"input_format", format}};
 }

@@ -31,8 +31,9 @@ struct RawInputs {
 struct ExportedData {
     std::optional<DataSchema> schema = {};  ///< only its shareable part
     std::optional<RawInputs> raw = {};      ///< if empty, the export takes preprocessed inputs
+    std::string origin = {};                ///< identifies the architecture and the training data
 
-    /// The entries "rondo_schema", "inputs" and "input_format".
+    /// The entries "rondo_schema", "rondo_origin", "inputs" and "input_format".
     std::vector<std::pair<std::string, std::string>> metadata() const;
 };
 

@@ -6,25 +6,14 @@
 
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
-#include "engine/training/checkpoint/resume.h"
+#include "engine/training/checkpoint/checkpoint_guard.h"
+#include "engine/training/checkpoint/earlier_model.h"
 #include "engine/training/checkpoint/sharded_state.h"
 
 namespace rondo {
 
-namespace {
-
-/// Gives a checkpoint a second name, which keeps it when the file is replaced. Empty if that fails.
-std::string keepBeside(const std::string& file, std::int64_t stepsDone) {
-    const std::string target = AtomicFile::targetOf(file), kept = newFileNameAtStep(file, stepsDone);
-    std::error_code failed;
-    std::filesystem::create_hard_link(target, kept, failed);
-    if (failed) std::filesystem::rename(target, kept, failed);  // FAT has no links
-    return failed ? std::string() : kept;
-}
-
-}  // namespace
-
-CheckpointWriter::CheckpointWriter(std::function<void(const Outcome&)> report) : report_(std::move(report)) {}
+CheckpointWriter::CheckpointWriter(CheckpointGuard& guard, std::function<void(const Outcome&)> report)
+    : guard_(guard), report_(std::move(report)) {}
 
 CheckpointWriter::~CheckpointWriter() {
     {
@@ -69,7 +58,11 @@ void CheckpointWriter::serve() {
         }
         Outcome outcome{job.file, job.checkpoint.stepsDone, job.asked, {}};
         try {
-            outcome.problems = writeCheckpoint(job.file, job.checkpoint);
+            const Result<std::string> written = guard_.write(job.file, job.checkpoint);
+            if (written)
+                outcome.file = *written;
+            else
+                outcome.problems = written.problems();
         } catch (const std::exception& error) {
             outcome.problems = {{job.file, error.what()}};
         }
@@ -78,12 +71,14 @@ void CheckpointWriter::serve() {
 }
 
 CheckpointFiles::CheckpointFiles(const CheckpointRule& rule, bool dataAsFirstEdition,
-                                 std::vector<float> initialWeights, Tell tell)
+                                 std::vector<float> initialWeights, std::shared_ptr<CheckpointGuard> guard,
+                                 Tell tell)
     : rule_(rule),
       dataAsFirstEdition_(dataAsFirstEdition),
       initialWeights_(std::move(initialWeights)),
+      guard_(std::move(guard)),
       tell_(std::move(tell)) {
-    writer_.emplace([this](const CheckpointWriter::Outcome& outcome) { report(outcome); });
+    writer_.emplace(*guard_, [this](const CheckpointWriter::Outcome& outcome) { report(outcome); });
 }
 
 void CheckpointFiles::complete(Checkpoint& checkpoint) const {
@@ -94,39 +89,13 @@ void CheckpointFiles::complete(Checkpoint& checkpoint) const {
     if (input_) joinShards(checkpoint, *input_);
 }
 
-bool CheckpointFiles::resumesRuleFile() const {
-    std::error_code missing;
-    return std::filesystem::equivalent(rule_.file, rule_.resumedFile, missing);
-}
-
-void CheckpointFiles::keepUnfinishedRun() {
-    std::error_code missing;
-    if (rule_.take || !std::filesystem::is_regular_file(rule_.file, missing) || resumesRuleFile()) return;
-    const auto earlier = readCheckpoint(rule_.file);
-    if (!earlier || earlier->stepsDone == 0) return;
-    const std::string length =
-        counted(earlier->stepsDone, traitsOf(earlier->spec).hasClients() ? "round" : "step");
-    if (hasFinished(*earlier))
-        return tell_(Notice::Kind::Information, "This run will replace the checkpoint of a finished run of " +
-                                                    length + " in " + rule_.file + ".");
-    const std::string kept = keepBeside(rule_.file, earlier->stepsDone);
-    tell_(Notice::Kind::Warning,
-          rule_.file + " already holds an unfinished run of " + length +
-              ", which this run does not continue. " +
-              (kept.empty() ? "It cannot be kept beside the new checkpoint, so copy it now."
-                            : "It is kept as " + kept +
-                                  ". To continue it, stop this run and repeat the command with --resume " +
-                                  kept + "."));
-}
-
 void CheckpointFiles::writeAfterLoss(Checkpoint checkpoint, std::int64_t first, bool complete) {
     writer_->settle();
-    const std::optional<std::int64_t> saved = stepsInRuleFile_    ? stepsInRuleFile_
-                                              : resumesRuleFile() ? std::optional(first)
-                                                                  : std::nullopt;
+    std::optional<std::int64_t> saved = stepsInRuleFile_;
+    if (!saved && guard_->resumesFile()) saved = first;
     if (rule_.take || checkpoint.stepsDone <= saved.value_or(first)) return;
     if (!complete) {
-        const std::string kept = saved ? keepBeside(rule_.file, *saved) : std::string();
+        const std::string kept = saved ? keepAs(rule_.file, newFileNameAtStep(rule_.file, *saved)) : "";
         if (saved && kept.empty()) return;
         tell_(Notice::Kind::Warning,
               "The last checkpoint has the model after " + counted(checkpoint.stepsDone, "step") +

@@ -17,6 +17,8 @@
 
 namespace rondo {
 
+class CheckpointGuard;
+
 /// Writes checkpoints on a thread of its own, so that training doesn't wait for the disk. A later checkpoint
 /// replaces an earlier one for the same file that is still in the queue.
 ///
@@ -30,8 +32,8 @@ class CheckpointWriter {
         bool asked = false;
         Problems problems;  ///< none: it is on the disk
     };
-    /// `report` is called on the writer's thread.
-    explicit CheckpointWriter(std::function<void(const Outcome&)> report);
+    /// `guard` decides where each checkpoint goes. `report` is called on the writer's thread.
+    CheckpointWriter(CheckpointGuard& guard, std::function<void(const Outcome&)> report);
     /// Writes what is still in the queue.
     ~CheckpointWriter();
     CheckpointWriter(const CheckpointWriter&) = delete;
@@ -50,6 +52,7 @@ class CheckpointWriter {
     };
     void serve();
 
+    CheckpointGuard& guard_;
     const std::function<void(const Outcome&)> report_;
     mutable std::mutex mutex_;
     mutable std::condition_variable changed_;
@@ -60,7 +63,7 @@ class CheckpointWriter {
 };
 
 /// Checkpoints that a run makes by itself: regularly, at its end unless it fails, and if it loses all
-/// workers. Each one replaces the file.
+/// workers. Each one replaces the file, as far as CheckpointGuard allows.
 struct CheckpointRule {
     std::string file;        ///< empty: none
     std::int64_t every = 0;  ///< steps, counted from the beginning of the run; 0: only at the end
@@ -78,7 +81,7 @@ class CheckpointFiles {
     using Tell = std::function<void(Notice::Kind, std::string)>;
     /// `dataAsFirstEdition` and `initialWeights`: those of all its checkpoints.
     CheckpointFiles(const CheckpointRule& rule, bool dataAsFirstEdition, std::vector<float> initialWeights,
-                    Tell tell);
+                    std::shared_ptr<CheckpointGuard> guard, Tell tell);
 
     /// Sets the schema that all checkpoints carry. Call it before the first write.
     void describeData(const DataSchema& schema, const SampleShape& input) {
@@ -93,9 +96,6 @@ class CheckpointFiles {
         if (rule_.take) return rule_.take(std::move(checkpoint));
         writer_->write(save.file, save.asked, std::move(checkpoint));
     }
-    /// If the rule's file holds another run that has not finished, keeps that under a second name and says
-    /// how to resume it. Call it before the first write.
-    void keepUnfinishedRun();
     /// Writes the rule's file for a run that has lost all workers, unless it would be no newer. `first` is
     /// the step at which the run began. A checkpoint that is not `complete` keeps the one that it replaces.
     void writeAfterLoss(Checkpoint checkpoint, std::int64_t first, bool complete);
@@ -109,7 +109,6 @@ class CheckpointFiles {
   private:
     void complete(Checkpoint& checkpoint) const;
     void report(const CheckpointWriter::Outcome& outcome);
-    bool resumesRuleFile() const;
 
     const CheckpointRule rule_;
     const bool dataAsFirstEdition_;
@@ -117,6 +116,7 @@ class CheckpointFiles {
     std::optional<DataSchema> schema_;
     std::optional<SampleShape> input_;
     std::shared_ptr<const Checkpoint> unchanged_;
+    const std::shared_ptr<CheckpointGuard> guard_;
     const Tell tell_;
     mutable std::mutex mutex_;
     std::string latest_;

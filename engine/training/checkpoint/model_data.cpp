@@ -1,12 +1,16 @@
 #include "engine/training/checkpoint/model_data.h"
 
 #include <algorithm>
+#include <boost/json/serialize.hpp>
 #include <filesystem>
 #include <memory>
 
+#include "engine/base/plain_number.h"
 #include "engine/base/platform/cores.h"
+#include "engine/base/sha256.h"
 #include "engine/base/shape_words.h"
 #include "engine/quantization/c_export.h"
+#include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/same_data.h"
 
 namespace rondo {
@@ -64,6 +68,18 @@ DataSchema schemaOf(const SavedModel& model, const std::string& file) {
     return dataOf(model, file).schema;
 }
 
+std::string originOf(const ModelSpec& model, const DataSpec& data, const DataSchema& schema) {
+    const DataSchema shared = schema.shareable();
+    const boost::json::value settings = toJson(RunSpec{.data = data, .model = model});
+    std::string text = boost::json::serialize(settings.at("model")) + shared.fingerprint + shared.label;
+    if (!isFromFiles(data)) text += boost::json::serialize(settings.at("data"));
+    // Under differential privacy there is no fingerprint.
+    for (const ColumnSchema& column : shared.columns) text += column.name + roundedNumber(column.mean);
+    for (const std::string& name : shared.classes) text += name;
+    constexpr std::size_t kDigits = 24;
+    return sha256(std::as_bytes(std::span(text))).substr(0, kDigits);
+}
+
 ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bool raw) {
     const bool saved = model.trained && model.trained->schema;
     if (!saved && !raw) return {};
@@ -72,6 +88,7 @@ ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bo
                                file + " is from an earlier release, whose preprocessing used the private "
                                       "training rows; train the model again to export it with raw inputs"});
     ExportedData exported{schemaOf(model, file).shareable()};
+    exported.origin = originOf(model.spec, model.trained->data, *exported.schema);
     if (raw) exported.raw = rawInputsOf(*exported.schema, model.plan.input);
     return exported;
 }

@@ -41,6 +41,7 @@
 #include "engine/training/branch/branch.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/branch/resume_notices.h"
+#include "engine/training/checkpoint/checkpoint_guard.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/resume.h"
@@ -532,9 +533,13 @@ TrainingResult RunFrame::end() {
                           "No weights can be saved, because the run failed before a complete model was "
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     warnOfFifoAfterFaults();
+    result_.report.signs = sink_.signs();
+    files_.reset();  // after an error, its thread may still be writing
+    if (guard_) guard_->conclude(result_.report, first_.value);
+    if (std::string warning = options_.beforeEnd ? options_.beforeEnd(result_) : ""; !warning.empty())
+        noticeFromOutside(Notice::Kind::Warning, std::move(warning));
     std::ranges::copy(sink_.sentences(),
                       std::inserter(result_.report.notices, result_.report.notices.begin()));
-    result_.report.signs = sink_.signs();
     if (!assignsThreads(spec_)) result_.report.signs.threads.clear();  // a branch has its parent's events
     if (!reportsSkew(spec_)) result_.report.signs.skew.reset();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
@@ -639,11 +644,16 @@ void RunFrame::publishStart() {
 bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {
     const Problems problems = savingProblems(spec_);
     if (problems.empty()) {
-        files_.emplace(
-            options_.checkpoints, data_->asFirstEdition, fromFile() ? initialWeights_ : std::vector<float>(),
-            [this](Notice::Kind kind, std::string text) { noticeFromOutside(kind, std::move(text)); });
+        const auto tell = [this](Notice::Kind kind, std::string text) {
+            noticeFromOutside(kind, std::move(text));
+        };
+        guard_ = std::make_shared<CheckpointGuard>(
+            options_.checkpoints, spec_.model,
+            TrainedWith{spec_.name, spec_.data, spec_.seed, {}, result_.report.data},
+            [this] { return sink_.signs().diverged; }, tell);
+        files_.emplace(options_.checkpoints, data_->asFirstEdition,
+                       fromFile() ? initialWeights_ : std::vector<float>(), guard_, tell);
         if (!data_->asFirstEdition) files_->describeData(result_.report.data, data_->train.shape);
-        files_->keepUnfinishedRun();
         const CheckpointRule& rule = options_.checkpoints;
         if (hasNothingToTrain() && !options_.branch && !rule.take) files_->keepUnchanged(asSaved_);
         control_.saveAtBorders(first_, rule.file.empty() ? 0 : rule.every, rule.file, std::move(give));

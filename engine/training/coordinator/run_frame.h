@@ -117,6 +117,7 @@ class RunFrame {
     const std::uint64_t droppedBefore_;  // by earlier runs with the same sink
     const std::shared_ptr<const Checkpoint>
         asSaved_;  ///< the resumed checkpoint, with any state that these settings drop
+    std::shared_ptr<CheckpointGuard> guard_;  ///< from beginSaving on
     std::string epsilonVoidBecause_;
     std::string metCondition_;  ///< a clause about the stop condition that it has met, if any
 };

@@ -47,6 +47,8 @@ struct TrainingOptions {
     std::vector<std::int32_t> threads = {};  ///< by worker, to repeat a recorded run in this process
     /// The seconds after which a class starts without the last few machines that are receiving the data.
     std::optional<double> startWithoutAfter = {};
+    /// Gets the result before RunEnded is published, on the run's thread. Returns a warning, if it has one.
+    std::function<std::string(const TrainingResult&)> beforeEnd = {};
 };
 
 /// Throws BadInput if a run with these settings can't make the wanted checkpoints, can't continue from the

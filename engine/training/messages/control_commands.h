@@ -20,7 +20,7 @@ namespace rondo {
 // other until Quit or end of file.
 //
 //     {"do":"start","spec":"<settings, JSON as text>","record":"<file>","resume":"<file>",
-//      "checkpoint":"<file>","every":100,"branch_from":"<recording>",
+//      "weights":"<file>","checkpoint":"<file>","every":100,"branch_from":"<recording>",
 //      "branch_at":120,"kill":[2],"phones":true}                            all but spec may be left out
 //     {"do":"pause"}  {"do":"resume"}  {"do":"step"}  {"do":"stop"}  {"do":"quit"}
 //     {"do":"speed","factor":0.1}
@@ -56,6 +56,8 @@ struct StartRun {
     std::int64_t branchAt = 0;
     std::vector<std::int64_t> killed = {};
     bool phones = false;  ///< the invited phones of the class are the clients
+    /// Gets the last weights before RunEnded is sent, if the run has any and they are finite.
+    std::string weightsFile = {};
     static void fields(auto& io, auto& c) {
         io("spec", c.spec);
         io.optional("record", c.recordFile);
@@ -66,6 +68,7 @@ struct StartRun {
         io.optional("branch_at", c.branchAt, 0);
         io.optional("kill", c.killed);
         io.optional("phones", c.phones);
+        io.optional("weights", c.weightsFile);
     }
     bool operator==(const StartRun&) const = default;
 };
