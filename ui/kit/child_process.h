@@ -39,6 +39,7 @@ class ChildProcess final : public QObject {
     /// kept until the child can no longer write into it.
     void start(const QString& program, const QStringList& arguments,
                std::shared_ptr<QTemporaryDir> temporaryFolder = {});
+    void setGracePeriod(std::chrono::milliseconds period) { gracePeriod_ = period; }
     /// Writes to the standard input. Does nothing unless running().
     void write(const QByteArray& bytes);
     /// Kills the process; `finished` follows.
@@ -67,7 +68,7 @@ class ChildProcess final : public QObject {
     void onFinished(int code, QProcess::ExitStatus status);
     void report(const Exit& exit);
 
-    const std::chrono::milliseconds gracePeriod_;
+    std::chrono::milliseconds gracePeriod_;
     QProcess* process_ = nullptr;  ///< the current one; earlier ones stay child objects until they have ended
     QByteArray errorOutput_;
 };

@@ -14,6 +14,7 @@
 #include "ui/kit/save_file.h"
 #include "ui/pages/course/glossary_window.h"
 #include "ui/pages/lab/run_starter.h"
+#include "ui/pages/runs/model_export.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -160,11 +161,8 @@ void CheckpointActions::save() {
 }
 
 void CheckpointActions::saveModel() {
-    const QString file = askWhereToSave(&window_, tr("Save model"), proposed(tr("model")),
-                                        {{tr("Weights for another run"), QStringLiteral("safetensors")},
-                                         {tr("ONNX model"), QStringLiteral("onnx")},
-                                         {tr("TorchScript for PyTorch"), QStringLiteral("pt")},
-                                         {tr("C source for small devices"), QStringLiteral("c")}});
+    const QString file =
+        askWhereToSaveModel(&window_, session_.folder(), QString::fromStdString(starter_.latest().name));
     if (file.isEmpty()) return;
     session_.keepFolderOf(file);
     controller_.saveModel(file);

@@ -5,6 +5,8 @@
 #include <QFileInfo>
 #include <utility>
 
+#include "ui/run/sources/recordings.h"
+
 namespace rondo::ui {
 
 QStringList DeletedRuns::remove(const QStringList& files) {
@@ -12,10 +14,13 @@ QStringList DeletedRuns::remove(const QStringList& files) {
     std::vector<Deleted> gone;
     for (const QString& file : files) {
         QString place;
-        if (QFile::moveToTrash(file, &place) && !place.isEmpty())
-            gone.push_back({file, place});
-        else if (QFile::exists(file))
-            left << file;
+        if (!QFile::moveToTrash(file, &place) || place.isEmpty()) {
+            if (QFile::exists(file)) left << file;
+            continue;
+        }
+        gone.push_back({file, place});
+        const QString weights = RecordingsFolder::weightsOf(file);
+        if (QFile::exists(weights) && QFile::moveToTrash(weights, &place)) gone.push_back({weights, place});
     }
     if (!gone.empty()) latest_ = std::move(gone);
     return left;

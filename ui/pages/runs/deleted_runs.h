@@ -5,7 +5,7 @@
 
 namespace rondo::ui {
 
-/// Moves recordings into the desktop's trash, and takes the latest ones out of it again.
+/// Moves recordings and their weights into the desktop's trash, and takes the latest ones out of it again.
 class DeletedRuns {
   public:
     /// Returns those that can't be moved there; they are as they were.

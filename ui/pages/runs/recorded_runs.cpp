@@ -9,6 +9,7 @@
 #include "ui/kit/save_file.h"
 #include "ui/kit/themed.h"
 #include "ui/kit/toast.h"
+#include "ui/pages/runs/model_export.h"
 #include "ui/pages/runs/run_limit.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/views/panels/message_bar.h"
@@ -63,6 +64,7 @@ RunList& RecordedRuns::list() {
     applyTheme(*list_);
     connect(list_, &RunList::chosen, this, &RecordedRuns::chosen);
     connect(list_, &RunList::comparisonWanted, this, &RecordedRuns::comparisonWanted);
+    connect(list_, &RunList::modelWanted, this, &RecordedRuns::exportModel);
     connect(list_, &RunList::limitChanged, this, [this](int gigabytes) {
         session_.keep("recordingsLimit", gigabytes);
         toldSpace_ = false;
@@ -100,6 +102,22 @@ void RecordedRuns::saveAs() {
     copiesOfLive_.removeAll(to);
     if (live) live_ = from, copiesOfLive_ << to;
     copy_.start(from, to);
+}
+
+void RecordedRuns::exportModel(const QString& recording) {
+    const RecordedRun* listed = list().model().find(recording);
+    if (!listed) return;
+    const RecordedRun run = *listed;  // the list may change while the dialog is open
+    const QString file = askWhereToSaveModel(&window_, session_.folder(), list().model().nameOf(run));
+    if (file.isEmpty()) return;
+    session_.keepFolderOf(file);
+    auto* job = new ModelExport(controller_.engine().program(), this);
+    connect(job, &ModelExport::done, this, [this, job](const QString& saved, const QString& problem) {
+        job->deleteLater();
+        if (problem.isEmpty()) return showToast(*this, tr("Saved %1.").arg(QFileInfo(saved).fileName()));
+        messages_.show(Severity::Error, tr("The model was not exported. %1").arg(problem));
+    });
+    job->start(run, file);
 }
 
 /// Except for those that the user has removed. A copy isn't there yet while it is made.

@@ -43,6 +43,7 @@ class RecordedRuns final : public QObject {
   private:
     void refresh();
     void saveAs();
+    void exportModel(const QString& recording);
     void completeCopies();
     int limit() const;
 

@@ -70,6 +70,7 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
       compare_(runButton(
           this, tr("Co&mpare"),
           tr("Shows two selected runs side by side, or more in one table (Ctrl+click selects several)"))),
+      export_(runButton(this, tr("&Export model…"), {})),
       rename_(runButton(this, tr("&Rename"), tr("Renames the run and its file (F2)"))),
       delete_(runButton(this, tr("&Delete…"), tr("Moves the selected runs to the trash (Delete)"))),
       putBack_(runButton(this, tr("&Undo delete"), tr("Restores the runs that were deleted last"))),
@@ -136,6 +137,7 @@ void RunList::connectParts() {
         std::ranges::sort(files, {}, [this](const QString& file) { return model_->find(file)->when(); });
         Q_EMIT comparisonWanted(files);
     });
+    connect(export_, &QPushButton::clicked, this, [this] { Q_EMIT modelWanted(selected().front()); });
     connect(rename_, &QPushButton::clicked, this, &RunList::renameCurrent);
     connect(delete_, &QPushButton::clicked, this, &RunList::deleteSelected);
     connect(putBack_, &QPushButton::clicked, this, &RunList::putBack);
@@ -165,10 +167,12 @@ QWidget* RunList::makeBottom() {
         tr("Above this limit, Rondo offers to delete the oldest runs. It never deletes one without asking."));
     auto* words = new QLabel(tr("&Storage limit"));
     words->setBuddy(limit_);
+    words->setObjectName(QStringLiteral("limitLabel"));
     auto* bottom = new QWidget(this);
     auto* line = new QHBoxLayout(bottom);
     line->setContentsMargins(0, 0, 0, 0);
-    for (QPushButton* one : {open_, compare_, rename_, delete_, putBack_, folder_}) line->addWidget(one);
+    for (QPushButton* one : {open_, compare_, export_, rename_, delete_, putBack_, folder_})
+        line->addWidget(one);
     line->addStretch(1);
     line->addWidget(words);
     line->addWidget(limit_);
@@ -180,7 +184,9 @@ void RunList::themeChanged() {
     setFont(bodyFont(theme()));
     dress(*table_, theme());
     table_->setColumnHidden(RunListModel::Changed, theme().sparse);
-    folder_->setVisible(!theme().sparse);
+    // A projector has no room for these beside the other buttons.
+    for (QWidget* one : std::initializer_list<QWidget*>{folder_, limit_, findChild<QLabel*>("limitLabel")})
+        if (one) one->setVisible(!theme().sparse);
     const int em = theme().fontPixels;
     table_->setColumnWidth(RunListModel::Name, (theme().sparse ? 18 : 21) * em);
     table_->setColumnWidth(RunListModel::Date, 10 * em);
@@ -224,6 +230,11 @@ void RunList::refreshButtons() {
     });
     open_->setEnabled(files.size() == 1 && !isOwnLive(files.front()));
     compare_->setEnabled(files.size() >= 2 && !live);
+    const RecordedRun* only = files.size() == 1 ? model_->find(files.front()) : nullptr;
+    export_->setEnabled(only && only->weightsBytes > 0 && !live);
+    export_->setToolTip(only && !live && !export_->isEnabled()
+                            ? tr("No weights were kept for this run")
+                            : tr("Saves the run's last weights, or exports them as ONNX, TorchScript or C"));
     rename_->setEnabled(files.size() == 1 && !live);
     delete_->setEnabled(!files.isEmpty() && !live);
     putBack_->setEnabled(deleted_.canPutBack());
@@ -324,7 +335,7 @@ void RunList::deleteSelected() {
 void RunList::removeForGood(const QStringList& files) {
     QStringList left;
     for (const QString& file : files) {
-        if (QFile::remove(file))
+        if (RecordingsFolder::remove(file))
             controller_.recordingMoved(file, {});
         else
             left << file;

@@ -32,6 +32,7 @@ class RunList final : public Themed<QWidget> {
   Q_SIGNALS:
     void chosen(const QString& file);
     void comparisonWanted(const QStringList& files);  ///< two or more, oldest first
+    void modelWanted(const QString& file);            ///< of this recording
     void limitChanged(int gigabytes);
 
   protected:
@@ -69,7 +70,7 @@ class RunList final : public Themed<QWidget> {
     QTableView* table_;
     QLabel *summary_, *space_, *problem_, *empty_;
     QSpinBox* limit_;
-    QPushButton *open_, *compare_, *rename_, *delete_, *putBack_, *folder_, *room_;
+    QPushButton *open_, *compare_, *export_, *rename_, *delete_, *putBack_, *folder_, *room_;
 };
 
 }  // namespace rondo::ui

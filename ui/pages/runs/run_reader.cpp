@@ -11,6 +11,7 @@
 #include "engine/results/run_names.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
+#include "ui/run/sources/recordings.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
@@ -57,7 +58,10 @@ void compareWith(RecordedRun& run, const RecordedRun& before) {
 }  // namespace
 
 RecordedRun::RecordedRun(const QFileInfo& info)
-    : file(info.absoluteFilePath()), bytes(info.size()), written(info.lastModified().toMSecsSinceEpoch()) {}
+    : file(info.absoluteFilePath()),
+      weightsBytes(QFileInfo(RecordingsFolder::weightsOf(file)).size()),
+      bytes(info.size() + weightsBytes),
+      written(info.lastModified().toMSecsSinceEpoch()) {}
 
 bool RecordedRun::sameFile(const RecordedRun& other) const {
     return file == other.file && bytes == other.bytes && written == other.written;

@@ -17,8 +17,9 @@ namespace rondo::ui {
 /// the file doesn't have it.
 struct RecordedRun {
     QString file;
-    qint64 bytes = 0;
-    qint64 written = 0;  ///< milliseconds since 1970
+    qint64 weightsBytes = 0;  ///< 0 if no weights lie beside it
+    qint64 bytes = 0;         ///< with the weights
+    qint64 written = 0;       ///< milliseconds since 1970
 
     bool read = false;
     QString problem;                      ///< why nothing could be read

@@ -11,8 +11,8 @@ namespace {
 
 constexpr int kEarlyMs = 3000;
 constexpr int kMostEarlyDeaths = 2;
-/// The window is already hidden. A running training gets a moment to finish its recording.
-constexpr std::chrono::milliseconds kTimeToQuit{1500};
+/// The window is already hidden. A run has to finish its step, evaluate the model and save it.
+constexpr std::chrono::milliseconds kTimeToQuit{1500}, kTimeToEndRun{60'000};
 
 }  // namespace
 
@@ -29,6 +29,10 @@ EngineProcess::EngineProcess(Program program, QObject* parent)
 
 EngineProcess::~EngineProcess() {
     if (running()) send(Quit{});
+}
+
+void EngineProcess::setTraining(bool trains) {
+    process_.setGracePeriod(trains ? kTimeToEndRun : kTimeToQuit);
 }
 
 void EngineProcess::start() {

@@ -28,9 +28,12 @@ class EngineProcess final : public QObject {
     /// Does nothing while it runs.
     void start();
     bool running() const { return process_.running(); }
+    const QString& program() const { return program_.file; }
     qint64 pid() const { return process_.pid(); }
     /// Starts the process when needed.
     void send(const ControlCommand& command);
+    /// While it trains, the destructor waits long enough for the run to save its weights.
+    void setTraining(bool trains);
     /// Ends it at once; `ended` follows.
     void kill() { process_.kill(); }
 

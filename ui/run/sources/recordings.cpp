@@ -83,7 +83,7 @@ QString dateIn(const QString& stem) {
 
 QString freeFile(const QDir& folder, const QString& stem) {
     QString file = folder.filePath(stem + QStringLiteral(".rondo"));
-    for (int i = 2; QFile::exists(file); ++i)
+    for (int i = 2; QFile::exists(file) || QFile::exists(RecordingsFolder::weightsOf(file)); ++i)
         file = folder.filePath(QStringLiteral("%1 (%2).rondo").arg(stem).arg(i));
     return file;
 }
@@ -101,7 +101,7 @@ QStringList RecordingsFolder::newestFirst() const {
 qint64 RecordingsFolder::bytes() const {
     qint64 sum = 0;
     for (const QFileInfo& file : QDir(path_).entryInfoList({QStringLiteral("*.rondo")}, QDir::Files))
-        sum += file.size();
+        sum += file.size() + QFileInfo(weightsOf(file.filePath())).size();
     return sum;
 }
 
@@ -137,6 +137,17 @@ QString RecordingsFolder::newFile(const QString& runName) const {
     }
 }
 
+QString RecordingsFolder::weightsOf(const QString& recording) {
+    const QFileInfo file(recording);
+    return file.dir().filePath(file.completeBaseName() + QStringLiteral(".safetensors"));
+}
+
+bool RecordingsFolder::remove(const QString& recording) {
+    if (recording.isEmpty() || !QFile::remove(recording)) return false;
+    QFile::remove(weightsOf(recording));
+    return true;
+}
+
 QString RecordingsFolder::nameOf(const QString& file, const QString& runName) {
     static const QRegularExpression number(QStringLiteral(" \\(\\d+\\)$"));
     const QString stem = QFileInfo(file).completeBaseName(), name = stem.mid(dateIn(stem).size());
@@ -157,8 +168,14 @@ Result<QString> RecordingsFolder::rename(const QString& file, const QString& nam
     QFile recording(file);
     const QString renamed =
         freeFile(old.absoluteDir(), date + (date.isEmpty() || date.endsWith(' ') ? "" : " ") + wanted);
-    if (recording.rename(renamed)) return renamed;
-    return Problem{file.toStdString(), "can't be renamed: " + recording.errorString().toStdString()};
+    if (!recording.rename(renamed))
+        return Problem{file.toStdString(), "can't be renamed: " + recording.errorString().toStdString()};
+    if (QFile weights(weightsOf(file)); weights.exists() && !weights.rename(weightsOf(renamed))) {
+        recording.rename(file);
+        return Problem{weightsOf(file).toStdString(),
+                       "can't be renamed: " + weights.errorString().toStdString()};
+    }
+    return renamed;
 }
 
 bool looksLikeRecording(const QString& file) {

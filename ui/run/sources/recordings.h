@@ -18,9 +18,9 @@ struct ExperimentLabel {
     QString key = {};  ///< empty for an example, whose name identifies it
 };
 
-/// The folder of recorded runs, a file for each. Its name has the date and the name of the run, so a run
-/// keeps the name that the user gives it when its file is copied. Nothing is removed unless the user asks for
-/// it.
+/// The folder of recorded runs. A recording's name has the date and the name of the run, so a run keeps the
+/// name that the user gives it when its file is copied. The run's last weights lie beside it. Nothing is
+/// removed unless the user asks for it.
 class RecordingsFolder {
   public:
     explicit RecordingsFolder(QString path) : path_(std::move(path)) {}
@@ -29,16 +29,20 @@ class RecordingsFolder {
     /// The caller removes it if its run never begins. Empty if the folder cannot be written.
     QString newFile(const QString& runName) const;
     QStringList newestFirst() const;  ///< full paths, without files that are only reserved
-    qint64 bytes() const;             ///< of all recordings
+    qint64 bytes() const;             ///< of all recordings and their weights
     /// Notes which experiment the run that began at this time belongs to, in a text file beside the
     /// recordings. A later note on the same run replaces it.
     void noteExperiment(qint64 begun, const ExperimentLabel& experiment) const;
     /// By the times at which their runs began.
     QHash<qint64, ExperimentLabel> experiments() const;
 
+    /// Where the weights of this recording are, if it has any.
+    static QString weightsOf(const QString& recording);
+    /// Removes a recording and its weights for good. False if the recording stays.
+    static bool remove(const QString& recording);
     /// What a recording is called: `runName`, the name in its settings, unless its file has another one.
     static QString nameOf(const QString& file, const QString& runName = {});
-    /// Gives the file another name, with the date that it had. Returns its new path.
+    /// Renames a recording and its weights, and keeps their date. Returns the new path.
     static Result<QString> rename(const QString& file, const QString& name);
 
   private:

@@ -67,6 +67,7 @@ bool RunController::slowed() const {
 
 void RunController::setState(State state) {
     state_ = state;
+    engine_.setTraining(live() && store_.hasRun());
     Q_EMIT stateChanged();
 }
 
@@ -107,6 +108,7 @@ void RunController::start(const RunSpec& spec, StartRun command) {
     if (nextDemo_.is_object()) settings.as_object()["demo"] = std::exchange(nextDemo_, nullptr);
     command.spec = prettyPrint(settings);
     command.recordFile = file_.toStdString();
+    if (!file_.isEmpty()) command.weightsFile = RecordingsFolder::weightsOf(file_).toStdString();
     engine_.send(command);
     engine_.send(SetSpeed{speed_});
 }
