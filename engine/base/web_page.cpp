@@ -26,7 +26,7 @@ std::optional<std::string> pageFile(const std::string& path) {
     return text.str();
 }
 
-/// Leaves out indentation and the lines that are only a comment, which are a quarter of a script.
+/// Leaves out indentation, empty lines and comments, which are a quarter of a script.
 std::string compacted(const std::string& source) {
     std::string kept;
     std::istringstream lines(source);
@@ -36,8 +36,8 @@ std::string compacted(const std::string& source) {
         const std::size_t end = line.find("*/");
         if (inComment || (line.starts_with("/**") && (end == std::string::npos || end + 2 == line.size())))
             inComment = end == std::string::npos;
-        else if (!line.starts_with("//"))
-            kept.append(line).append("\n");
+        else if (!line.empty() && !line.starts_with("//"))
+            kept.append(line, 0, line.find("  // ")).append("\n");
     }
     return kept;
 }

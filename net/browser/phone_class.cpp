@@ -30,6 +30,7 @@ void PhoneClass::invite(const PhoneSettings& settings) {
         task_.clear();
         seats_.clear();
         model_.reset();
+        dealer_ = {};
     }
     chooseAttackers();
     if (before.invited != settings.invited || before.attackers != settings.attackers)
@@ -74,6 +75,7 @@ void PhoneClass::leaveAll() {
 
 void PhoneClass::withdraw(Phone& phone) {
     if (phone.seat) settle(phone, PhoneOutcome::Dropped);
+    if (phone.state && phone.state->needsDigits) dealer_.release(phone.state->id);
     phone = {phone.connection};
 }
 
@@ -88,7 +90,7 @@ bool PhoneClass::receive(const Connection* browser, const PhoneState& state) {
     const bool isNew = !std::exchange(phone.state, state).has_value();
     phone.awaited = true;
     if (!state.ready && phone.seat) settle(phone, PhoneOutcome::Dropped);
-    if (state.needsDigits && !phone.deal) phone.deal = deals_++;
+    dealDigits(state);
     chooseAttackers();
     if (isNew || state.needsDigits) sendInvitation(phone);
     if (isNew) sendRun(phone);
@@ -140,6 +142,14 @@ RemoteSeat& PhoneClass::settle(Phone& phone, PhoneOutcome outcome) {
     return seat;
 }
 
+/// A phone from an earlier class brings its digits along, so phones that have yet to draw may get others.
+void PhoneClass::dealDigits(const PhoneState& state) {
+    if (state.needsDigits) return void(dealer_.deal(state.id));
+    if (!dealer_.claim(state.id, state.digits)) return;
+    for (const auto& [key, other] : phones_)
+        if (other.state && other.state->needsDigits && dealer_.deal(other.state->id)) sendInvitation(other);
+}
+
 /// Those who attack go on while there is room for them, and other volunteers fill it.
 void PhoneClass::chooseAttackers() {
     std::int64_t room = settings_.attackers;
@@ -158,11 +168,9 @@ void PhoneClass::sendInvitation(const Phone& phone) const {
                                 {"drawings", kSamplesPerPhone},
                                 {"wants_volunteers", settings_.attackers > 0},
                                 {"factor", phone.attacks ? kPhoneAttackFactor : 1.0F}};
-    if (phone.deal) {
-        boost::json::array& digits = message["digits"].emplace_array();
-        for (std::int64_t i = 0; i < kClassesPerPhone; ++i)
-            digits.emplace_back((*phone.deal * kClassesPerPhone + i) % 10);
-    }
+    if (const auto digits = phone.state ? dealer_.digitsOf(phone.state->id) : DigitDealer::Digits();
+        !digits.empty())
+        message["digits"] = boost::json::value_from(digits);
     sendToPhone(*phone.connection, message);
 }
 

@@ -11,6 +11,7 @@
 
 #include "engine/algorithms/ports/remote_clients.h"
 #include "engine/training/messages/phone_settings.h"
+#include "net/browser/digit_dealer.h"
 #include "net/control/connection.h"
 #include "net/wire/control_message.h"
 
@@ -46,8 +47,7 @@ class PhoneClass final : public RemoteClients {
     using Clock = std::chrono::steady_clock;
     struct Phone {
         std::shared_ptr<Connection> connection;
-        std::optional<PhoneState> state;   ///< empty until it accepts the invitation
-        std::optional<std::int64_t> deal;  ///< says which digits it was offered
+        std::optional<PhoneState> state;  ///< empty until it accepts the invitation
         bool attacks = false;
         bool awaited = true;              ///< false once it has missed a round, until it is heard from
         std::uint32_t lastTicket = 0;     ///< of the last round in which it was asked
@@ -70,6 +70,7 @@ class PhoneClass final : public RemoteClients {
     RemoteSeat& settle(Phone& phone, ClientReturned::Outcome outcome);
     void withdraw(Phone& phone);
     std::string take(Phone& phone, std::span<const std::byte> message);
+    void dealDigits(const PhoneState& state);
     void chooseAttackers();
     void sendInvitation(const Phone& phone) const;
     void sendRun(const Phone& phone) const;
@@ -81,7 +82,7 @@ class PhoneClass final : public RemoteClients {
     std::condition_variable_any news_;
     PhoneSettings settings_;
     std::map<const Connection*, Phone> phones_;
-    std::int64_t deals_ = 0;
+    DigitDealer dealer_;
 
     // The latest run.
     std::vector<Outgoing> task_;         ///< what a phone needs before a model

@@ -198,6 +198,7 @@ struct WireFormat : PlainJson {
         io("needs_digits", m.needsDigits);
         io("ready", m.ready);
         io("volunteers", m.volunteers);
+        io.optional("digits", m.digits);
     }
     static void fields(auto& io, MaybeConst<LinkProgress> auto& m) {
         io("peer", m.peer, 0);

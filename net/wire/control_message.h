@@ -177,6 +177,7 @@ struct Relayed {
 struct PhoneState {
     std::int64_t id = 1;  ///< random, and the same after a reload
     bool needsDigits = false, ready = false, volunteers = false;
+    std::vector<std::int64_t> digits = {};  ///< that it has begun to draw, possibly in an earlier class
     bool operator==(const PhoneState&) const = default;
 };
 

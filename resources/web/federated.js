@@ -6,6 +6,7 @@
 /** @typedef {{invited: boolean, drawings: number, wants_volunteers: boolean, factor: number, digits?: number[]}} Invitation */
 
 const BINARY = { model: 1, testSamples: 2, update: 3, headerBytes: 20 };
+const NO_TASK = { pool: 1, widths: [], epochs: 0, batch: 1 };
 const ALONE = { epochs: 40, learningRate: 0.2 };
 
 /** What a phone knows about one run of the class. */
@@ -30,6 +31,20 @@ class Training {
         this.prepared = null;
     }
 
+    /** The run whose model this browser has stored; null if there is none. */
+    static stored() {
+        const { model } = recall();
+        if (!model) return null;
+        const training = new Training(model.task), bytes = Uint8Array.from(atob(model.weights), (letter) => letter.charCodeAt(0));
+        training.shared = new Mlp(model.task.widths, new Float32Array(bytes.buffer));
+        return training;
+    }
+
+    /** @param {Uint8Array} weights */
+    store(weights) {
+        remember({ model: { task: this.task, weights: btoa(Array.from(weights, (byte) => String.fromCharCode(byte)).join("")) } });
+    }
+
     /**
      * The training samples of these drawings, and the accuracy of a model that has seen only them.
      * @param {Drawing[]} drawings
@@ -49,13 +64,23 @@ class FederatedClient {
         this.connection = connection;
         /** @type {Invitation} */
         this.invitation = { invited: false, drawings: 0, wants_volunteers: false, factor: 1 };
-        this.training = new Training({ pool: 1, widths: [], epochs: 0, batch: 1 });
+        this.training = Training.stored() || new Training(NO_TASK);
+        /**
+         * The host may offer other digits until the student begins to draw.
+         * @type {number[]}
+         */
+        this.offeredDigits = [];
+        this.padHasInk = false;
         this.volunteers = false;
         this.sentState = "";
     }
 
     get digits() {
-        return recall().digits || [];
+        return (this.drawings.length && recall().digits) || this.offeredDigits;
+    }
+
+    get hasBegun() {
+        return this.digits.length > 0 && (this.padHasInk || this.drawings.length > 0);
     }
 
     get drawings() {
@@ -69,8 +94,8 @@ class FederatedClient {
     /** Tells the host what has changed. */
     sendState() {
         if (!this.invitation.invited) return;
-        const state = JSON.stringify({ type: "phone", id: voterId("phone"), needs_digits: this.digits.length === 0,
-            ready: this.isComplete && !document.hidden, volunteers: this.volunteers });
+        const state = JSON.stringify({ type: "phone", id: voterId("phone"), needs_digits: !this.hasBegun,
+            ready: this.isComplete && !document.hidden, volunteers: this.volunteers, digits: this.hasBegun ? this.digits : undefined });
         if (state !== this.sentState && this.connection.send(state)) this.sentState = state;
     }
 
@@ -82,10 +107,12 @@ class FederatedClient {
         if (message.type === "update_dropped") this.training.droppedBecause = message.why;
         if (message.type === "welcome") this.endInvitation();  // It is repeated at once if it still holds.
         if (message.type !== "phones") return;
+        // The host sends its run again, if it has one. Any other model belongs to an earlier class.
+        if (message.invited && !this.invitation.invited) this.training = new Training(NO_TASK);
         this.invitation = message;
         if (!message.invited) this.endInvitation();
         if (!message.wants_volunteers) this.volunteers = false;
-        if (message.digits && !this.digits.length) remember({ digits: message.digits });
+        if (message.digits && !this.hasBegun) this.offeredDigits = message.digits;
         this.sendState();
     }
 
@@ -93,6 +120,13 @@ class FederatedClient {
         this.invitation = Object.assign(this.invitation, { invited: false, wants_volunteers: false, factor: 1 });
         this.sentState = "";
         this.training.round = 0;
+        if (!this.training.shared) this.training = Training.stored() || this.training;
+    }
+
+    /** Deletes the drawings, and the model that has learnt from them. */
+    forget() {
+        remember({ drawings: [], digits: undefined, model: undefined });
+        if (!this.invitation.invited) this.training = new Training(NO_TASK);
     }
 
     /** @param {ArrayBuffer} message */
@@ -107,6 +141,7 @@ class FederatedClient {
             training.round = round;
             training.tookPart = first !== 0 && this.isComplete;
             if (training.tookPart) this.answer(first, new Float32Array(message, 12, 1)[0], training.shared.weights);
+            if (this.drawings.length) training.store(new Uint8Array(message, BINARY.headerBytes));
         }
     }
 

@@ -5,7 +5,8 @@
 /** @typedef {{poll: number, sent: Ballot, counted?: Ballot, pollFull?: boolean}} OwnVote `counted` is the latest confirmed ballot. */
 /**
  * @typedef {{secret: string, votes: OwnVote[], code?: string, joinedAt?: number, name?: string, activeTab?: string,
- *     digits?: number[], drawings?: Drawing[]}} Memory `digits` are the classes that this phone draws.
+ *     digits?: number[], drawings?: Drawing[], model?: {task: Task, weights: string}}} Memory `digits` are the classes that this phone
+ *     draws. `model` is the class's latest one, with its weights in Base64.
  */
 
 const MEMORY_KEY = "rondo.1";

@@ -33,6 +33,8 @@ const page = {
     draft: null,
     /** The host has not yet sent a poll on this connection. */
     fresh: false,
+    /** The drawing pad stands above the poll. */
+    padComesFirst: false,
     /** Empty if there is no run to show. */
     runState: "",
     runUnit: "",
@@ -139,8 +141,8 @@ function showPoll(poll) {
         setText(part("ask"), poll.question.ask);
         showEditor(poll);
         render();
-        part("ask").focus({ preventScroll: true });
-        scrollTo(0, 0);
+        if (!page.padComesFirst) part("ask").focus({ preventScroll: true });
+        if (!page.padComesFirst) scrollTo(0, 0);
     }
     // The host may have restarted, so the vote is repeated on every new connection. Its voter ID keeps it from counting twice.
     if (page.fresh || isNew) sendOwnVote();
@@ -220,6 +222,17 @@ function renderRun() {
     part("run").hidden = !page.runState || isOnPhoneCard || (isVoting && ENDED_STATES.includes(page.runState));
 }
 
+/** A poll would push the pad off the screen, so it waits below it until the drawings are complete. */
+function arrangeCards() {
+    const padComesFirst = phoneCard.asksForDrawing && !client.isComplete, { poll } = page;
+    part("to-poll").hidden = !padComesFirst || !poll || poll.revealed || ownVote(poll.id) !== undefined;
+    if (padComesFirst === page.padComesFirst) return;
+    page.padComesFirst = padComesFirst;
+    if (padComesFirst) part("phone").after(part("poll"));
+    else part("phone").before(part("poll"));
+    if (poll) scrollTo(0, 0);
+}
+
 function render() {
     const asksForCode = !host.code || page.codeSource === "typed" || page.codeSource === "doubted";
     const linkText = page.codeSource === "accepted" ? "Reconnecting…" : "Connecting…";
@@ -227,13 +240,14 @@ function render() {
     part("link").classList.toggle("joined", host.joined);
     part("join").hidden = !asksForCode;
     setText(part("join-button"), host.code && page.codeSource === "typed" ? "Checking the code…" : "Join");
-    part("waiting").hidden = asksForCode || page.poll !== null || phoneCard.isWanted;
+    part("waiting").hidden = asksForCode || page.poll !== null || client.invitation.invited;
     setText(part("waiting-title"), host.joined ? "You’re in the class" : linkText);
     part("poll").hidden = asksForCode || !page.poll;
     if (page.poll) renderPoll(page.poll);
     screenLock.update(client.invitation.invited);
     part("phone").hidden = !phoneCard.isWanted;
     if (phoneCard.isWanted) phoneCard.render();
+    arrangeCards();
     renderRun();
 }
 
@@ -268,6 +282,10 @@ function onSubmit(id, action) {
 codeField.autocapitalize = "characters";
 onSubmit("join", () => join(codeField.value, "typed"));
 onSubmit("ballot", castVote);
+part("to-poll").onclick = () => {
+    part("ask").focus({ preventScroll: true });
+    part("poll").scrollIntoView();
+};
 nameField.addEventListener("input", render);
 addEventListener("hashchange", joinByLink);
 addEventListener("storage", onOtherTab);

@@ -37,26 +37,47 @@ class PhoneCard {
     /** @param {FederatedClient} client */
     constructor(client) {
         this.client = client;
-        this.pad = new Pad(() => this.render());
+        this.pad = new Pad(() => this.change(() => {}));
+        /**
+         * The drawing that the next one will replace. It stays until then.
+         * @type {?number}
+         */
+        this.redrawn = null;
         this.thumbnailsOf = "";
         this.tries = 0;
         /** @type {{model: ?Mlp, accuracy: number}} */
         this.evaluated = { model: null, accuracy: NaN };
         part("pad").append(this.pad.svg);
-        part("pad-clear").onclick = () => this.change(() => this.pad.clear());
+        part("pad-clear").onclick = () => this.change(() => (this.pad.strokes.length ? this.pad.clear() : this.redraw(null)));
         part("pad-next").onclick = () => this.change(() => this.next());
-        part("forget").onclick = () => confirm("Delete all your drawings?") && this.change(() => remember({ drawings: [] }));
+        part("forget").onclick = () => confirm("Delete all your drawings?") && this.change(() => {
+            client.forget();
+            this.redraw(null);
+        });
         part("volunteer").onclick = () => this.change(() => (client.volunteers = !client.volunteers));
     }
 
-    /** The shared model can still be tried after the class has ended. */
+    /** After the training, the student can still try the shared model, and delete the drawings. */
     get isWanted() {
-        return this.client.invitation.invited || (this.client.training.shared !== null && this.client.isComplete);
+        return this.client.invitation.invited || this.client.drawings.length > 0;
+    }
+
+    /** True while the pad takes training data. */
+    get asksForDrawing() {
+        const { invitation, isComplete, digits } = this.client;
+        return invitation.invited && digits.length > 0 && (!isComplete || this.redrawn !== null);
+    }
+
+    /** @param {?number} index */
+    redraw(index) {
+        this.redrawn = index;
+        this.pad.clear();
     }
 
     /** @param {() => void} action */
     change(action) {
         action();
+        this.client.padHasInk = this.pad.strokes.length > 0;
         this.client.sendState();
         render();
     }
@@ -64,6 +85,7 @@ class PhoneCard {
     /** The assigned digit with the fewest drawings. */
     digitToDraw() {
         const { digits, drawings } = this.client;
+        if (this.redrawn !== null) return drawings[this.redrawn].label;
         const counts = digits.map((digit) => drawings.filter(({ label }) => label === digit).length);
         return digits[counts.indexOf(Math.min(...counts))];
     }
@@ -75,14 +97,21 @@ class PhoneCard {
     }
 
     next() {
-        if (this.client.isComplete) ++this.tries;
-        else remember({ drawings: this.client.drawings.concat({ label: this.digitToDraw(), strokes: this.pad.strokes }) });
-        this.pad.clear();
+        const { digits, drawings } = this.client;
+        if (this.asksForDrawing) {
+            drawings[this.redrawn === null ? drawings.length : this.redrawn] = { label: this.digitToDraw(), strokes: this.pad.strokes };
+            remember({ digits, drawings });
+        } else {
+            ++this.tries;
+        }
+        this.redraw(null);
     }
 
     statusText() {
         const { invitation, volunteers, isComplete, drawings } = this.client;
         const { shared, round, tookPart, droppedBecause } = this.client.training;
+        if (!invitation.invited) return shared ? "The training has ended." : "They stay in this browser until you delete them.";
+        if (this.redrawn !== null) return `It will replace drawing ${this.redrawn + 1}.`;
         if (!isComplete) return `Drawing ${drawings.length + 1} of ${invitation.drawings}. Vary them a little.`;
         if (!shared) return "The training starts when the teacher is ready.";
         if (!round) return "The training has ended.";
@@ -120,31 +149,42 @@ class PhoneCard {
         const problem = strokes.length && !isDigit ? "Draw it larger." : "";
         setText(part("pad-ask"), model ? `Try it on ${withArticle(this.digitToTry())}, which you never drew` : "");
         setText(part("pad-reply"), model && isDigit ? this.predictionText(model) : problem);
-        setText(part("pad-next"), model ? "Another digit" : "Next");
+        const nextText = this.redrawn === null ? "Next" : "Replace";
+        setText(part("pad-next"), model ? "Another digit" : nextText);
+        setText(part("pad-clear"), this.redrawn !== null && !strokes.length ? "Cancel" : "Clear");
         part("pad-next").toggleAttribute("disabled", !model && !isDigit);
     }
 
     renderThumbnails() {
-        const { drawings } = this.client;
+        const { drawings, invitation: { invited } } = this.client, shown = JSON.stringify([drawings, invited, this.redrawn]);
         part("own-drawings").hidden = !drawings.length;
-        if (this.thumbnailsOf === JSON.stringify(drawings)) return;
-        this.thumbnailsOf = JSON.stringify(drawings);
+        setText(part("own-hint"), invited ? "Tap one to redraw it." : counted(drawings.length, "drawing"));
+        if (this.thumbnailsOf === shown) return;
+        this.thumbnailsOf = shown;
         fill(part("thumbnails"), drawings.map(({ label, strokes }, i) => {
             const button = element("button", "", thumbnailOf(strokes));
             button.setAttribute("aria-label", `Redraw number ${i + 1}, ${withArticle(label)}`);
-            button.onclick = () => this.change(() => {
-                remember({ drawings: drawings.filter((_, other) => other !== i) });
-                this.pad.clear();
-            });
+            button.setAttribute("aria-pressed", String(i === this.redrawn));
+            button.toggleAttribute("disabled", !invited);
+            button.onclick = () => this.change(() => this.redraw(i === this.redrawn ? null : i));
             return button;
         }));
     }
 
+    /** @param {?Mlp} model */
+    titleText(model) {
+        if (this.asksForDrawing) return `Draw ${withArticle(this.digitToDraw())}`;
+        if (model) return "The class’s model";
+        if (!this.client.invitation.invited) return "Your drawings";
+        return this.client.isComplete ? "Your phone is ready" : "Train with the class";
+    }
+
     render() {
-        const { digits, isComplete, invitation, volunteers, training: { testSamples } } = this.client;
-        const model = isComplete ? this.client.training.shared : null, draws = !isComplete && digits.length > 0;
-        setText(part("phone-title"), draws ? `Draw ${withArticle(this.digitToDraw())}`
-            : model ? "The class’s model" : isComplete ? "Your phone is ready" : "Train with the class");
+        const { drawings, isComplete, invitation, volunteers, training: { shared, testSamples } } = this.client;
+        // The invitation may have ended, or another tab may have deleted the drawing.
+        if (this.redrawn !== null && (!invitation.invited || this.redrawn >= drawings.length)) this.redraw(null);
+        const draws = this.asksForDrawing, model = !draws && (isComplete || !invitation.invited) ? shared : null;
+        setText(part("phone-title"), this.titleText(model));
         setText(part("phone-status"), this.statusText());
         part("stay-awake").hidden = !isComplete || !invitation.invited || screenLock.isHeld;
         part("accuracies").hidden = !model || !testSamples.length;

@@ -5,6 +5,7 @@ import os
 import re
 import signal
 import subprocess
+import time
 
 from depth import exhaustive_only
 from exported import BUILD, ROOT, ExportTest, Reader, gradebook, main, run
@@ -101,6 +102,45 @@ class OwnLesson(ExportTest):
         first.call("Page.bringToFront")
         self.predict(first, "1.2")
         first.sees("Your prediction: 3×")
+
+    def test_the_second_half_of_a_double_tap_does_not_skip(self):
+        """Wherever Skip appears, a finger may just have tapped there."""
+        tab = self.at_question(self.reader("phone"))
+        skip = tab.point(".actions .link", 0, 0.5, 0.5)
+        tab.choose("Back")
+        tab.evaluate(f"""document.querySelector(".actions .primary").style.cssText =
+            "position: fixed; width: 60px; left: {skip['x'] - 30}px; top: {skip['y'] - 20}px" """)
+        now = time.time()
+        for kind in "mousePressed", "mouseReleased":
+            tab.call("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, timestamp=now, **skip)
+        self.assertEqual(tab.point(".actions .link", 0, 0.5, 0.5), skip)
+        for seconds, is_open in (0.3, True), (5, False):
+            for kind in "mousePressed", "mouseReleased":
+                tab.call("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, timestamp=now + seconds, **skip)
+            self.assertEqual(tab.count(".editor") > 0, is_open)
+
+    def test_a_second_tab_keeps_the_explanation_of_the_first(self):
+        lesson = self.folder / "why.md"
+        lesson.write_text(
+            "# Why\nFormat: 2\nGroup: peers\nMinutes: 1\nLearn: why\n\n## Rings\nThink first.\n\n```explain\nask: Why is it fast?\n```\n")
+        run("rondo", "--export-course", self.folder / "why", "--lesson", lesson)
+        page = self.folder / "why/why.html"
+        first = self.reader()
+        first.visit(page)
+        second, asleep = (Reader(self.browser, first.context, 1366, 768) for _ in range(2))
+        asleep.call("Page.addScriptToEvaluateOnNewDocument", source="""for (const kind of ["storage", "focus"])
+            addEventListener(kind, (event) => event.stopImmediatePropagation(), true)""")
+        for tab in second, asleep:
+            tab.visit(page)
+        first.call("Page.bringToFront")
+        first.enter("textarea", "The ring splits the gradient.")
+        wait_for(lambda: second.evaluate("document.querySelector('textarea').value") == "The ring splits the gradient.", "the other tab")
+        wait_for(lambda: "splits" in asleep.evaluate("JSON.stringify(localStorage)"), "the storage")
+        asleep.call("Page.bringToFront")
+        asleep.enter("textarea", "Also")
+        asleep.reload()
+        asleep.loaded(page)
+        self.assertEqual(asleep.evaluate("document.querySelector('textarea').value"), "The ring splits the gradient.\nAlso")
 
     @exhaustive_only
     def test_the_keyboard_alone_plays_the_lesson_and_hands_it_in(self):

@@ -60,6 +60,14 @@ class PhonePage(unittest.TestCase):
         for scheme in ("dark", "light"):
             self.tab.screenshot(BUILD / f"tests/screenshots/web/phone-{name}-{scheme}.png", scheme)
 
+    def drawings(self):
+        return self.tab.evaluate("JSON.parse(localStorage['rondo.1']).drawings")
+
+    def is_on_screen(self, selector):
+        return self.tab.evaluate(f"""{{
+            const box = document.querySelector("{selector}").getBoundingClientRect();
+            box.height > 0 && box.top >= 0 && box.bottom <= innerHeight }}""")
+
     def percent(self, label):
         return int(re.search(label + r"\s+(\d+)%", self.tab.text())[1])
 
@@ -76,8 +84,19 @@ class PhonePage(unittest.TestCase):
         self.tab.sees("Your phone is ready")
         self.tab.tap("#thumbnails button", index=1)
         self.tab.sees("Draw a 1")
-        self.draw_asked([15])
+        self.look("redrawing")
+        before = self.drawings()
+        self.tab.tap("#pad-clear")
         self.tab.sees("Your phone is ready")
+        self.tab.tap("#thumbnails button", index=1)
+        self.tab.sees("It will replace drawing 2")
+        self.assertEqual(len(before), 15)
+        self.assertEqual(self.drawings(), before)
+        self.draw(1)
+        wait_for(lambda: self.tab.evaluate("!document.getElementById('pad-next').disabled"), "the button")
+        self.tab.tap("#pad-next")
+        self.tab.sees("Your phone is ready")
+        self.assertEqual([i for i, drawing in enumerate(self.drawings()) if drawing != before[i]], [1])
         self.tab.sees("Keep the screen on")
         self.look("ready")
 
@@ -105,15 +124,67 @@ class PhonePage(unittest.TestCase):
         self.tab.sees("The class has ended")
         self.tab.tap("#pad-next")
         self.tab.sees("Try it on a 4")
+        self.draw(3)
+        self.tab.sees("The class’s model reads")
+        reading = re.search("The class’s model reads.*", self.tab.text())[0]
+        self.teacher.kill()
+        self.teacher = Teacher(BUILD, self.teacher.port)
+        self.addCleanup(self.teacher.kill)
+        self.tab.reload()
+        self.tab.sees("Try it on a 3")
+        self.draw(3)
+        self.tab.sees(reading)
+        self.look("afterwards")
+        self.tab.evaluate("window.confirm = () => true")
+        self.tab.tap("#forget")
+        wait_for(lambda: "Delete all" not in self.tab.text(), "the deletion")
+        self.assertNotRegex(self.tab.evaluate("JSON.stringify(localStorage)"), "strokes|weights")
 
         # Besides the handshake, only the phone's state and updates of the model's size have left it.
         frames = [frame["response"] for frame in self.browser.seen("Network.webSocketFrameSent")]
         texts = [json.loads(frame["payloadData"]) for frame in frames if frame["opcode"] == 1]
         states = [text for text in texts if text["type"] != "hello"]
-        self.assertEqual({tuple(state) for state in states}, {("type", "id", "needs_digits", "ready", "volunteers")})
+        self.assertEqual({tuple(state) for state in states},
+                         {("type", "id", "needs_digits", "ready", "volunteers", *more) for more in ([], ["digits"])})
         self.assertEqual(len({state["id"] for state in states}), 1)
         updates = [base64.b64decode(frame["payloadData"]) for frame in frames if frame["opcode"] == 2]
         self.assertEqual({(len(update), struct.unpack_from("<I4xI", update)) for update in updates}, {(20 + 26_536, (3, 15))})
+
+    def test_an_open_poll_leaves_the_pad_on_the_screen(self):
+        self.invite()
+        self.draw_asked([1])
+        self.teacher.ask({"kind": "choice", "ask": "Which wins?", "options": list("ABCDEF")})
+        self.tab.sees("Which wins?")
+        self.look("with-a-poll")
+        self.assertTrue(all(map(self.is_on_screen, ("#pad svg", "#pad-next", "#to-poll"))))
+        self.tab.tap("#to-poll")
+        wait_for(lambda: self.is_on_screen("#ask"), "the question")
+        self.tab.tap("#editor .option")
+        self.tab.tap("#send")
+        self.tab.sees("Your vote was counted")
+        self.invite(invited=False)
+        self.tab.sees("They stay in this browser")
+        self.tab.reload()
+        self.tab.sees("Delete all")
+        self.look("unfinished")
+
+    def test_a_second_class_deals_other_digits_than_a_returning_phone_has(self):
+        """The new phone answers the invitation first."""
+        self.invite()
+        self.tab.sees("Draw a 0")
+        self.draw_asked([1])
+        self.tab.sees("Drawing 2 of 15")
+        self.tab.open("about:blank")
+        self.teacher.kill()
+        self.teacher = Teacher(BUILD, self.teacher.port)
+        self.addCleanup(self.teacher.kill)
+        self.invite()
+        new = Tab(self.browser, self.browser.call("Target.createBrowserContext")["browserContextId"])
+        new.open(f"http://{HOST}:{self.teacher.port}/#{CODE}")
+        new.sees("Draw a 0")
+        self.tab.open(f"http://{HOST}:{self.teacher.port}/#{CODE}")
+        self.tab.sees("Draw a 1")
+        new.sees("Draw a 3")
 
     @exhaustive_only
     def test_a_wake_lock_is_held_while_the_phone_is_invited(self):

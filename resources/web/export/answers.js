@@ -29,13 +29,17 @@ class Answers {
         this.change(() => {});
     }
 
+    load() {
+        const stored = this.lasting && readStored(this.key);
+        if (stored && Array.isArray(stored.predictions) && Array.isArray(stored.explanations)) this.progress = stored;
+    }
+
     /**
      * Another tab may have answered meanwhile, so the change applies to what is stored now.
      * @param {(progress: Progress) => void} apply
      */
     change(apply) {
-        const stored = this.lasting && readStored(this.key);
-        if (stored && Array.isArray(stored.predictions) && Array.isArray(stored.explanations)) this.progress = stored;
+        this.load();
         apply(this.progress);
         try {
             this.lasting = writeStored(this.key, this.progress);
@@ -91,13 +95,22 @@ class Answers {
         return this.progress.explanations[this.explanationIndex(page)] || "";
     }
 
-    /** @param {Page} page @param {string} text */
-    explain(page, text) {
-        this.change(({ explanations }) => (explanations[this.explanationIndex(page)] = text));
+    /**
+     * Stores an edit of the text `known`, and returns the result. A tab that slept may have missed what another one has written
+     * since. That text then stays, and the edit follows it.
+     * @param {Page} page @param {string} text @param {string} known
+     */
+    explain(page, text, known) {
+        this.change(({ explanations }) => {
+            const stored = this.explanationOn(page), added = text.startsWith(known) ? text.slice(known.length) : text;
+            explanations[this.explanationIndex(page)] = stored === known || !stored ? text : `${stored}\n${added}`;
+        });
+        return this.explanationOn(page);
     }
 
     /** The text of the answers file, whose entries are in the lesson's order. */
     fileText() {
+        this.load();
         const { pages, blankAnswers } = this.lesson;
         const file = JSON.parse(JSON.stringify(blankAnswers));
         let predictions = 0;

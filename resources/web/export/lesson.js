@@ -1,6 +1,8 @@
 // Turns the pages of a lesson.
 "use strict";
 
+const DOUBLE_TAP = { milliseconds: 1000, pixels: 40 };
+
 class LessonScreen {
     /** @param {LessonData} lesson */
     constructor(lesson) {
@@ -17,10 +19,26 @@ class LessonScreen {
         /** @type {?Player} */
         this.player = null;
         this.main = element("button", "");
+        /** @type {?MouseEvent} */
+        this.lastClick = null;
+        /** The click that is being handled is the second half of a double tap. */
+        this.isRepeatedTap = false;
+        /** Shows what another tab has typed into this page's field. */
+        this.refreshField = () => {};
+        addEventListener("click", (event) => this.noteClick(event), true);
+        for (const kind of ["storage", "focus", "pageshow"]) addEventListener(kind, () => this.refreshField());
         setText(part("#lesson-title"), `Lesson ${lesson.number} · ${lesson.title}`);
         PHONE.onchange = () => this.index < lesson.pages.length && this.show();
         document.onkeydown = (event) => this.onKey(event);
         this.goTo(this.answers.progress.page);
+    }
+
+    /** @param {MouseEvent} event */
+    noteClick(event) {
+        const last = this.lastClick;
+        this.lastClick = event.detail > 0 ? event : null;  // A click that a key has made has no position.
+        this.isRepeatedTap = last !== null && event.detail > 0 && event.timeStamp - last.timeStamp < DOUBLE_TAP.milliseconds
+            && Math.hypot(event.clientX - last.clientX, event.clientY - last.clientY) < DOUBLE_TAP.pixels;
     }
 
     /** @param {number} wanted */
@@ -65,6 +83,7 @@ class LessonScreen {
     show() {
         if (this.player) this.player.pause();
         this.player = null;
+        this.refreshField = () => {};
         this.showProgress();
         const page = this.lesson.pages[this.index];
         /** @type {{story: Element[], stage: ?Element, work: Element[], actions: Element[]}} */
@@ -138,7 +157,8 @@ class LessonScreen {
         if (question && !this.answers.answerTo(question)) {
             this.main = button(runs ? "Predict and see the run" : "Predict", "primary", () => this.reveal(this.entered));
             this.main.disabled = !this.entered.length;
-            return [button("Skip", "link", () => this.reveal([])), this.main];
+            // Skipping is final, and its button may appear under the finger that has just tapped Next.
+            return [button("Skip", "link", () => this.isRepeatedTap || this.reveal([])), this.main];
         }
         const next = this.index + 1 < this.lesson.pages.length ? "Next" : "Finish";
         this.main = revealed ? button(next, "primary", () => this.goTo(this.index + 1))
@@ -162,8 +182,16 @@ class LessonScreen {
     /** @param {Page} page */
     explanationField(page) {
         const field = Object.assign(element("textarea", ""), { placeholder: "Explain it in your own words.", rows: 4, maxLength: 10000 });
-        field.value = this.answers.explanationOn(page);
-        field.oninput = () => this.answers.explain(page, field.value);
+        let known = (field.value = this.answers.explanationOn(page));
+        const show = (/** @type {string} */ text) => {
+            known = text;
+            if (field.value !== text) field.value = text;
+        };
+        field.oninput = () => show(this.answers.explain(page, field.value, known));
+        this.refreshField = () => {
+            this.answers.load();
+            show(this.answers.explanationOn(page));
+        };
         return element("label", "ask", page.explain || "", field);
     }
 
