@@ -52,6 +52,7 @@ struct ComparedRun {
             step.step = i;
             step.epoch = i / 10;
             step.loss = lossAt(i);
+            step.samples = 1;
             step.payloadBytes = 1000 * (i + 1);
             events.push_back(step);
             if ((i + 1) % 10 != 0) continue;

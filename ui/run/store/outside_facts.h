@@ -31,9 +31,14 @@ inline QString spanLabelText(const RunStore& store, const LaneSpan& span) {
     return label ? QString::fromStdString(labelText(*label)) : QString();
 }
 
-/// A script need not log a loss in every step. In a built-in run, NaN means divergence.
+/// A script need not log a loss in every step.
 inline bool lacksLoss(const RunStore& store, const StepPoint& step) {
     return std::isnan(step.loss) && isOutside(store.spec());
+}
+
+/// True for a round without any update, and for one whose loss the clients keep private.
+inline bool isGapInLoss(const StepPoint& step) {
+    return std::isnan(step.loss) && step.samples == 0;
 }
 
 /// A watched job's pauses lie outside the few steps that its timeline shows.

@@ -41,10 +41,14 @@ std::vector<CurvePoint> lossOf(const std::vector<StepPoint>& steps, std::size_t 
     points.reserve(steps.size() / each + 1);
     for (std::size_t from = 0; from < steps.size(); from += each) {
         const std::size_t end = std::min(from + each, steps.size());
-        double sum = 0;
-        for (std::size_t i = from; i < end; ++i) sum += steps[i].loss;
+        double sum = 0, count = 0;
+        for (std::size_t i = from; i < end; ++i) {
+            if (isGapInLoss(steps[i])) continue;
+            sum += steps[i].loss;
+            ++count;
+        }
         const StepPoint& last = steps[end - 1];
-        points.push_back({last.step, last.seconds, sum / static_cast<double>(end - from),
+        points.push_back({last.step, last.seconds, count > 0 ? sum / count : NAN,
                           static_cast<double>(last.payloadBytes), last.step + 1});
     }
     return points;
@@ -127,6 +131,8 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     if (hasLoss(store)) {
         std::vector<StepPoint> logged = steps;
         std::erase_if(logged, [&](const StepPoint& step) { return lacksLoss(store, step); });
+        if (!std::ranges::all_of(logged, isGapInLoss))
+            while (isGapInLoss(logged.back())) logged.pop_back();
         run.stepsAPoint = std::max<std::size_t>(1, (logged.size() + kMostPoints - 1) / kMostPoints);
         run.loss = lossOf(logged, run.stepsAPoint);
         if (!logged.empty()) run.metrics[Metric::TrainLoss] = logged.back().loss;

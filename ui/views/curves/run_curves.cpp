@@ -78,7 +78,13 @@ RunCurves::RunCurves(const KeptRun& run) : RunCurves() {
     stepsPerEpoch_ = run.stepsPerEpoch;
     start(run.spec, run.metrics.mainScore());
     rates_ = RunRates::of(run);
-    for (const CurvePoint& point : run.loss) addLoss(point);
+    // A kept curve ends with its last round that had a loss, unless the run has diverged.
+    const auto hasValue = [](const CurvePoint& point) { return std::isfinite(point.value); };
+    const auto lastValue = std::find_if(run.loss.rbegin(), run.loss.rend(), hasValue).base();
+    const bool mayEndDiverged = lastValue != run.loss.begin() || run.ending.diverged ||
+                                !std::isfinite(run.metrics[Metric::TestLoss].value_or(0));
+    for (auto point = run.loss.begin(); point != run.loss.end(); ++point)
+        addLoss(*point, countsRounds_ && std::isnan(point->value) && (point < lastValue || !mayEndDiverged));
     for (const CurvePoint& point : run.accuracy) curve(CurveQuantity::Accuracy).add(point);
     for (const CurvePoint& point : run.backdoor) curve(CurveQuantity::Backdoor).add(point);
     for (const CurvePoint& point : run.privacy) curve(CurveQuantity::Epsilon).add(point);
@@ -106,7 +112,7 @@ void RunCurves::follow(const RunStore& store) {
         curve(CurveQuantity::StepTime).add(curvePointAt(step, step.seconds - step.begin));
         if (lacksLoss(store, step)) continue;
         const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
-        learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
+        learns ? addLoss(point, isGapInLoss(step)) : curve(CurveQuantity::Progress).add(point);
     }
     const auto& branches = store.all<RunBranched>();
     while (forks_.size() < branches.size()) {
@@ -240,13 +246,14 @@ void RunCurves::addRate(CurvePoint point) {
     curve(CurveQuantity::Rate).add(point);
 }
 
-void RunCurves::addLoss(const CurvePoint& point) {
+void RunCurves::addLoss(const CurvePoint& point, bool isGap) {
     constexpr double kUntrainedLoss = 3;  // about ln(classes)
     constexpr double kDivergedGrowth = 1000, kLocalBaseline = 10;
     if (curve(CurveQuantity::Loss).empty() && std::isfinite(point.value) && point.value > 0)
         startLoss_ = hasKnownStartLoss_ ? std::min(point.value, kUntrainedLoss) : point.value;
     curve(CurveQuantity::Loss).add(point);
     addRate(point);
+    if (isGap) return;
     const double limit = kDivergedGrowth * (hasKnownStartLoss_ ? kLocalBaseline : std::max(1.0, startLoss_));
     if (!divergence_ && !(std::abs(point.value) <= limit)) divergence_ = point;
     if (point.value > (spike_ ? spike_->value : ceiling())) spike_ = point;

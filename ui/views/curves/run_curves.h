@@ -49,7 +49,7 @@ class RunCurves {
     /// Losses above this would flatten all others, so the axis doesn't follow them.
     double ceiling() const;
     /// Where the engine warned of divergence. Without a warning, the first loss that is not finite or has
-    /// grown a thousandfold.
+    /// grown a thousandfold. A round without any update is only a gap.
     const std::optional<CurvePoint>& divergence() const { return divergence_; }
     /// The highest loss above ceiling().
     const std::optional<CurvePoint>& spike() const { return spike_; }
@@ -57,7 +57,7 @@ class RunCurves {
   private:
     ThinnedCurve& curve(CurveQuantity quantity) { return curves_[indexOf(quantity)]; }
     void start(const RunSpec& spec, Metric mainScore);
-    void addLoss(const CurvePoint& point);
+    void addLoss(const CurvePoint& point, bool isGap);
     void takeDivergenceWarning(const RunStore& store);
     void followEvaluations(const RunStore& store);
     void addPredictions(const RunStore& store, const PredictionsCounted& counted);

@@ -5,6 +5,7 @@
 #include "engine/base/random.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
+#include "ui/views/curves/run_curves.h"
 
 namespace tst_kept_runs {
 
@@ -71,6 +72,29 @@ class tst_kept_runs : public QObject {
         ComparedRun{}.keepIn(kept);
         const auto reached = kept.entries()[0].run->reached(target);
         QCOMPARE(reached ? reached->step : 0, step);
+    }
+
+    void roundWithoutUpdates_isAGap_andNoDivergence() {
+        for (const int gap : {0, 40, 99}) {
+            for (const bool hasUpdates : {false, true}) {
+                RunSpec spec = ComparedRun().spec();
+                spec.algorithm = FederatedAlgorithm{};
+                spec.stop = {.rounds = 100};
+                std::vector<Event> events = ComparedRun().events();
+                std::get<RunStarted>(events.front()).spec = toText(spec);
+                for (Event& event : events)
+                    if (auto* round = std::get_if<StepCompleted>(&event); round && round->step == gap) {
+                        round->loss = std::nan("");
+                        round->samples = hasUpdates ? 1 : 0;
+                    }
+                RunStore store;
+                store.apply(events);
+                RunCurves live;
+                live.follow(store);
+                QCOMPARE(live.divergence().has_value(), hasUpdates);
+                if (!hasUpdates) QVERIFY(!RunCurves(*KeptRun::of(store)).divergence());
+            }
+        }
     }
 
     void divergedLoss_staysNotANumber() {

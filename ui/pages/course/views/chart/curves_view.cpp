@@ -67,12 +67,14 @@ CurvesView::Line CurvesView::lineOf(std::size_t index, const ChartAxis& y) const
     if (pair && index == 0 && chartOption(scene().view, "colour", run.name).empty())
         line.colour = chartGrey(stageTheme());
     const bool finite = !line.points.empty() && std::isfinite(line.points.back().y());
+    // A federated round without any update has no training loss either.
+    const bool mayBeGap =
+        yKey() == "train_loss" && clientsOf(run.settings.spec()) && !run.store->signs().diverged;
+    const QString missingText = yKey().ends_with("loss") && !mayBeGap ? tr("Diverged") : tr("No value");
     if (run.state == StageRun::State::Running)
         line.detail = finite ? tr("Running · %1").arg(y.valueText(line.points.back().y())) : tr("Running");
     else if (line.detail.isEmpty())
-        line.detail = finite                     ? y.valueText(line.points.back().y())
-                      : yKey().ends_with("loss") ? tr("Diverged")
-                                                 : tr("No value");
+        line.detail = finite ? y.valueText(line.points.back().y()) : missingText;
     return line;
 }
 
