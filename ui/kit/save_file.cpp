@@ -6,8 +6,31 @@
 #include <algorithm>
 
 #include "engine/base/atomic_file.h"
+#include "ui/tr.h"
 
 namespace rondo::ui {
+
+namespace {
+
+/// Only the suffixes of `kinds` count, so "loss lr 0.002" has none.
+QString withSuffix(const QString& file, const std::vector<FileKind>& kinds, const FileKind& chosen) {
+    for (const FileKind& kind : kinds)
+        if (file.endsWith(u'.' + kind.suffix, Qt::CaseInsensitive))
+            return QFileInfo::exists(file) ? file : file.chopped(kind.suffix.size()) + kind.suffix;
+    return file + (file.endsWith(u'.') ? chosen.suffix : u'.' + chosen.suffix);
+}
+
+bool mayReplaceFile(QWidget* parent, const QString& title, const QString& file) {
+    if (!QFileInfo::exists(file)) return true;
+    QMessageBox question(QMessageBox::Question, title,
+                         tr("%1 already exists. Do you want to replace it?").arg(QFileInfo(file).fileName()),
+                         QMessageBox::Yes | QMessageBox::No, parent);
+    question.setTextFormat(Qt::PlainText);
+    question.setDefaultButton(QMessageBox::No);
+    return question.exec() == QMessageBox::Yes;
+}
+
+}  // namespace
 
 ProtectedInputs::ProtectedInputs(QObject* window, std::function<std::vector<InputFile>()> inputs)
     : QObject(window), inputs_(std::move(inputs)) {}
@@ -30,22 +53,20 @@ QString askWhereToSave(QWidget* parent, const QString& title, const QString& pro
     QStringList filters;
     for (const FileKind& kind : kinds) filters << QStringLiteral("%1 (*.%2)").arg(kind.name, kind.suffix);
     dialog.setNameFilters(filters);
-    // The suffix is added before the dialog asks whether to replace a file.
-    const auto choose = [&](const QString& filter) {
-        const qsizetype place = filters.indexOf(filter);  // a desktop's own dialog may have none chosen
-        if (place >= 0) dialog.setDefaultSuffix(kinds[static_cast<std::size_t>(place)].suffix);
-    };
-    QObject::connect(&dialog, &QFileDialog::filterSelected, &dialog, choose);
-    const auto first = std::find_if(kinds.begin(), kinds.end(),
-                                    [&](const FileKind& kind) { return kind.suffix == place.suffix(); });
-    const QString filter = filters[first == kinds.end() ? 0 : first - kinds.begin()];
-    dialog.selectNameFilter(filter);
-    choose(filter);
+    // The dialog would ask about the name as it was typed, and not about the name with its suffix.
+    dialog.setOption(QFileDialog::DontConfirmOverwrite);
+    const auto first = std::ranges::find(kinds, place.suffix(), &FileKind::suffix);
+    const qsizetype proposedKind = first == kinds.end() ? 0 : first - kinds.begin();
+    dialog.selectNameFilter(filters[proposedKind]);
     dialog.selectFile(place.fileName());
     while (dialog.exec() == QDialog::Accepted) {
-        QString file = dialog.selectedFiles().value(0);
+        const qsizetype chosen =
+            filters.indexOf(dialog.selectedNameFilter());  // a desktop's dialog may have none
+        QString file = withSuffix(dialog.selectedFiles().value(0), kinds,
+                                  kinds[static_cast<std::size_t>(chosen < 0 ? proposedKind : chosen)]);
         const QString why = ProtectedInputs::whyRefused(parent, file);
-        if (why.isEmpty()) return file;
+        if (why.isEmpty() && mayReplaceFile(parent, title, file)) return file;
+        if (why.isEmpty()) continue;
         QMessageBox refusal(QMessageBox::Warning, title, why, QMessageBox::Ok, parent);
         refusal.setTextFormat(Qt::PlainText);
         refusal.exec();

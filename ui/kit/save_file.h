@@ -30,8 +30,8 @@ class ProtectedInputs final : public QObject {
 };
 
 /// Asks where to save a file; empty if the user cancels. `proposed`: folder and name, whose suffix says which
-/// kind is chosen at first. A name that is typed without a suffix gets that of the chosen kind. Asks
-/// again if the file is an input of the run or is being recorded.
+/// kind is chosen at first. A name that ends in none of these suffixes gets that of the chosen kind.
+/// Asks again if the file is an input of the run or is being recorded.
 QString askWhereToSave(QWidget* parent, const QString& title, const QString& proposed,
                        const std::vector<FileKind>& kinds);
 

@@ -37,6 +37,7 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
     });
     connect(&kept_, &KeptRuns::changed, this, &Comparison::refresh);
     connect(&document_, &SettingsDocument::changed, this, &Comparison::refresh);
+    connect(&document_, &SettingsDocument::changed, this, [this] { triedBesideDemo_.reset(); });
     connect(&series_, &RunSeries::ended, this, &Comparison::onSeriesEnded);
     connect(&series_, &RunSeries::kept, this, [this] {
         if (series_.underWay()) results_.push_back(*kept_.entryOf(store_));
@@ -50,7 +51,9 @@ const ResolvedRun& Comparison::compared() const {
 
 void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
     if (!starter_.mayBegin() || series_.underWay()) return;
-    if (!isAboutSpeed(kind)) {
+    // A remedy for learning has been tried already, and its button says that it will be used.
+    const bool keepsForm = !document_.demo().is_null() && !isAboutLearning(kind);
+    if (!isAboutSpeed(kind) && !keepsForm) {
         RunSpec changed = remedy.spec;
         changed.name = document_.validSpec().name;
         document_.changeTo(changed, "algorithm");
@@ -64,9 +67,23 @@ void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
     spec.name = remedy.title;
     if (!series_.run({spec})) return;
     results_ = std::move(before);
-    wantsPair_ = true;
+    wantsPair_ = isAboutSpeed(kind);
     spec.name = document_.validSpec().name;
-    document_.changeTo(spec, "algorithm");
+    if (keepsForm)
+        triedBesideDemo_ = std::move(spec);
+    else
+        document_.changeTo(spec, "algorithm");
+}
+
+void Comparison::offerToDemo(RunSpec tried) {
+    const QString text = tr("The remedy ran beside the demo, which keeps its own settings.");
+    const bool fitsControls =
+        presetOfDemo(document_.demo(), tried).problems.size() <= document_.example().problems.size();
+    if (!fitsControls) return messages_.show(Severity::Information, text);
+    const auto adopt = [this, tried = std::move(tried), shown = document_.json()] {
+        if (document_.json() == shown) document_.changeTo(tried, "algorithm");
+    };
+    messages_.offer(text, tr("Use it in the demo"), adopt, Severity::Information);
 }
 
 void Comparison::simulateClass() {
@@ -84,6 +101,8 @@ void Comparison::simulateClass() {
 void Comparison::onSeriesEnded() {
     const bool wantsPair = std::exchange(wantsPair_, false);
     refresh();
+    auto tried = std::exchange(triedBesideDemo_, std::nullopt);
+    if (tried && store_.state() == RunState::Finished) offerToDemo(*std::move(tried));
     const std::vector<KeptRuns::Entry> runs = std::exchange(results_, {});
     if (runs.size() != 2 || store_.state() != RunState::Finished || !runs[1].run->isIn(store_)) return;
     const double speedup = runs[1].run->speedupOver(*runs[0].run).value_or(1);

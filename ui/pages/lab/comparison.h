@@ -23,7 +23,7 @@ class Comparison final : public QObject {
                const KeptRuns& kept, SettingsDocument& document, MessageBar& messages);
     const Actions& actions() const { return actions_; }
     /// Keeps the run that is shown, and runs it again with the remedy. One for speed is then shown side by
-    /// side.
+    /// side. The form takes the remedy over, but a demo only does if the user asks for it.
     void runRemedy(const RunRemedy& remedy, VerdictKind kind);
     /// Puts the measured cluster of the finished run into the form.
     void simulateClass();
@@ -41,6 +41,7 @@ class Comparison final : public QObject {
   private:
     void runUnderLoad();
     void onSeriesEnded();
+    void offerToDemo(RunSpec tried);
     const ResolvedRun& compared() const;
 
     RunSeries& series_;
@@ -50,8 +51,9 @@ class Comparison final : public QObject {
     SettingsDocument& document_;
     MessageBar& messages_;
     Actions actions_;
-    std::vector<KeptRuns::Entry> results_;  ///< that it compares
-    bool wantsPair_ = false;                ///< even if they are equally fast
+    std::vector<KeptRuns::Entry> results_;    ///< that it compares
+    std::optional<RunSpec> triedBesideDemo_;  ///< the remedy that is running
+    bool wantsPair_ = false;                  ///< even if they are equally fast
 };
 
 }  // namespace rondo::ui

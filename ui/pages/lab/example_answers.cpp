@@ -54,7 +54,7 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     connect(checker_, &FairChecker::failed, this, &ExampleAnswers::failed);
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
         queue_.clear();
-        QFile::remove(std::exchange(trainingFile_, {}));
+        RecordingsFolder::remove(std::exchange(trainingFile_, {}));
         refresh();
         Q_EMIT failed(tr("An alternative could not be run. %1").arg(why));
     });
@@ -298,7 +298,7 @@ void ExampleAnswers::runForPresentation() {
 void ExampleAnswers::cancelTrainer() {
     if (!trainer_->running()) return;
     trainer_->cancel();
-    QFile::remove(std::exchange(trainingFile_, {}));
+    RecordingsFolder::remove(std::exchange(trainingFile_, {}));
 }
 
 void ExampleAnswers::onSettings() {

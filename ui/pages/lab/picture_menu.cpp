@@ -18,10 +18,6 @@
 
 namespace rondo::ui {
 
-namespace {
-constexpr std::array kFormats{PictureFormat::Png, PictureFormat::Svg, PictureFormat::Pdf};
-}  // namespace
-
 void openContextMenu(QObject& view, QEvent& event) {
     view.event(&event);
     if (!event.isAccepted())
@@ -119,10 +115,7 @@ void PictureMenu::savePicture(const Panel& panel) {
     seen.setCursor(cursor_);
     PictureDialog dialog(panels_.table(), panel, seen, runName(), session_, &window_);
     if (dialog.exec() != QDialog::Accepted) return;
-    std::vector<FileKind> kinds;
-    kinds.reserve(std::size(kFormats));
-    for (const PictureFormat format : kFormats)
-        kinds.push_back({suffixOf(format).toUpper(), suffixOf(format)});
+    const std::vector<FileKind> kinds = pictureKinds(dialog.format());
     const QString file = askWhereToSave(&window_, tr("Save %1").arg(titleOf(dialog.panel())),
                                         proposed(dialog.panel(), suffixOf(dialog.format())), kinds);
     if (file.isEmpty()) return;

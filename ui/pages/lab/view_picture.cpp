@@ -210,6 +210,16 @@ QString suffixOf(PictureFormat format) {
                                           : QStringLiteral("pdf");
 }
 
+std::vector<FileKind> pictureKinds(PictureFormat first) {
+    const auto kindOf = [](PictureFormat format) {
+        return FileKind{suffixOf(format).toUpper(), suffixOf(format)};
+    };
+    std::vector kinds{kindOf(first)};
+    for (const PictureFormat format : {PictureFormat::Png, PictureFormat::Svg, PictureFormat::Pdf})
+        if (format != first) kinds.push_back(kindOf(format));
+    return kinds;
+}
+
 PictureFormat formatOfFile(const QString& file, PictureFormat chosen) {
     for (const PictureFormat format : {PictureFormat::Png, PictureFormat::Svg, PictureFormat::Pdf})
         if (file.endsWith('.' + suffixOf(format), Qt::CaseInsensitive)) return format;

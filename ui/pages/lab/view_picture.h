@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "ui/kit/curve_quantity.h"
+#include "ui/kit/save_file.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"
 
@@ -64,6 +65,8 @@ QByteArray pdfOf(QSize size, double millimetresWide, const QString& title, int p
                  const std::function<void(QPainter&, int)>& paint);
 /// "png"
 QString suffixOf(PictureFormat format);
+/// All formats for a file dialog, beginning with this one.
+std::vector<FileKind> pictureKinds(PictureFormat first);
 /// The format of the file's suffix, which the user may have typed; otherwise `chosen`.
 PictureFormat formatOfFile(const QString& file, PictureFormat chosen);
 

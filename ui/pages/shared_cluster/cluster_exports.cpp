@@ -109,7 +109,7 @@ void ClusterExports::addFileEntry(QMenu& menu, const QString& text, const QStrin
                                   const Writer& write) {
     enabledWithResults(menu.addAction(text, this, [this, what, kind, write] {
         const std::shared_ptr<const ClusterIndex> index = focus_.index();
-        const QString file = askForFile(what, kind);
+        const QString file = askForFile(what, {kind});
         if (file.isEmpty()) return;
         auto* job = new SideJob(this);
         job->start([index, file, write] { return write(file.toStdString(), index->simulated()); },
@@ -124,10 +124,10 @@ QString ClusterExports::clusterName() const {
     return QString::fromStdString(focus_.index()->plan().spec.name);
 }
 
-QString ClusterExports::askForFile(const QString& what, const FileKind& kind) {
-    const QString name = fileNameFor(clusterName(), what) + '.' + kind.suffix;
+QString ClusterExports::askForFile(const QString& what, const std::vector<FileKind>& kinds) {
+    const QString name = fileNameFor(clusterName(), what) + '.' + kinds.front().suffix;
     return askWhereToSave(page_.window(), tr("Save %1").arg(clusterName()),
-                          QDir(session_.folder()).filePath(name), {kind});
+                          QDir(session_.folder()).filePath(name), kinds);
 }
 
 void ClusterExports::report(const QString& file, const QString& problem) {
@@ -157,8 +157,7 @@ void ClusterExports::saveImage(const Panel& panel) {
     PictureDialog dialog(visible, *first, nothingSelected, clusterName(), session_, page_.window());
     connect(&focus_, &ClusterFocus::indexChanged, &dialog, &QDialog::reject);
     if (dialog.exec() != QDialog::Accepted) return;
-    const QString suffix = suffixOf(dialog.format());
-    const QString file = askForFile(titleOf(dialog.panel()), {suffix.toUpper(), suffix});
+    const QString file = askForFile(titleOf(dialog.panel()), pictureKinds(dialog.format()));
     if (!file.isEmpty() && focus_.index())
         report(file, saveFile(file, dialog.file(formatOfFile(file, dialog.format()))));
 }

@@ -33,7 +33,7 @@ class ClusterExports final : public QObject {
     QAction* enabledWithResults(QAction* action);
     void addFileEntry(QMenu& menu, const QString& text, const QString& what, const FileKind& kind,
                       const Writer& write);
-    QString askForFile(const QString& what, const FileKind& kind);
+    QString askForFile(const QString& what, const std::vector<FileKind>& kinds);
     void report(const QString& file, const QString& problem);
     const Panel& currentPanel() const;
     void saveImage(const Panel& panel);

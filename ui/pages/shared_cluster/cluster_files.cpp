@@ -40,6 +40,14 @@ JobsSpec newClusterSettings() {
     return spec;
 }
 
+Result<JobsSpec> clusterIn(const Result<boost::json::value>& json, const std::string& file) {
+    if (!json) return json.problems();
+    auto spec = jobsSpecFrom(*json);
+    if (!spec) return Problem{file, spec.error()};
+    if (spec->jobs.empty()) return Problem{file, "jobs: empty, expected at least one job"};
+    return spec;
+}
+
 QByteArray compactJobsText(const ClusterSettings& settings) {
     return QByteArray::fromStdString(boost::json::serialize(toJson(settings.assembled())));
 }
@@ -93,11 +101,8 @@ Result<ClusterFiles::Loaded> ClusterFiles::read(const QString& file) {
         const auto recording = std::make_shared<const SimulatedJobs>(std::move(*jobs));
         return Loaded{ClusterSettings(recording->plan.spec), {.recording = recording}};
     }
-    const auto json = loadJobsJson(path);
-    if (!json) return json.problems();
-    auto spec = jobsSpecFrom(*json);
-    if (!spec) return Problem{path, spec.error()};
-    if (spec->jobs.empty()) return Problem{path, "jobs: empty, expected at least one job"};
+    auto spec = clusterIn(loadJobsJson(path), path);
+    if (!spec) return spec.problems();
     return Loaded{ClusterSettings(std::move(*spec)), {.file = absolute}};
 }
 
@@ -255,8 +260,12 @@ bool ClusterFiles::saveTo(const QString& file) {
             job.run = withPathsFor(std::move(job.run), folder);
         else if (job.run.is_string())
             job.run = relativePath(folder, std::string(job.run.get_string()));
-    if (const QString problem = saveFile(file, QByteArray::fromStdString(prettyPrint(toJson(spec))));
-        !problem.isEmpty()) {
+    const std::string text = prettyPrint(toJson(spec));
+    const auto reopened = clusterIn(parseJobsJson(file.toStdString(), text), info.fileName().toStdString());
+    const QString problem = reopened ? saveFile(file, QByteArray::fromStdString(text))
+                                     : tr("The cluster was not saved, because it would not open again. %1")
+                                           .arg(QString::fromStdString(reopened.error()));
+    if (!problem.isEmpty()) {
         messages_.show(Severity::Error, problem);
         return false;
     }

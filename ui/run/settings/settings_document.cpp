@@ -10,6 +10,8 @@
 #include "engine/model/named_models.h"
 #include "engine/results/demo_file.h"
 #include "engine/results/metrics.h"
+#include "engine/settings/described.h"
+#include "engine/settings/form.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -91,6 +93,22 @@ std::string conflictAfter(const ResolvedRun& run, const std::string& path, const
         path == "workers" || path == "run_on" || path == "task" || isWithin(path, "algorithm");
     // A value that no other setting can make right is only marked where it was typed.
     return isChoice || repaired(run.spec(), path) ? path : earlier;
+}
+
+QString demoProblemSentence(const Problem& problem, const ExampleQuestion& question, const RunSpec& saved) {
+    for (std::size_t i = 0; i < question.controls.size(); ++i) {
+        if (!isWithin(problem.where, "demo.controls." + std::to_string(i))) continue;
+        const ExampleControl& control = question.controls[i];
+        std::string label = control.label.empty() ? control.path : control.label;
+        for (const FormRow& row : allFormRows(saved))
+            if (control.label.empty() && row.path == control.path) label = row.label;
+        return SettingsDocument::tr(
+                   "The demo's control \"%1\" does not work with these settings. Undo the change, or "
+                   "correct the control under Edit the demo.")
+            .arg(QString::fromStdString(label));
+    }
+    return SettingsDocument::tr("Finish or remove the demo first: %1.")
+        .arg(QString::fromStdString(problem.what));
 }
 
 }  // namespace
@@ -425,12 +443,39 @@ Result<RunSpec> SettingsDocument::open(const QString& file, bool asTemplate) {
     return spec;
 }
 
+/// Reads `text` as open() would read it from `file`. A demo may keep the problems that it was opened with,
+/// because the window cannot correct everything that was written by hand.
+QString SettingsDocument::whyUnreadable(const std::string& text, const QString& file) const {
+    const auto parsed = parseSettingsFile(file.toStdString(), text);
+    if (!parsed) return QString::fromStdString(parsed.error());
+    const json::value settings = withPathsFrom(*parsed, folderOf(file));
+    const auto spec = runSpecFrom(settings);
+    if (!spec)
+        return tr("Correct this first: %1").arg(labelledProblem(spec.problems().front(), readable_.spec()));
+    const RunSpec saved = ReadSettings(saved_, file_).spec;
+    const Problems known = presetOfDemo(valueAt(saved_, "demo"), saved).problems;
+    const Preset reopened = presetOfDemo(valueAt(settings, "demo"), *spec);
+    for (const Problem& problem : reopened.problems)
+        if (std::ranges::count(known, problem) == 0)
+            return demoProblemSentence(problem, reopened.question, saved);
+    return {};
+}
+
 QString SettingsDocument::save(const QString& file) {
     // Paths in the file are relative to its folder where they lie below it, else absolute: the data is found
     // wherever the settings are saved.
-    const json::value placed = withPathsFrom(withDemo(json(), withDroppedSettings(demo())), folderOf(file_));
+    json::value placed = withPathsFrom(withDemo(json(), withDroppedSettings(demo())), folderOf(file_));
+    // A demo cannot open without a question, so the run's name stands in for one that is not written yet.
+    if (json::value* question = findSetting(placed, "demo.question"); question && *question == "")
+        *question = readable_.spec().name;
     const std::string written = prettyPrint(withPathsFor(placed, folderOf(file))) + '\n';
-    QString problem = saveFile(file, QByteArray::fromStdString(written));
+    QString problem = whyUnreadable(written, file);
+    if (!problem.isEmpty()) {
+        if (problems_.empty() && !demo().is_null()) readExample(false);  // its editor then marks the problem
+        return tr("%1 was not saved, because it would not open again. %2")
+            .arg(QFileInfo(file).fileName(), problem);
+    }
+    problem = saveFile(file, QByteArray::fromStdString(written));
     if (!problem.isEmpty()) return problem;
     file_ = QFileInfo(file).absoluteFilePath();
     endTyping();

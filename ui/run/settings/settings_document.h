@@ -84,7 +84,7 @@ class SettingsDocument final : public QObject {
     bool restore(const QString& text, const QString& file, bool dirty);
     /// Calls load(). A template, such as a built-in example, does not become the document's file.
     Result<RunSpec> open(const QString& file, bool asTemplate = false);
-    /// Empty, or why it could not be written. Settings with problems are kept as they are typed.
+    /// Empty, or why it was not written. Nothing is written that would not open again without a new problem.
     QString save(const QString& file);
 
     QString file() const { return file_; }
@@ -130,6 +130,7 @@ class SettingsDocument final : public QObject {
     static State stateOf(boost::json::value json, NameSource source, const QString& file);
     void set(const State& state, bool isReplaced = false);
     void readExample(bool isReplaced);
+    QString whyUnreadable(const std::string& text, const QString& file) const;
     bool differsOnlyInControls() const;
     boost::json::value withDroppedSettings(boost::json::value demo) const;
     void replay(const State& state, const std::string& path);

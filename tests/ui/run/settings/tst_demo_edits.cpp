@@ -118,7 +118,7 @@ class TestDemoEdits : public QObject {
         });
         pinControl(document, rowAt(document, "data.path"));
         setAlternatives(document, 0, alternativesIn(rowAt(document, "data.path"), one + "; " + two));
-        document.save(folder_.filePath("lecturer/demo.json"));
+        QCOMPARE(document.save(folder_.filePath("lecturer/demo.json")), QString());
         QVERIFY(QDir(folder_.path()).rename("lecturer", "student"));
         QVERIFY(document.open(folder_.filePath("student/demo.json")));
         const ExampleControl& control = document.example().question.controls.at(0);
