@@ -100,7 +100,7 @@ if(RONDO_UI)
         rondo_test(journeys/${journey} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_walkthroughs.py ${PROJECT_BINARY_DIR} ${journey})
     endforeach()
     rondo_scripts(journeys test_own_demo test_client_tables test_own_model test_classroom test_this_pc test_sites test_map
-        test_dialogs test_browser test_own_schedule test_prices)
+        test_dialogs test_browser test_own_schedule test_prices test_every_control test_kept_models)
     rondo_scripts(scripts test_archive ARGUMENTS --verbose)
     rondo_scripts(web test_run_page test_own_lesson test_course test_slides ARGUMENTS --verbose)
     # Measures, judges nothing: built by name, run by hand.
@@ -118,7 +118,7 @@ rondo_scripts(app test_plan_memory ARGUMENTS --verbose)
 rondo_scripts(outside test_launch test_script_mistakes test_script_fidelity test_grading test_exercises test_traces test_trace_causes
     test_mpi test_homework test_watch test_watch_records test_shared_budget test_client_data test_folder_layouts test_private_data test_models test_running_statistics
     test_site_rounds test_table_choices
-    test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_earlier_codecs ARGUMENTS --verbose)
+    test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_earlier_codecs test_good_models ARGUMENTS --verbose)
 rondo_scripts(web test_page test_phone_page test_phone_rounds ARGUMENTS --verbose)
 # One short trial, which checks the counts but not the speed.
 rondo_scripts(web voters ARGUMENTS --trials 1 --seconds 0.5)
@@ -132,7 +132,7 @@ function(rondo_test_properties pattern)
 endfunction()
 rondo_test_properties("web/.*" SKIP_RETURN_CODE 77)
 # These walk through all examples, lessons, exercises or commands, so they start first.
-rondo_test_properties(".*/(tst_example.*|tst_lesson_(played|claims)|tst_manual|test_course|test_exercises|test_trace_causes|FeaturedExamples)"
+rondo_test_properties(".*/(tst_example.*|tst_lesson_(played|claims)|tst_manual|test_course|test_exercises|test_trace_causes|test_every_control|FeaturedExamples)"
     TIMEOUT 3600 COST 100)
 # These start many processes, or wait for the product's own timeouts.
 rondo_test_properties("room/tst_stalled_links|app/tst_bench|outside/test_(watch|stuck_workers)" COST 200)

@@ -22,6 +22,8 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 120
 CORNER = 1365, 767
+WITHOUT_FRAMES = """<openbox_config xmlns="http://openbox.org/3.4/rc">
+<applications><application class="*"><decor>no</decor></application></applications></openbox_config>"""
 
 parse_once = functools.lru_cache(maxsize=1)(json.loads)  # A frame is read many times.
 
@@ -36,21 +38,24 @@ class Journey(unittest.TestCase):
                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("XDG_", "QT_", "WAYLAND_"))}
         self.environment.update(HOME=str(self.home), XDG_RUNTIME_DIR=str(self.folder), DISPLAY=f":{int(display.stdout.readline())}")
+        # For a letter without a key, xdotool changes the keymap and restores it at once, often before the window has read it.
+        subprocess.run(["setxkbmap", "us", "-variant", "altgr-intl"], env=self.environment, check=True)
 
     def spawn(self, command, **options):
-        def end():
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGTERM)
-            process.communicate()
         process = subprocess.Popen(command, start_new_session=True, **options)
-        self.addCleanup(end)
+        self.addCleanup(self.end, process)
         return process
 
-    def start(self):
+    def end(self, process):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGTERM)
+        process.communicate()
+
+    def start(self, shows="Run a first example"):
         # LD_PRELOAD cannot name a path with spaces.
         probe = {"LD_LIBRARY_PATH": str(BUILD / "tests"), "LD_PRELOAD": "libwindow_probe.so", "RONDO_PROBE": str(self.probe)}
         self.rondo = self.spawn([BUILD / "app/rondo"], cwd=self.home, env={**self.environment, **probe})
-        self.find("Run a first example")
+        self.find(shows)
         self.focus("Rondo")
 
     def focus(self, title):
@@ -144,3 +149,37 @@ class Journey(unittest.TestCase):
 
     def replay(self, recording):
         return json.loads(subprocess.run([BUILD / "app/rondo-cli", "replay", recording, "--json"], check=True, capture_output=True).stdout)
+
+
+class ManagedJourney(Journey):
+    """Nothing here sets the focus: a window has it only if the window manager and the program give it."""
+
+    def setUp(self):
+        super().setUp()
+        (self.folder / "rc.xml").write_text(WITHOUT_FRAMES)
+        ready = self.folder / "managed"
+        self.spawn(["openbox", "--config-file", self.folder / "rc.xml", "--startup", f"touch {ready}"],
+                   env=self.environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.until(ready.exists, "the start of the window manager")
+
+    def focus(self, title):
+        self.until(self.focused, "the focus")
+
+    def focused(self, path=""):
+        return [each for each in self.widgets(path=path) if each.get("focus")]
+
+    def expect(self, dialog, focus, enter):
+        """`focus` is in the path or text of the focused widget. `enter` is the default button, if there is one."""
+        widget = self.until(lambda: self.focused(dialog), f"the focus in {dialog}")[-1]
+        self.assertRegex(f"{widget['path']} {widget['text']}", focus)
+        self.assertEqual([each["text"] for each in self.widgets(path=dialog) if each.get("default")], [enter] if enter else [])
+
+    def leave(self, dialog, key="Return"):
+        self.xdotool("key", key)
+        self.until(lambda: not self.widgets(path=dialog), f"the end of {dialog}")
+        self.until(lambda: self.focused("MainWindow"), "the return of the focus")
+
+    def open_file(self, file):
+        self.until(lambda: self.focused("QFileDialog.*QLineEdit"), "the focus in the file's name")
+        self.xdotool("type", "--delay", 2, file)
+        self.xdotool("key", "Return")

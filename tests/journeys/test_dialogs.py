@@ -1,46 +1,8 @@
 """Where each dialog puts the focus, and what Enter does there, under a window manager. Usage: test_dialogs.py BUILD"""
-import subprocess
 import unittest
 
-from journey import Journey
+from journey import ManagedJourney
 from ssh_room import PASSWORD, SshRoom, free_port
-
-WITHOUT_FRAMES = """<openbox_config xmlns="http://openbox.org/3.4/rc">
-<applications><application class="*"><decor>no</decor></application></applications></openbox_config>"""
-
-
-class ManagedJourney(Journey):
-    """Nothing here sets the focus: a window has it only if the window manager and the program give it."""
-
-    def setUp(self):
-        super().setUp()
-        (self.folder / "rc.xml").write_text(WITHOUT_FRAMES)
-        ready = self.folder / "managed"
-        self.spawn(["openbox", "--config-file", self.folder / "rc.xml", "--startup", f"touch {ready}"],
-                   env=self.environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        self.until(ready.exists, "the start of the window manager")
-
-    def focus(self, title):
-        self.until(self.focused, "the focus")
-
-    def focused(self, path=""):
-        return [each for each in self.widgets(path=path) if each.get("focus")]
-
-    def expect(self, dialog, focus, enter):
-        """`focus` is in the path or text of the focused widget. `enter` is the default button, if there is one."""
-        widget = self.until(lambda: self.focused(dialog), f"the focus in {dialog}")[-1]
-        self.assertRegex(f"{widget['path']} {widget['text']}", focus)
-        self.assertEqual([each["text"] for each in self.widgets(path=dialog) if each.get("default")], [enter] if enter else [])
-
-    def leave(self, dialog, key="Return"):
-        self.xdotool("key", key)
-        self.until(lambda: not self.widgets(path=dialog), f"the end of {dialog}")
-        self.until(lambda: self.focused("MainWindow"), "the return of the focus")
-
-    def open_file(self, file):
-        self.until(lambda: self.focused("QFileDialog.*QLineEdit"), "the focus in the file's name")
-        self.xdotool("type", "--delay", 2, file)
-        self.xdotool("key", "Return")
 
 
 class Logins(ManagedJourney):

@@ -6,7 +6,10 @@
 #include <QJsonDocument>
 #include <QJsonObject>
 #include <QMenu>
+#include <QMenuBar>
 #include <QMessageBox>
+#include <QScrollArea>
+#include <QScrollBar>
 #include <QTabBar>
 #include <QTableView>
 #include <QTimer>
@@ -23,11 +26,16 @@ QJsonArray boxOnScreen(const QWidget& widget, const QRect& box) {
 /// Menu entries, tabs and cells are no widgets of their own.
 void listItems(const QWidget& widget, const QString& path, QJsonArray& list) {
     const auto add = [&](const char* kind, QString text, const QRect& box, bool enabled) {
-        list.append(QJsonObject{{"path", path + kind},
-                                {"text", text.remove(u'&')},
-                                {"enabled", enabled},
-                                {"box", boxOnScreen(widget, box)}});
+        list.append(
+            QJsonObject{{"path", path + kind},
+                        {"text", text.remove(u'&')},
+                        {"enabled", enabled},
+                        {"control", !box.isEmpty() && (!text.isEmpty() || qstrcmp(kind, "/QAction") != 0)},
+                        {"box", boxOnScreen(widget, box)}});
     };
+    if (const auto* bar = qobject_cast<const QMenuBar*>(&widget))
+        for (QAction* action : bar->actions())
+            add("/Title", action->text(), bar->actionGeometry(action), action->isEnabled());
     if (const auto* menu = qobject_cast<const QMenu*>(&widget))
         for (QAction* action : menu->actions())
             add("/QAction", action->text(), menu->actionGeometry(action), action->isEnabled());
@@ -44,9 +52,34 @@ void listItems(const QWidget& widget, const QString& path, QJsonArray& list) {
         }
 }
 
+/// True for whatever may react to a click, including the views that draw their own parts.
+bool isControl(const QWidget& widget) {
+    if (widget.inherits("QScrollArea") || widget.inherits("QTabBar") || widget.isWindow()) return false;
+    return widget.inherits("QAbstractButton") || widget.inherits("QHeaderView") ||
+           widget.focusPolicy() != Qt::NoFocus ||
+           (widget.testAttribute(Qt::WA_SetCursor) && widget.cursor().shape() == Qt::PointingHandCursor);
+}
+
+/// Says how to scroll a control into sight.
+void describeScrolling(const QWidget& widget, QJsonObject& entry) {
+    for (const QWidget* outer = widget.parentWidget(); outer; outer = outer->parentWidget()) {
+        const auto* area = qobject_cast<const QScrollArea*>(outer);
+        const QScrollBar* bar = area ? area->verticalScrollBar() : nullptr;
+        if (!bar || !bar->isVisible()) continue;
+        entry[QLatin1String("scroller")] = boxOnScreen(*bar, bar->rect());
+        entry[QLatin1String("top")] = widget.mapToGlobal(QPoint()).y();
+        entry[QLatin1String("height")] = widget.height();
+        return;
+    }
+}
+
+QString classOf(const QWidget& widget) {
+    return QString::fromLatin1(widget.metaObject()->className()).section(u':', -1);
+}
+
 void listWidgets(const QWidget& widget, QString path, QJsonArray& list) {
     if (!widget.isVisible()) return;
-    path += u'/' + QString::fromLatin1(widget.metaObject()->className()).section(u':', -1);
+    path += u'/' + classOf(widget);
     if (!widget.objectName().isEmpty()) path += u'#' + widget.objectName();
     QJsonObject entry{{"path", path},
                       {"text", widget.property("text").toString().remove(u'&')},
@@ -57,6 +90,10 @@ void listWidgets(const QWidget& widget, QString path, QJsonArray& list) {
             entry[QLatin1String(name)] = value.toJsonValue();
     if (const QRect box = widget.property("selection").toRect(); !box.isEmpty())
         entry[QLatin1String("selection")] = QJsonArray{box.x(), box.y(), box.width(), box.height()};
+    if (isControl(widget)) {
+        entry[QLatin1String("control")] = true;
+        describeScrolling(widget, entry);
+    }
     list.append(entry);
     listItems(widget, path, list);
     for (const QWidget* child : widget.findChildren<QWidget*>(Qt::FindDirectChildrenOnly))
@@ -75,6 +112,11 @@ class WindowProbe final : public QObject {
 
   private:
     bool eventFilter(QObject* watched, QEvent* event) override {
+        if (const auto* widget = qobject_cast<const QWidget*>(watched);
+            widget && widget->window()->inherits("QMainWindow")) {
+            keys_ += event->type() == QEvent::KeyPress ? 1 : 0;
+            clicks_ += event->type() == QEvent::MouseButtonPress ? 1 : 0;
+        }
         if (event->type() != QEvent::Paint) return false;
         if (watched->objectName() == u"messageBar" && watched->property("severity").toInt() > 0)
             problems_ << watched->property("accessibleName").toString();
@@ -95,11 +137,23 @@ class WindowProbe final : public QObject {
 
     void customEvent(QEvent* /*event*/) override {
         QJsonArray widgets;
-        for (const QWidget* window : QApplication::topLevelWidgets()) listWidgets(*window, {}, widgets);
+        QStringList windows;
+        for (const QWidget* window : QApplication::topLevelWidgets()) {
+            listWidgets(*window, {}, widgets);
+            if (window->isVisible() && window->windowType() != Qt::ToolTip &&
+                !window->testAttribute(Qt::WA_DontShowOnScreen))
+                windows << classOf(*window);
+        }
+        windows.sort();
+        const QWidget* active = QApplication::activeWindow();
+        const QWidget* modal = QApplication::activeModalWidget();
         problems_.removeDuplicates();
         speeds_.removeDuplicates();
         const QJsonObject state{{"frame", ++frame_},
                                 {"widgets", widgets},
+                                {"windows", QJsonArray::fromStringList(windows)},
+                                {"active", active && (!modal || modal == active)},
+                                {"inputs", QJsonObject{{"keys", keys_}, {"clicks", clicks_}}},
                                 {"problems", QJsonArray::fromStringList(problems_)},
                                 {"speeds", QJsonArray::fromStringList(speeds_)}};
         std::ofstream(file_ + ".part") << QJsonDocument(state).toJson(QJsonDocument::Compact).toStdString();
@@ -109,6 +163,7 @@ class WindowProbe final : public QObject {
     const std::string file_ = qgetenv("RONDO_PROBE").toStdString();
     QStringList problems_, speeds_;
     int frame_ = 0;
+    int keys_ = 0, clicks_ = 0;  ///< that have reached the main window
 };
 
 void startProbe() {

@@ -7,6 +7,7 @@
 
 #include "engine/base/platform/priority.h"
 #include "engine/settings/run_spec_json.h"
+#include "ui/run/sources/recordings.h"
 
 namespace rondo::ui {
 
@@ -18,8 +19,10 @@ SweepTrainer::SweepTrainer(QString engine, QObject* parent) : QObject(parent), e
 
 void SweepTrainer::start(const RunSpec& spec, const QString& recording) {
     attacks_ = false;
-    launch(spec, QStringLiteral("run"),
-           recording.isEmpty() ? QStringList{"--quiet"} : QStringList{"--quiet", "--record", recording});
+    QStringList options{"--quiet"};
+    if (!recording.isEmpty())
+        options += {"--record", recording, "--kept-weights", RecordingsFolder::weightsOf(recording)};
+    launch(spec, QStringLiteral("run"), options);
 }
 
 void SweepTrainer::attack(const RunSpec& spec) {

@@ -80,21 +80,29 @@ void NoticeList::showList() {
         grid->addWidget(sign, row, 0, Qt::AlignTop);
         grid->addWidget(words, row, 1);
     }
-    auto* popup = new QScrollArea(this);
+    auto* scrolled = new QScrollArea;
+    scrolled->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
+    scrolled->setFrameShape(QFrame::NoFrame);
+    scrolled->setWidgetResizable(true);
+    scrolled->setWidget(list);
+    list->setAutoFillBackground(false);
+    scrolled->viewport()->setAutoFillBackground(false);
+    // A scroll area cannot be the popup itself: it ignores Esc and clicks outside, so nothing would close it.
+    auto* popup = new QFrame(this, Qt::Popup);
     popup_ = popup;
-    popup->setWindowFlags(Qt::Popup);
     popup->setObjectName(QStringLiteral("noticePopup"));
     popup->setAccessibleName(tr("Notices of this run"));
     popup->setAttribute(Qt::WA_DeleteOnClose);
-    popup->setWidgetResizable(true);
-    popup->setWidget(list);
-    list->setAutoFillBackground(false);
+    popup->setAttribute(Qt::WA_NoMouseReplay);  // or a click on the button would open it again
+    auto* layout = new QVBoxLayout(popup);
+    layout->setContentsMargins({});
+    layout->addWidget(scrolled);
     popup->ensurePolished();
     const int wide = std::min(theme().space(140), window()->width() * 2 / 3), frame = 2 * popup->frameWidth();
     popup->resize(wide, std::min(list->heightForWidth(wide - frame) + frame, window()->height() * 2 / 3));
     popup->move(mapToGlobal(QPoint(width() - wide, height())));
     popup->show();
-    popup->setFocus();
+    scrolled->setFocus();
 }
 
 }  // namespace rondo::ui
