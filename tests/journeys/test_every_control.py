@@ -37,7 +37,7 @@ class EveryControl(ManagedJourney):
         """The enabled ones, by a key that ignores numbers, since those change from run to run."""
         found, repeats = {}, collections.Counter()
         for each in self.widgets(path=path):
-            if each.get("control"):
+            if each.get("control") and ("scroller" in each or all(each["box"][2:])):  # A splitter may have collapsed its card.
                 name = each["path"], re.sub(r"[\d.,]+", "#", each.get("accessibleName") or each["text"])
                 repeats[name] += 1
                 if each["enabled"] and not LEFT_OUT.fullmatch(each["text"].split("\t")[0]):
