@@ -6,7 +6,7 @@
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "engine/base/platform/cores.h"
 #include "engine/base/random.h"
-#include "engine/settings/released_names.h"
+#include "engine/stored/released_names.h"
 #include "engine/training/tensors/machine.h"
 
 namespace rondo::cli::defences_bench {

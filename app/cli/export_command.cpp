@@ -17,9 +17,9 @@
 #include "engine/exports/jobs_export.h"
 #include "engine/exports/run_export.h"
 #include "engine/results/numbered_events.h"
-#include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
+#include "engine/stored/runs/stored_epsilon.h"
 
 namespace rondo::cli {
 

@@ -8,11 +8,11 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/text.h"
 #include "engine/events/recording.h"
-#include "engine/results/stored_epsilon.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/report/jobs_report.h"
+#include "engine/stored/runs/stored_epsilon.h"
 
 namespace rondo::cli {
 
@@ -41,7 +41,7 @@ struct Summary {
             lastLoss = step->loss;
         }
     }
-    /// Recordings of earlier versions have none, so it is always made from the evidence.
+    /// A recording may have none, so it is always made from the evidence.
     Verdict verdict() const {
         std::optional<Report> read = readReport(report.value_or(""));
         if (!read) {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/base/resources.h"
-#include "engine/settings/released_names.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

@@ -23,6 +23,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/spec/data_paths.h"
+#include "engine/stored/stored_settings.h"
 #include "engine/training/checkpoint/weights_file.h"
 
 namespace rondo::cli {
@@ -84,8 +85,11 @@ boost::json::value loadUnchecked(const SettingsOptions& options) {
 }
 
 RunSpec load(const SettingsOptions& options) {
-    auto spec = runSpecFrom(loadUnchecked(options));
+    const boost::json::value settings = loadUnchecked(options);
+    auto spec = runSpecFrom(settings);
     if (!spec) throw BadInput(spec.problems());
+    if (const std::string notice = droppedSettingNotice(settings); !notice.empty())
+        std::fprintf(stderr, "rondo-cli: %s\n", notice.c_str());
     return *spec;
 }
 

@@ -3,7 +3,6 @@
 #include <cmath>
 
 #include "app/room/host_worker_pool.h"
-#include "engine/settings/capabilities.h"
 
 namespace rondo::cli {
 
@@ -59,9 +58,6 @@ std::optional<Admissions::Candidate> HostWorkerPool::awaitCandidate(const std::s
 
 /// A long proof is made in parts, between which the other candidates get their turn.
 void HostWorkerPool::prove(Admissions::Candidate candidate, const std::stop_token& stop) {
-    const auto roster = host_.roster();
-    const auto member = std::ranges::find(roster, candidate.member, &net::MemberInfo::member);
-    const bool canProve = member != roster.end() && Announcement(member->software).has(kProbeCapability);
     const std::int64_t bytes = [this] {
         const std::lock_guard lock(mutex_);
         present_->links.beginDisturbance(now());
@@ -70,10 +66,9 @@ void HostWorkerPool::prove(Admissions::Candidate candidate, const std::stop_toke
     bool failed = false;
     try {
         host_.setDetail(candidate.member, kProofDetail);
-        if (canProve)
-            probe({candidate.member}, stop, [&](const ProbeRank& host, std::span<const double> roundTrips) {
-                proveLink(host, roundTrips.front(), bytes, candidate.proof);
-            });
+        probe({candidate.member}, stop, [&](const ProbeRank& host, std::span<const double> roundTrips) {
+            proveLink(host, roundTrips.front(), bytes, candidate.proof);
+        });
     } catch (const std::exception&) {
         failed = true;
     }
@@ -89,11 +84,9 @@ void HostWorkerPool::prove(Admissions::Candidate candidate, const std::stop_toke
         present.admissions.add({candidate.member, candidate.name, {}, true});
         return showAdmission(candidate.member, candidate.name);
     }
-    if (canProve && !candidate.proof.covers(bytes)) return present.admissions.add(std::move(candidate));
+    if (!candidate.proof.covers(bytes)) return present.admissions.add(std::move(candidate));
     const bool loadsHost = serversOf(expected_) > 0 || !present.relayedRoutes.empty();
-    if (canProve)
-        present.links.setProof(candidate.member, candidate.proof, kFirstServer,
-                               loadsHost ? present.ranks : 1);
+    present.links.setProof(candidate.member, candidate.proof, kFirstServer, loadsHost ? present.ranks : 1);
     present.overhead.probe += std::llround(candidate.proof.up.bytes + candidate.proof.down.bytes);
     present.admissions.remove(candidate.member);
     host_.setDetail(candidate.member, {});

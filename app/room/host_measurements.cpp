@@ -55,13 +55,8 @@ std::map<MemberId, int> numberComputers(const std::vector<net::MemberInfo>& memb
 std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) {
     std::vector<MemberId> members;
     std::vector<net::MemberInfo> infos;
-    std::string older;
     for (const net::MemberInfo& member : host_.roster()) {
         if (!member.present() || std::ranges::count(workers, member.member) == 0) continue;
-        if (!Announcement(member.software).has(kProbeCapability)) {
-            older += (older.empty() ? "" : ", ") + member.name;
-            continue;
-        }
         members.push_back(member.member);
         infos.push_back(member);
     }
@@ -91,7 +86,7 @@ std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const 
                (error.kind() == CommError::Kind::WrongSize ? "sent an invalid message."
                                                            : "did not respond in time.");
     }
-    return older.empty() ? "" : "An older Rondo cannot measure its link: " + older + ".";
+    return {};
 }
 
 void HostWorkerPool::probe(const std::vector<MemberId>& workers, const std::stop_token& stop,

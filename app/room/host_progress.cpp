@@ -14,11 +14,7 @@ namespace {
 /// much sooner; this is for a program that hangs.
 constexpr int kMaxQuietBeats = 60;
 
-bool reportsProgress(const net::MemberInfo& member) {
-    return Announcement(member.software).has(kProgressCapability);
-}
-
-/// A world of one worker with the run's data. Every released worker fetches and keeps the data for it.
+/// A world of one worker with the run's data. A worker fetches and keeps the data for it.
 BeginWorld downloadWorld(const RunSpec& spec, const SampleShape& shape, const std::string& sha256) {
     RunSpec alone;
     alone.name = "the download of the data";
@@ -53,9 +49,7 @@ void HostWorkerPool::handOut(const RunSpec& spec, const std::string& sha256,
 
 bool HostWorkerPool::beginDownload(const net::MemberInfo& member) {
     if (!present_->download) return false;
-    if (traitsOf(expected_).hasClients() && !abilitiesOf(member.member).usesRunData) return false;
-    // In another world, an older worker would forget the state that it brings back.
-    if (!reportsProgress(member) && present_->ranksInRun.contains(member.member)) return false;
+    if (traitsOf(expected_).hasClients() && member.situation.hasLocalData) return false;
     if (present_->downloads.try_emplace(member.member).second)
         host_.send(member.member, rankFrame(RankCommand(*present_->download), kDownloadWorld));
     return true;
@@ -72,15 +66,6 @@ void HostWorkerPool::endDownload(MemberId member) {
 void HostWorkerPool::showDownload(MemberId member, std::optional<int> percent) {
     if (!present_ || std::exchange(traffic_[member].shownPercent, percent) == percent) return;
     host_.setDetail(member, percent ? kDownloadDetail + std::to_string(*percent) + "%" : "");
-}
-
-void HostWorkerPool::samplesSent(MemberId member, std::optional<int> percent) {
-    const auto roster = host_.roster();
-    const auto info = std::ranges::find(roster, member, &net::MemberInfo::member);
-    // Buffers on the way can hold megabytes, so the member's own figure is better.
-    if (info == roster.end() || reportsProgress(*info)) return;
-    const std::lock_guard lock(mutex_);
-    showDownload(member, percent);
 }
 
 std::vector<MemberId> HostWorkerPool::preparing() {
@@ -109,10 +94,7 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
     const auto rank = present_->rankOf.find(member);
     if (rank == present_->rankOf.end() || progress.generation != present_->world) return;
     if (present_->stalls) present_->stalls->report(rank->second, progress.links);
-    // Gloo has no links to report, so there any worker may be waiting for a peer.
-    const bool mayWait = store_ || std::ranges::count(progress.links, net::LinkProgress::State::Reading,
-                                                      &net::LinkProgress::state) > 0;
-    present_->pulses[member] = {progress.pulse, mayWait ? 0 : progress.bytes};
+    present_->pulses[member] = progress.pulse;
     if (progress.transfers.size() <= net::Progress::kMaxTransfers)
         recordTransfers(member, progress.transfers);
     if (progress.coreWait > 0) present_->coreWaits[member] = std::min(1.0, progress.coreWait);
@@ -120,11 +102,8 @@ void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progr
 }
 
 std::int64_t HostWorkerPool::pulseOf(MemberId member) {
-    const bool hasPulse = abilitiesOf(member).hasPulse;
     const std::lock_guard lock(mutex_);
-    if (!present_) return 0;
-    const Present::Pulses& pulses = present_->pulses[member];
-    return hasPulse ? pulses.reported : pulses.ofTraffic;
+    return present_ ? present_->pulses[member] : 0;
 }
 
 Nanoseconds HostWorkerPool::silenceOf(MemberId member, Nanoseconds since) {
@@ -166,8 +145,7 @@ void HostWorkerPool::beat(const net::Relay& relay) {
     }
     if (std::exchange(announcedProgress_, progress_) == progress_) return;
     for (const net::MemberInfo& member : roster)
-        if (present_->rankOf.contains(member.member) && reportsProgress(member))
-            host_.send(member.member, net::KeepWaiting{});
+        if (present_->rankOf.contains(member.member)) host_.send(member.member, net::KeepWaiting{});
 }
 
 void HostWorkerPool::findStalls(const net::Relay& relay) {

@@ -8,11 +8,8 @@
 
 #include "app/room/rank_endpoint.h"
 #include "app/room/rank_transport.h"
-#include "engine/base/version.h"
 #include "engine/comm/gloo/sockets.h"
-#include "engine/data/data_files.h"
 #include "engine/events/event.h"
-#include "engine/settings/capabilities.h"
 #include "engine/training/messages/control_commands.h"
 #include "engine/training/messages/message_validation.h"
 
@@ -70,7 +67,7 @@ HostWorkerPool::HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& e
       store_(std::move(gloo)),
       returnWithin_(returnWithin),
       quietReports_(quietReports),
-      samples_(host, [this](MemberId member, std::optional<int> percent) { samplesSent(member, percent); }),
+      samples_(host),
       mostBytes_(inbox.mostBytes()) {
     host_.limitMessages(mostBytes_);
 }
@@ -209,8 +206,6 @@ std::optional<std::string> HostWorkerPool::takeReport(MemberId member, std::uint
     auto report = decodeRankReport(body);
     if (!report) return "sent a malformed message: " + report.error();
     if (const auto wrong = whyImpossible(*report, bounds)) return "reported " + *wrong;
-    if (const auto* failure = std::get_if<RankFailed>(&*report); failure && !failure->lost)
-        if (auto why = explainRefusal(member, *failure)) return why;
     {
         const std::lock_guard lock(mutex_);
         if (!translate(world, *report)) return {};
@@ -251,55 +246,14 @@ void HostWorkerPool::gone(const net::MemberInfo& member) {
     inbox_.post({member.member, MemberLost{member.detail.empty() ? "disconnected" : member.detail, how}});
 }
 
-std::vector<std::string> HostWorkerPool::expect(const RunSpec& spec) {
-    const bool isRegression = inspectData(dataOf(spec)).shape.isRegression();
-    {
-        const std::lock_guard lock(mutex_);
-        expected_ = spec;
-        if (isRegression) expected_.data = withTarget(spec.data, TargetKind::Number);
-    }
-    std::vector<std::string> reasons;
-    for (const net::MemberInfo& member : host_.roster()) {
-        if (!isReady(member)) continue;
-        if (auto why = leaveOutIfUnfit(member))
-            reasons.push_back(*std::move(why));
-        else if (member.state == net::MemberState::Ready && !member.detail.empty())
-            host_.setRank(member.member, std::nullopt);  // clears the reason of an earlier run
-    }
-    return reasons;
-}
-
-std::optional<std::string> HostWorkerPool::whyUnfit(const net::MemberInfo& member) {
+void HostWorkerPool::expect(const RunSpec& spec) {
     const std::lock_guard lock(mutex_);
-    return Announcement(member.software).whyUnfit(expected_);
+    expected_ = spec;
 }
 
-std::optional<std::string> HostWorkerPool::leaveOutIfUnfit(const net::MemberInfo& member) {
-    const auto why = whyUnfit(member);
-    if (!why) return std::nullopt;
-    std::string sentence = member.name + " " + *why;
-    host_.setRank(member.member, std::nullopt, *why);
-    host_.send(member.member, rankFrame(RankCommand(EndWorld{0, false, sentence}), 0));
-    return sentence;
-}
-
-std::optional<std::string> HostWorkerPool::explainRefusal(MemberId member, const RankFailed& failure) {
-    const auto roster = host_.roster();
-    const auto info = std::ranges::find(roster, member, &net::MemberInfo::member);
-    if (info == roster.end()) return std::nullopt;
-    const std::lock_guard lock(mutex_);
-    const auto why = Announcement(info->software).whyRefused(expected_, failure.why);
-    if (!why || !present_) return std::nullopt;
-    inbox_.post({member, MemberLost{*why, MemberLost::How::Removed}});
-    // Removal is the only reason that the first release of 0.1 shows to its user.
-    return info->name + " " + *why + "; update it to Rondo " + programVersion();
-}
-
-std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) {
-    if (auto why = leaveOutIfUnfit(member)) return why;
+void HostWorkerPool::ready(const net::MemberInfo& member) {
     const std::lock_guard lock(mutex_);
     if (present_ && !beginDownload(member)) admit(member);
-    return std::nullopt;
 }
 
 void HostWorkerPool::orderWorkers(const std::vector<std::string>& names) {
@@ -322,7 +276,7 @@ std::vector<MemberId> HostWorkerPool::workers() {
         });
     }
     for (const net::MemberInfo& member : roster)
-        if (isReady(member) && isFit(member)) ids.push_back(member.member);
+        if (isReady(member)) ids.push_back(member.member);
     const std::lock_guard lock(mutex_);
     std::erase_if(ids, [this](MemberId member) {
         return present_ && (present_->downloads.contains(member) || present_->admissions.holds(member));
@@ -513,17 +467,10 @@ bool HostWorkerPool::wasSuspended() {
     return suspensions_.resumedWithin(kReturnWithin);
 }
 
-MemberAbilities HostWorkerPool::abilitiesOf(MemberId member) {
-    const auto roster = host_.roster();
-    const auto info = std::ranges::find(roster, member, &net::MemberInfo::member);
-    if (info == roster.end()) return {};
-    const Announcement software(info->software);
-    const bool undoes = software.has(kStepUndoCapability);
-    // Older releases do not say whether they have local data.
-    return {.undoesSteps = undoes,
-            .usesRunData = undoes && !software.has(kLocalDataCapability),
-            .readsSchema = software.has(kImageTransformsCapability),
-            .hasPulse = software.has(kPulseCapability)};
+bool HostWorkerPool::hasOwnData(MemberId member) {
+    return std::ranges::any_of(host_.roster(), [member](const net::MemberInfo& info) {
+        return info.member == member && info.situation.hasLocalData;
+    });
 }
 
 std::vector<WorkerCores> HostWorkerPool::coresOf(std::span<const MemberId> workers) {
@@ -537,12 +484,10 @@ std::vector<WorkerCores> HostWorkerPool::coresOf(std::span<const MemberId> worke
         const auto isHere = [&](const RankEndpoint& other) { return other.sharesComputerWith(place); };
         const auto machine = std::ranges::find_if(machines, isHere) - machines.begin();
         if (machine == std::ssize(machines)) machines.push_back(place);
-        const Announcement software(info.software);
         all.push_back({.processor = info.processor,
                        .logicalCpus = static_cast<int>(info.cores),
                        .machine = static_cast<int>(machine),
-                       .leavesACore = software.has(kSpareCoreCapability),
-                       .usesThreads = software.has(kThreadsCapability)});
+                       .leavesACore = info.situation.leavesACore});
     }
     return all;
 }

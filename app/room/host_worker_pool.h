@@ -43,12 +43,8 @@ class HostWorkerPool final : public WorkerPool {
     /// Ends the servers' threads.
     void endServers();
 
-    /// Sets the run that members must have the capabilities for, from now on. A member that has announced too
-    /// few is not among workers(); it and the host's roster get the reason. Returns a sentence for each such
-    /// member that is present.
-    std::vector<std::string> expect(const RunSpec& spec);
-    /// Whether the member can work in the expected run, as far as its announcement tells. Any thread.
-    bool isFit(const net::MemberInfo& member) { return !whyUnfit(member); }
+    /// Sets the settings of the next run.
+    void expect(const RunSpec& spec);
 
     /// See Room::orderWorkers. Any thread.
     void orderWorkers(const std::vector<std::string>& names);
@@ -68,8 +64,7 @@ class HostWorkerPool final : public WorkerPool {
     // Called by the host's handlers, on its thread.
     void received(net::MemberId member, const net::FrameHeader& header, std::span<const std::byte> body);
     void gone(const net::MemberInfo& member);
-    /// Returns the reason if the member is left out of the expected run.
-    std::optional<std::string> ready(const net::MemberInfo& member);
+    void ready(const net::MemberInfo& member);
     void wanted(net::MemberId member, const net::Want& want) { samples_.wanted(member, want); }
     void drained(net::MemberId member) { samples_.drained(member); }
     void progressed(net::MemberId member, const net::Progress& progress);
@@ -99,7 +94,7 @@ class HostWorkerPool final : public WorkerPool {
     /// By default, it is `returnWithin`.
     void setReplacementTimeout(std::chrono::seconds timeout) { replaceWithin_ = timeout; }
     bool wasSuspended() override;
-    MemberAbilities abilitiesOf(MemberId member) override;
+    bool hasOwnData(MemberId member) override;
     std::vector<WorkerCores> coresOf(std::span<const MemberId> workers) override;
     std::int64_t pulseOf(MemberId member) override;
     std::int32_t processOf(MemberId member) override;
@@ -123,13 +118,6 @@ class HostWorkerPool final : public WorkerPool {
                                           std::span<const std::byte> body);
     /// Numbers the report's world as the coordinator does; false: it is over.
     bool translate(std::uint32_t world, RankReport& report) const;  // mutex held
-    std::optional<std::string> whyUnfit(const net::MemberInfo& member);
-    /// Tells a member that lacks a capability, and the roster, why it waits. Returns that sentence.
-    std::optional<std::string> leaveOutIfUnfit(const net::MemberInfo& member);
-    /// If a member of Rondo 0.1 has failed because it lacks a capability, reports that as the reason for its
-    /// loss and returns the sentence to remove it with.
-    std::optional<std::string> explainRefusal(MemberId member, const RankFailed& failure);
-    void samplesSent(MemberId member, std::optional<int> percent);
     /// Tells each rank how many share its computer, and how it reaches those that it `connects` with.
     void addPeers(std::span<const MemberId> members, std::span<BeginWorld> world,
                   FunctionRef<bool(int, int)> connects);
@@ -219,10 +207,7 @@ class HostWorkerPool final : public WorkerPool {
 
         LinkRecord links;  ///< the host is its first server
         std::map<MemberId, double> coreWaits, standstills;
-        struct Pulses {
-            std::int64_t reported = 0, ofTraffic = 0;
-        };
-        std::map<MemberId, Pulses> pulses;
+        std::map<MemberId, std::int64_t> pulses;
         std::map<MemberId, double> roundTrips;
         std::map<MemberId, ComputeTally> tallies;
         std::set<std::pair<MemberId, MemberId>> relayedRoutes;  ///< between workers, for whatever reason

@@ -3,18 +3,15 @@
 #include <algorithm>
 
 #include "engine/comm/gloo/sockets.h"
-#include "engine/settings/capabilities.h"
 
 namespace rondo::cli {
 
 RankEndpoint RankEndpoint::of(const net::MemberInfo& member) {
-    const Announcement software(member.software);
     return {.address = member.address,
             .offered = member.offeredAddresses,
             .port = member.peerPort,
             .hostAddress = member.reachedAt,
-            .tunnelled = software.has(kTunnelCapability),
-            .dialsSeveral = software.has(kAddressesCapability)};
+            .tunnelled = member.situation.tunnelled};
 }
 
 bool RankEndpoint::sharesComputerWith(const RankEndpoint& other) const {
@@ -27,7 +24,7 @@ std::string RankEndpoint::addressesFor(const RankEndpoint& dialler) const {
     if (port == 0) return {};
     const bool isInHost = hostAddress.empty();
     if (isInHost && !dialler.hostAddress.empty()) return dialler.tunnelled ? "" : dialler.hostAddress;
-    if (!dialler.dialsSeveral || sharesComputerWith(dialler)) return address;
+    if (sharesComputerWith(dialler)) return address;
     std::string all = tunnelled ? "" : address;
     for (const std::string& own : offered) {
         // An address that both have, such as that of Docker's bridge, leads back to the dialler.

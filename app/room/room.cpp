@@ -44,9 +44,7 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
                 }
                 changed_.notify_all();
                 events_->publish(eventOf(member));
-                if (!isNew) return;
-                const auto leftOut = pool_->ready(member);
-                if (leftOut && options_.log) options_.log(*leftOut);
+                if (isNew) pool_->ready(member);
             },
         .memberGone =
             [this](const net::MemberInfo& member) {
@@ -117,9 +115,8 @@ const net::HostPlace& Room::open() {
 }
 
 int Room::readyNow() const {
-    return static_cast<int>(std::ranges::count_if(members_, [this](const auto& entry) {
-        return entry.second.state == net::MemberState::Ready && pool_->isFit(entry.second);
-    }));
+    return static_cast<int>(std::ranges::count_if(
+        members_, [this](const auto& entry) { return entry.second.state == net::MemberState::Ready; }));
 }
 
 bool Room::waitFor(const std::function<int()>& workers, const std::stop_token& stop,
@@ -160,7 +157,7 @@ std::vector<pid_t> Room::localProcesses() const {
 }
 
 TrainingResult Room::train(const RunSpec& spec, RunControl& control, const TrainingOptions& options) {
-    expect(spec);
+    pool_->expect(spec);
     TrainingResult result = [&] {
         const HostWorkerPool::Run scope(*pool_, options.run);
         const auto replicas = [&](const ServingInputs& inputs) {

@@ -37,9 +37,6 @@ class Room {
 
     /// Begins to listen. Throws BadInput if that address can't be used.
     const net::HostPlace& open();
-    /// From now on only members that have the capabilities for this run count as ready. Returns a sentence
-    /// for each present member that lacks one. train() calls it too.
-    std::vector<std::string> expect(const RunSpec& spec) { return pool_->expect(spec); }
     /// Blocks until `workers` members are ready; false if `stop` was requested first. `onChange` gets the
     /// number of ready members, at once and whenever it changes.
     bool waitFor(int workers, const std::stop_token& stop, const std::function<void(int)>& onChange = {}) {

@@ -81,14 +81,7 @@ void SampleSender::drained(net::MemberId member) {
     const auto found = transfers_.find(member);
     if (found == transfers_.end()) return;
     Transfer& transfer = found->second;
-    const std::size_t size = transfer.offer->packed.size();
-    const bool whole = transfer.sent == size;
-    const int percent =
-        static_cast<int>(100.0 * static_cast<double>(transfer.sent) / static_cast<double>(size));
-    if (whole ? transfer.percentReported > 0 : percent > transfer.percentReported) {
-        transfer.percentReported = percent;
-        onProgress_(member, whole ? std::nullopt : std::optional(percent));
-    }
+    const bool whole = transfer.sent == transfer.offer->packed.size();
     if (whole || !sendMore(member, transfer)) transfers_.erase(found);
 }
 

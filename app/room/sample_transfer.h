@@ -25,9 +25,7 @@ namespace rondo::cli {
 /// outbox. Thread: any.
 class SampleSender {
   public:
-    /// `onProgress` gets a member and the percentage that was sent to it; none once that is all.
-    SampleSender(net::Host& host, std::function<void(net::MemberId, std::optional<int>)> onProgress)
-        : host_(host), onProgress_(std::move(onProgress)) {}
+    explicit SampleSender(net::Host& host) : host_(host) {}
 
     /// Members may ask for these samples from now on, by the SHA-256 that it returns. Computing that takes a
     /// second a gigabyte, unless the data is the same as last time.
@@ -55,14 +53,12 @@ class SampleSender {
         std::shared_ptr<const Offer> offer;
         std::uint32_t id = 0;
         std::size_t sent = 0;
-        int percentReported = 0;
     };
     /// False: the member is gone.
     bool sendMore(net::MemberId member, Transfer& transfer);  // mutex held
 
     net::Host& host_;
     std::atomic<std::int64_t> bytesSent_ = 0;
-    const std::function<void(net::MemberId, std::optional<int>)> onProgress_;
     mutable std::mutex mutex_;
     std::shared_ptr<const Offer> offer_;
     std::map<net::MemberId, Transfer> transfers_;

@@ -17,7 +17,6 @@
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/step_reporter.h"
 #include "engine/training/tensors/machine.h"
 #include "engine/training/tensors/thread_team.h"
@@ -119,11 +118,6 @@ std::unique_ptr<net::PeerListener> listenOnSuitablePort(const WorkerSession::Opt
     }
 }
 
-std::string withCapability(std::string software, std::string_view capability) {
-    if (software.ends_with(')')) software.insert(software.size() - 1, " " + std::string(capability));
-    return software;
-}
-
 }  // namespace
 
 /// One connection to a host, with the rank that it carries out. The member's handlers run on the io thread.
@@ -189,7 +183,6 @@ class WorkerSession::Session {
         member.code = options_.code;
         member.fingerprint = options_.fingerprint;
         member.name = identity_.name;
-        member.software = options_.software;
         member.token = identity_.token;
         member.joinWithin = options_.joinWithin;
         if (options_.giveUpAfter)
@@ -219,53 +212,42 @@ class WorkerSession::Session {
     std::unique_ptr<RankNetwork> connect(const BeginWorld& world, std::function<Nanoseconds()> now,
                                          std::stop_token stop) {
         const auto spec = parseSpecOfHost(world.spec, world.shape);
-        sendsWeights_ = !(hostHasServerCopy_ && spec && evaluatesServerCopy(*spec));
+        sendsWeights_ = !(spec && evaluatesServerCopy(*spec));
         const auto connected = [&](std::shared_ptr<net::LinkMonitor> links) {
             const std::lock_guard lock(mutex_);
             links_ = std::move(links);
             linksGeneration_ = world.generation;
             coreWait_.emplace();
-            if (!freezes_ && hostReadsStandstills_ && spec && spec->runOn == RunOn::Lab) freezes_.emplace();
+            if (!freezes_ && spec && spec->runOn == RunOn::Lab) freezes_.emplace();
         };
         return connectRank({listener(), options_.url.host, relay(), options_.byRelayOnly, events_,
                             [this] { return hostProgress_.load(); }, connected, clockOffset(), isIsolated_},
                            world, std::move(now), std::move(stop));
     }
     void sendProgress(std::int64_t controlBytes) {
-        if (!hostFollowsProgress_) return;
         const std::lock_guard lock(mutex_);
         net::Progress progress{controlBytes, samples_.percent(), linksGeneration_, {}};
         if (links_) progress.links = links_->sample();
         for (const net::LinkProgress& link : progress.links) progress.bytes += link.bytes;
         if (steadyNow() - lastStepEnded_.load() < std::chrono::milliseconds(500)) progress.links.clear();
-        if (links_ && hostReadsTransfers_) {
+        if (links_) {
             progress.transfers = links_->transfers().take(clockOffset());
-            if (!hostReadsArrivals_) std::erase_if(progress.transfers, std::mem_fn(&TransferSlice::received));
             // A part of them would understate the link's load.
             if (progress.transfers.size() > net::Progress::kMaxTransfers) progress.transfers.clear();
             if (training_) progress.coreWait = coreWait_->fraction();
         }
         if (freezes_ && training_) progress.standstill = freezes_->fraction();
         if (!training_) freezes_.reset();
-        if (hostReadsPulse_) progress.pulse = pulse_.read();
+        progress.pulse = pulse_.read();
         member_.send(progress);
     }
-    /// Leaves out what an older host would refuse, and weights that the host has itself.
+    /// Leaves out weights that the host has itself.
     void sendReport(RankReport& report, std::uint32_t generation) {
-        if (std::holds_alternative<FiguresSoFar>(report) && !hostReadsRunningFigures_) return;
         if (std::holds_alternative<StepEnded>(report)) lastStepEnded_ = steadyNow();
-        if (auto* end = std::get_if<StateAtEnd>(&report); end && !hostUndoesSteps_)
-            if (eraseEntry(end->state, kNotGathered)) end->state = {end->state.stepsDone - 1, {}, {}};
         std::visit(
             [&](auto& message) {
                 if constexpr (requires { message.weights; })
                     if (!sendsWeights_) message.weights.clear();
-                if constexpr (requires { message.coreWait; })
-                    if (!hostReadsCoreWait_) message.coreWait.reset();
-                if constexpr (requires { message.figures; }) {
-                    if (!hostReadsTransferTime_) message.figures.transferSeconds.reset();
-                    if (!hostReadsResidentMemory_) message.figures.residentBytes.reset();
-                }
             },
             report);
         member_.send(rankFrame(report, generation));
@@ -328,22 +310,6 @@ class WorkerSession::Session {
     }
     void joined(const net::Welcome& welcome) {
         identity_.outOfReachSince.reset();
-        hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
-        hostReadsResidentMemory_ = Announcement(welcome.software).has(kResidentMemoryCapability);
-        hostReadsCoreWait_ = Announcement(welcome.software).has(kCoreWaitCapability);
-        hostReadsRunningFigures_ = Announcement(welcome.software).has(kRunningFiguresCapability);
-        hostUndoesSteps_ = Announcement(welcome.software).has(kStepUndoCapability);
-        hostFollowsProgress_ = Announcement(welcome.software).has(kProgressCapability) &&
-                               Announcement(options_.software).has(kProgressCapability);
-        hostReadsAddresses_ = Announcement(welcome.software).has(kAddressesCapability) &&
-                              Announcement(options_.software).has(kAddressesCapability);
-        hostReadsTransfers_ = Announcement(welcome.software).has(kTransfersCapability);
-        hostReadsArrivals_ = Announcement(welcome.software).has(kArrivalsCapability);
-        hostReadsStandstills_ = Announcement(welcome.software).has(kStandstillCapability);
-        hostReadsPulse_ = Announcement(welcome.software).has(kPulseCapability);
-        hostReadsProcessor_ = Announcement(welcome.software).has(kProcessorCapability) &&
-                              Announcement(options_.software).has(kProcessorCapability);
-        hostHasServerCopy_ = Announcement(welcome.software).has(kServerCopyCapability);
         {
             const std::lock_guard lock(mutex_);
             identity_.name = welcome.name;
@@ -379,20 +345,17 @@ class WorkerSession::Session {
         lock.unlock();
         net::Ready ready;
         ready.cores = static_cast<unsigned>(std::min(platform::usableCores(), 65535));
-        if (hostReadsProcessor_) ready.processor = ownProcessor();
+        ready.processor = ownProcessor();
         ready.gflops = *identity_.gflops;
         ready.peerPort = options_.byRelayOnly ? 0 : listener().port();
-        if (hostReadsAddresses_ && !options_.byRelayOnly && !listensOnLoopback(options_)) {
+        if (!options_.byRelayOnly && !listensOnLoopback(options_)) {
             ready.addresses = net::ownAddresses();
             ready.addresses.resize(std::min(ready.addresses.size(), net::Ready::kMaxAddresses));
         }
-        ready.software =
-            options_.ownData ? withCapability(options_.software, kLocalDataCapability) : options_.software;
-        if (options_.software == Announcement::own())
-            ready.software = withCapability(ready.software, kProbeCapability);
-        if (options_.tunnelledPort != 0) ready.software = withCapability(ready.software, kTunnelCapability);
-        if (std::getenv("RONDO_LAUNCH"))
-            ready.software = withCapability(ready.software, kSpareCoreCapability);
+        ready.software = net::ownSoftware();
+        ready.situation = {.hasLocalData = options_.ownData != nullptr,
+                           .tunnelled = options_.tunnelledPort != 0,
+                           .leavesACore = std::getenv("RONDO_LAUNCH") != nullptr};
         member_.send(ready);
     }
 
@@ -404,7 +367,7 @@ class WorkerSession::Session {
         if (header.kind != net::FrameHeader::Kind::RankMessage) return;
         auto command = decodeRankCommand(body);
         if (!command) return member_.leave("the host sent a malformed command: " + command.error());
-        if (header.generation == kDownloadWorld && hostFollowsProgress_) return download(*command);
+        if (header.generation == kDownloadWorld) return download(*command);
         if (header.generation == kProbeWorld) return probe(*command);
         if (answerForInterruptedWorld(*command)) return;
         if (const auto* world = std::get_if<BeginWorld>(&*command)) {
@@ -513,14 +476,8 @@ class WorkerSession::Session {
     bool joined_ = false;
     std::atomic<bool> training_ = false;
     std::atomic<bool> isIsolated_ = false;  ///< from the other workers, in the latest probe
-    std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false,
-                      hostReadsCoreWait_ = false, hostReadsAddresses_ = false,
-                      hostReadsRunningFigures_ = false, hostReadsProcessor_ = false,
-                      hostReadsStandstills_ = false;
-    std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
-    bool hostFollowsProgress_ = false, hostReadsTransfers_ = false, hostReadsArrivals_ = false,
-         hostReadsPulse_ = false,
-         downloading_ = false;  ///< the io thread's
+    std::atomic<bool> sendsWeights_ = true;
+    bool downloading_ = false;  ///< the io thread's
     std::atomic<std::int64_t> hostProgress_ = 0;
     std::atomic<Nanoseconds> lastStepEnded_{};
     std::shared_ptr<net::LinkMonitor> links_;  ///< of the last world that was connected
@@ -595,7 +552,9 @@ net::MemberEnd WorkerSession::run() {
                             .gflops = identity.gflops,
                             .outOfReachSince = identity.outOfReachSince};
             // The host of another class takes each attempt for a guess at its code.
-            if (!pause(std::chrono::seconds(end.code == net::CloseCode::WrongProof ? 15 : 2))) return left();
+            const bool isOtherClass =
+                end.code == net::CloseCode::WrongProof || end.code == net::CloseCode::Version;
+            if (!pause(std::chrono::seconds(isOtherClass ? 15 : 2))) return left();
             continue;
         }
         if (everJoined && !end.joined && end.code == net::CloseCode::WrongProof)

@@ -30,7 +30,6 @@ class WorkerSession {
         /// How long one attempt to join may take.
         std::chrono::steady_clock::duration joinWithin = std::chrono::seconds(20);
         std::function<void(const JoinStatus&)> onStatus;  ///< any thread
-        std::string software = Announcement::own();
         bool awaitsSilentHost = false;  ///< dials a suspended host again even if `returns` is false
         bool waits = false;             ///< for a host that has not started yet, and for the next class
         /// Where other ranks dial it. With 0, it tries the class's port and then any free one.

@@ -161,12 +161,10 @@ void EngineRoom::require(const RunSpec& spec) {
     if (!here)
         throw BadInput(Problem{
             "run_on", "no class is open; choose Host in the Machines tab so that other machines can join"});
-    const std::vector<std::string> leftOut = room_->expect(spec);
-    const int fit = *here - static_cast<int>(leftOut.size());
-    if (fit >= spec.workers) return;
-    std::string why = std::to_string(spec.workers) + " requested, but only " +
-                      countText(fit, "machine in the class is ready", "machines in the class are ready");
-    for (const std::string& reason : leftOut) why += "; " + reason;
+    if (*here >= spec.workers) return;
+    const std::string why =
+        std::to_string(spec.workers) + " requested, but only " +
+        countText(*here, "machine in the class is ready", "machines in the class are ready");
     throw BadInput(Problem{"workers", why + "; wait for more machines to join, or use fewer workers"});
 }
 

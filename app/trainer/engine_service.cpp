@@ -22,7 +22,6 @@
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/training/checkpoint/earlier_model.h"
 #include "engine/training/coordinator/branch_run.h"
@@ -239,8 +238,6 @@ void EngineService::begin(const StartRun& start) {
     auto spec = parseRunSpec(start.spec);
     if (spec && start.phones) spec = specForPhones(*spec);
     if (!spec) return refuse(spec.error());
-    if (!start.resumeFile.empty())
-        if (const auto saved = readCheckpointSettings(start.resumeFile)) *spec = withCodecsOf(*saved, *spec);
     if (start.phones && !start.branchFrom.empty()) return refuse("A branch cannot train on phones.");
     std::optional<BranchPlan> branch;
     if (!start.branchFrom.empty()) {

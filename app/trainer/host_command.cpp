@@ -184,7 +184,6 @@ int hostCommand(const HostOptions& options) {
         };
         Room room(std::move(opening), outputs.events());
         room.orderWorkers(listed.workerNames());
-        room.expect(spec);
         const net::HostPlace& place = room.open();
         kept.keep(own);
         if (!options.fingerprint.empty() &&

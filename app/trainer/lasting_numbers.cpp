@@ -5,8 +5,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/base/functions.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo::cli {
 

@@ -17,9 +17,9 @@
 #include "engine/results/demo_file.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
-#include "engine/training/checkpoint/example_versions.h"
+#include "engine/stored/earlier_readings.h"
 #include "engine/training/checkpoint/resume.h"
+#include "engine/training/checkpoint/resumed_example.h"
 
 namespace rondo::cli {
 
@@ -34,28 +34,29 @@ std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file) {
 std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& given,
                                             const CheckpointOptions& checkpoints) {
     if (checkpoints.resume.empty()) return {load(given), {}};
-    const auto saved = readCheckpointSettings(checkpoints.resume);
+    const auto saved = readCheckpointHeader(checkpoints.resume);
     if (!saved) return {load(given), {}};
     SettingsOptions settings = given;
-    settings.mayClip = saved->clipNorm.has_value();
+    settings.mayClip = saved->spec.clipNorm.has_value();
     if (namesWorkers(given.assignments))
-        settings.assignments = assignmentsByRank(
-            loadUnchecked({.file = given.file, .assignments = {}}), given.assignments,
-            numbersToResume(*checkpointIn(checkpoints.resume), static_cast<int>(saved->workers)));
-    if (const auto earlier = earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
-        return {withCodecsOf(*saved, earlier->spec), earlier->note};
+        settings.assignments =
+            assignmentsByRank(loadUnchecked({.file = given.file, .assignments = {}}), given.assignments,
+                              numbersToResume(*saved, static_cast<int>(saved->spec.workers)));
+    if (const auto example = resumedExample(*saved, settingsFile(settings.file), settings.assignments))
+        return {example->spec, example->note};
     // The data may have had other clients, and so other defaults, under an earlier reading.
     std::vector<SettingsOptions> readings(3, settings);
     readings[1].assignments.emplace_back(kEarlierReading);
     readings[2].assignments.emplace_back(kEarlierNames);
+    if (saved->schema && saved->schema->testSet) readings.clear();
     std::optional<RunSpec> usable;
     for (const SettingsOptions& options : readings) {
         const auto spec = runSpecFrom(loadUnchecked(options));
-        if (!spec || !resumeProblems({.spec = *saved}, *spec).empty()) continue;
-        if (spec->algorithm == saved->algorithm) return {withCodecsOf(*saved, *spec), {}};
+        if (!spec || !resumeProblems({.spec = saved->spec}, *spec).empty()) continue;
+        if (spec->algorithm == saved->spec.algorithm) return {*spec, {}};
         if (!usable) usable = *spec;
     }
-    if (usable) return {withCodecsOf(*saved, *usable), {}};
+    if (usable) return {*usable, {}};
     return {load(settings), {}};
 }
 

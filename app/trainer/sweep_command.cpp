@@ -6,6 +6,7 @@
 #include "app/trainer/commands.h"
 #include "app/trainer/sweep_runs.h"
 #include "engine/base/streamed_file.h"
+#include "engine/base/version.h"
 #include "engine/results/sweep.h"
 #include "engine/results/sweep_table.h"
 #include "engine/settings/run_spec_json.h"
@@ -68,11 +69,12 @@ int sweepCommand(const RunOptions& options) {
         *specs, sweep->keys(), [&](std::size_t run) { return sweep->nameOf(run); }, options.output.quiet,
         addRow);
 
-    const std::string json =
-        wanted ? prettyPrint(boost::json::object{
-                     {"runs", std::move(reports)}, {"table", table.json()}, {"groups", table.groupsJson()}}) +
-                     "\n"
-               : std::string();
+    const std::string json = wanted ? prettyPrint(boost::json::object{{"runs", std::move(reports)},
+                                                                      {"table", table.json()},
+                                                                      {"groups", table.groupsJson()},
+                                                                      {kVersionKey, programVersion()}}) +
+                                          "\n"
+                                    : std::string();
     bool written = csv.finish();
     if (!options.output.report.empty() && !writeFile(options.output.report, json)) written = false;
     print(options.output.json ? json : table.text());

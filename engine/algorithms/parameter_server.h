@@ -36,7 +36,7 @@ class ParameterServer final : public DataParallelAlgorithm {
   public:
     ParameterServer(const ParameterServerAlgorithm& spec, const RunSpec& run, const ModelPlan& model)
         : spec_(spec),
-          flopsPerValue_(chargedMethodOf(run).flopsPerValue),
+          flopsPerValue_(methodOf(run.compression).flopsPerValue),
           codec_(makeCodec(run.compression)),
           workers_(static_cast<int>(run.workers)),
           clipNorm_(run.clipNorm),

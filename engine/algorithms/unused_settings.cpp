@@ -84,8 +84,6 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
     const bool canPace = spec.runOn == RunOn::Processes && !serves(spec);
     unused.addQuietly(!traitsOf(spec).trains || std::holds_alternative<NoCompression>(spec.compression),
                       "cluster.compression_cost", " without compression");
-    unused.addQuietly(!chargesCompression(spec), "cluster.earlier_codecs",
-                      " unless compression takes simulated time");
     unused.addQuietly(!mayUseThreads(spec), "worker_threads", " unless real workers train at full speed");
     unused.addQuietly(serves(spec) || !stagesOf(spec) || traitsOf(spec).represented,
                       "cluster.pass_overhead_ms", " unless algorithm.kind is pipeline or hybrid");
@@ -122,12 +120,11 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     const ClusterSpec& cluster = spec.cluster;
     const Scope scope = usesCollective(spec, Collective::Auto) ? Scope::ThisValue : Scope::AnyValue;
     const auto network = [&](bool condition, const std::string& reason) {
-        unused.add(
-            condition,
-            {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
-             "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s", "cluster.overrides.*.relayed",
-             "cluster.overrides.*.second_switch", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
-            reason, scope);
+        unused.add(condition,
+                   {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
+                    "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s",
+                    "cluster.overrides.*.relayed", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
+                   reason, scope);
         unused.add(condition && !usesCollective(spec, Collective::Hierarchical), {"cluster.groups.size"},
                    reason);
     };
@@ -147,9 +144,7 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
             ", because cluster.times.message_ms sets the delay of every message");
     const char* const ofClients = " in federated learning, where each client has one link to the server";
     unused.add(traits.hasClients(), {"cluster.link.second_gbit_per_s", "cluster.link.jitter_us"}, ofClients);
-    unused.add(traits.hasClients() && !cluster.clientsOnWorkers,
-               {"cluster.overrides.*.second_switch", "cluster.overrides.*.relayed"}, ofClients);
-    if (hasSecondSwitch(cluster)) return;
+    unused.add(traits.hasClients() && !cluster.clientsOnWorkers, {"cluster.overrides.*.relayed"}, ofClients);
     unused.add(traits.hasClients(), {"cluster.groups.*"}, ofClients);
     unused.add(cluster.groups.size == 0, {"cluster.groups.*"}, " while cluster.groups.size is 0");
     unused.add(cluster.groups.size >= ranks && !usesCollective(spec, Collective::Hierarchical),
@@ -244,12 +239,11 @@ void addUnusedOfLargeModels(const RunSpec& spec, UnusedList& unused) {
     unused.add(languageModelOf(spec.model).has_value(), {"data.*"},
                " on a GPT or Llama, which reads no dataset");
     unused.add(!onGpus, {"cluster.gpu.*"}, " unless algorithm.kind is large_model");
-    unused.add(
-        onGpus,
-        {"cluster.device_gflops", "cluster.link.*", "cluster.groups.*", "cluster.overrides.*.latency_us",
-         "cluster.overrides.*gbit_per_s", "cluster.overrides.*.relayed", "cluster.overrides.*.second_switch",
-         "cluster.server_link.*", "cluster.medium_gbit_per_s"},
-        " with large_model, whose GPUs and network are set in cluster.gpu");
+    unused.add(onGpus,
+               {"cluster.device_gflops", "cluster.link.*", "cluster.groups.*",
+                "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s",
+                "cluster.overrides.*.relayed", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
+               " with large_model, whose GPUs and network are set in cluster.gpu");
 }
 
 void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {

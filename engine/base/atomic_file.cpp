@@ -29,8 +29,8 @@ std::string folderOf(const std::string& file) {
     return folder.empty() ? "." : folder;
 }
 
-/// Whether a process is writing this .part file: it then holds a lock. Earlier versions didn't lock, so for
-/// them it counts that the process still runs.
+/// Whether a process is writing this .part file: it then holds a lock. For a file without one,
+/// it counts that the process still runs.
 bool isWritten(const std::string& part, const std::string& process) {
     pid_t writer = 0;
     std::from_chars(process.data(), process.data() + process.size(), writer);

@@ -58,7 +58,7 @@ bool StreamedFile::isBeingWritten(const std::string& file) {
     if (!std::filesystem::is_regular_file(file, error)) return false;  // opening a FIFO would wake its writer
     const int descriptor = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (descriptor < 0) return false;
-    // The probe is exclusive, because earlier releases record under a shared lock.
+    // The probe is exclusive, so that it also fails on a shared lock.
     const bool locked = ::flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
     ::close(descriptor);
     return locked;

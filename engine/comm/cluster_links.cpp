@@ -48,15 +48,7 @@ ClusterLinks ClusterLinks::ofTraffic(const RunSpec& spec) {
 
 void ClusterLinks::readSites(const ClusterSpec& cluster) {
     rack_.uplink = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);
-    if (hasSecondSwitch(cluster)) {
-        sites_.assign(2, rack_);
-        serverSite_ = default_.site = 0;
-        for (Machine& worker : workers_) worker.site = 0;
-        for (const WorkerOverride& own : cluster.overrides)
-            if (own.secondSwitch) ownMachine(own.worker).site = 1;
-        return;
-    }
-    rackSize_ = static_cast<int>(cluster.groups.size);
+    if (hasUplinks(cluster)) rackSize_ = static_cast<int>(cluster.groups.size);
     if (!sharesUplinks_) return;  // resolveSharing() leaves fifo to the runs on which sites have no effect
     serverSite_ = siteOfServers(cluster);
     for (const SiteSpec& given : cluster.sites) {

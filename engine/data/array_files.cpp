@@ -100,7 +100,7 @@ std::vector<ArrayPair> pairsInArchive(const DataFile& archive, bool earlierNames
 }
 
 ArrayFiles arraysOfFolder(const DataFolder& folder, bool earlierNames) {
-    ArrayFiles found{{}, folder.clients, folder.notes(), folder.warnings};
+    ArrayFiles found{{}, folder.clients, folder.notes(), folder.warnings, folder.record()};
     for (const DataFile& file : folder.files) {
         if (file.role == DataFile::Role::Unused) continue;
         const auto client = std::ranges::lower_bound(found.clients, file.client) - found.clients.begin();
@@ -139,7 +139,7 @@ DataFolder withUsualArrays(const DataFolder& layout, const std::vector<ArrayPair
         const bool isTest = file.role == DataFile::Role::Test && file.client.empty() && !usual.back().isTest;
         if (isTest && !addsTests)
             folder.warnings.push_back(
-                "The files are read as in Rondo 0.6, so " + file.name +
+                "The files are read by the earlier rules, so " + file.name +
                 " is not used. In a new run without data.earlier_names, it is test data");
         if (!isTest || !addsTests) file.role = DataFile::Role::Unused;
         folder.files.push_back(std::move(file));
@@ -149,10 +149,11 @@ DataFolder withUsualArrays(const DataFolder& layout, const std::vector<ArrayPair
 
 }  // namespace
 
-ArrayFiles findArrayFiles(const std::string& path, bool earlierNames) {
+ArrayFiles findArrayFiles(const std::string& path, bool earlierNames, std::span<const FileRecord> recorded) {
+    const std::vector<DataFile> files = dataFilesIn(path, kArrayEndings);
+    if (const auto folder = recordedLayout(files, recorded)) return arraysOfFolder(*folder, earlierNames);
     const std::vector<NpyPlace> arrays = findArrays(path);
     const std::vector<ArrayPair> usual = pairsAmong(arrays, path);
-    const std::vector<DataFile> files = dataFilesIn(path, kArrayEndings);
     if (files.empty() && usual.empty()) refuseArrayNames(arrays, path);
     if (files.empty()) return {usual};
     LayoutRules rules{.arePair = [](const std::string& features, const std::string& labels) {

@@ -18,6 +18,7 @@
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
+#include "engine/data/folder_layout.h"
 #include "engine/data/held_back.h"
 #include "engine/data/npy.h"
 #include "engine/data/numeric_target.h"
@@ -260,7 +261,8 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
                  std::size_t minClasses = 2) {
     constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
     ArraySet set;
-    static_cast<ArrayFiles&>(set) = findArrayFiles(resolvedPath(data.path), data.earlierNames);
+    static_cast<ArrayFiles&>(set) =
+        findArrayFiles(resolvedPath(data.path), data.earlierNames, recordedFiles(data.use));
     std::vector<ArrayLabels> labels;
     bool bytes = true;
     for (const ArrayPair& pair : set.pairs) {
@@ -458,6 +460,8 @@ Dataset NpyData::load(const LoadOptions& options) const {
             data.schema.notes.push_back("The files are read as the clients " + listOfNames(set.clients));
         }
         data.drewTest = !set.hasTest();
+        if (data.drewTest) data.schema.testSet = groupCopies ? TestSet::CopiesTogether : TestSet::Random;
+        data.schema.files = set.record;
         std::ranges::copy(set.notes, std::back_inserter(data.schema.notes));
         std::ranges::copy(set.warnings, std::back_inserter(data.schema.warnings));
         if (target == TargetKind::Auto && set.classes.size() > 2 * kFewClasses &&

@@ -155,6 +155,7 @@ DataFolder layoutOfTables(const std::string& folder, const LayoutRules& rules) {
     LayoutRules forTables = rules;
     forTables.arePair = canHoldLabelsOf;
     std::vector<DataFile> files = tableFilesIn(folder), leftOut;
+    if (auto recorded = recordedLayout(files, rules.recorded)) return *std::move(recorded);
     std::vector<std::string> warnings;
     const auto leaveOut = [&](const std::set<std::string>& paths) {
         const auto isLeftOut = [&](const DataFile& file) { return paths.contains(file.path); };
@@ -209,11 +210,18 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
     std::string text = "sep=,\n";
     std::size_t nextLine = 2;
     bool hasHeader = false;
+    joined.files = layout.record();
     for (const DataFile& source : files) {
+        const auto index = static_cast<std::size_t>(
+            std::ranges::lower_bound(layout.files, source.path, {}, &DataFile::path) - layout.files.begin());
+        LayoutRules own = rules;
+        const bool isRecorded = index < rules.recorded.size() && rules.recorded[index].name == source.name;
+        own.recorded = isRecorded ? rules.recorded.subspan(index, 1) : std::span<const FileRecord>();
         const bool isFromPandas = header == HeaderRow::Auto && !source.labelsPath.empty() &&
                                   numbersItsColumns(source.path) && numbersItsColumns(source.labelsPath);
         const TableFile file = openTable(setting, source.path, isFromPandas ? HeaderRow::Yes : header,
-                                         SIZE_MAX, watch.part(0, 0), columns, false, rules);
+                                         SIZE_MAX, watch.part(0, 0), columns, false, own);
+        joined.files.at(index).format = file.table.format();
         std::optional<LabelColumn> labels;
         if (!source.labelsPath.empty()) labels = readLabelColumn(source.labelsPath, file);
         if (joined.parts.empty()) {

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstring>
 #include <numeric>
+#include <utility>
 
 #include "engine/data/repeated_samples.h"
 
@@ -98,6 +99,21 @@ void completeSchema(Dataset& data, bool fromFiles) {
     schema.fingerprint = digits.data();
 }
 
+void settleRecord(DataSchema& schema, const DataSpec& spec) {
+    const DataUse use = useOf(spec);
+    if (!schema.testSet)
+        schema.testSet = std::holds_alternative<TextData>(spec) ? TestSet::Latest : TestSet::Files;
+    if (!use.recordsDecisions || usesEarlierReading(spec) || readsEarlierNames(spec)) {
+        schema.testSet.reset();
+        schema.files = schema.testFiles = {};
+    }
+    if (!use.recorded) return;
+    // The guesses were skipped, and with them what they have to say.
+    schema.notes = use.recorded->notes;
+    for (std::string& warning : std::exchange(schema.warnings, use.recorded->warnings))
+        if (std::ranges::count(schema.warnings, warning) == 0) schema.warnings.push_back(std::move(warning));
+}
+
 }  // namespace
 
 bool hasLightBorder(const std::uint8_t* pixels, const SampleShape& shape) {
@@ -114,6 +130,7 @@ bool hasLightBorder(const std::uint8_t* pixels, const SampleShape& shape) {
 Dataset loadDataset(const DataSpec& spec, std::uint64_t seed, int threads, const LoadWatch& watch) {
     Dataset data = std::visit([&](const auto& kind) { return kind.load({seed, threads, watch}); }, spec);
     completeSchema(data, isFromFiles(spec));
+    if (isFromFiles(spec)) settleRecord(data.schema, spec);
     return data;
 }
 
@@ -152,14 +169,6 @@ std::uint64_t Samples::fingerprint() const {
     if (!answers.empty()) hash.array(answers);
     if (!targets.empty()) hash.array(targets);
     return hash.value();
-}
-
-std::optional<Dataset> readAsFirstEdition(const DataSpec& data, std::uint64_t seed) {
-    std::optional<Dataset> read;
-    if (const auto* images = std::get_if<IdxData>(&data)) read = readLabelsAsWritten(*images);
-    if (const auto* text = std::get_if<TextData>(&data)) read = readBytesOfText(*text, seed);
-    if (read) read->asFirstEdition = true;
-    return read;
 }
 
 }  // namespace rondo

@@ -72,11 +72,7 @@ bool hasLightBorder(const std::uint8_t* pixels, const SampleShape& shape);
 /// Reads only the training files of a folder in MNIST's format. Problems name the file.
 Samples readOwnSamples(const std::string& folder);
 
-/// Reads data in files as version 0.1 did, for checkpoints of that version, whose models have as many outputs
-/// as it found classes. Labels of images are used as they stand in the file, with at least ten classes; in a
-/// text each byte is a symbol. Empty for all other data, which hasn't changed. Throws BadInput like
-/// loadDataset().
-std::optional<Dataset> readAsFirstEdition(const DataSpec& data, std::uint64_t seed);
+// For readAsFirstEdition() in stored/earlier_readings.h.
 Dataset readLabelsAsWritten(const IdxData& data);
 Dataset readBytesOfText(const TextData& data, std::uint64_t seed);
 

@@ -11,6 +11,7 @@
 #include "engine/data/file_tree.h"
 #include "engine/data/path_words.h"
 #include "engine/data/row_reader.h"
+#include "engine/data/schema.h"
 
 namespace rondo {
 
@@ -320,7 +321,7 @@ std::string changedReading(const DataFolder& earlier, const DataFolder& present)
                                     : DataFile{{}, {}, {}, Role::Unused};
         const bool changesRole = before.role != now.role;
         if (useOf(before) == useOf(now) || (found && found->first >= changesRole)) continue;
-        found.emplace(changesRole, "The files are read as in Rondo 0.6, so " + now.name + ' ' +
+        found.emplace(changesRole, "The files are read by the earlier rules, so " + now.name + ' ' +
                                        useOf(before) + ". In a new run without data.earlier_names, it " +
                                        useOf(now));
     }
@@ -348,6 +349,36 @@ std::vector<std::string> DataFolder::notes() const {
         if (count > 0) notes.push_back(title + list);
     }
     return notes;
+}
+
+std::vector<FileRecord> DataFolder::record() const {
+    std::vector<FileRecord> all;
+    all.reserve(files.size());
+    for (const DataFile& file : files) all.push_back({file.name, file.role, file.client, file.labelsName});
+    return all;
+}
+
+std::optional<DataFolder> recordedLayout(const std::vector<DataFile>& files,
+                                         std::span<const FileRecord> record) {
+    if (record.empty()) return std::nullopt;
+    std::map<std::string, std::string> paths;
+    for (const DataFile& file : files) paths[file.name] = file.path;
+    DataFolder folder;
+    std::set<std::string> clients;
+    for (const FileRecord& file : record) {
+        const auto samples = paths.extract(file.name), labels = paths.extract(file.labels);
+        if (!samples || (!labels && !file.labels.empty())) return std::nullopt;
+        folder.files.push_back({samples.mapped(), file.name, file.client, file.role,
+                                labels ? labels.mapped() : "", file.labels});
+        if (file.role == Role::Train && !file.client.empty()) clients.insert(file.client);
+    }
+    folder.clients.assign(clients.begin(), clients.end());
+    return paths.empty() && folder.has(Role::Train) ? std::optional(std::move(folder)) : std::nullopt;
+}
+
+std::span<const FileRecord> recordedFiles(const DataUse& use) {
+    if (!use.recorded) return {};
+    return use.recorded->files;
 }
 
 DataFolder layoutOfFiles(std::vector<DataFile> files, const LayoutRules& rules) {

@@ -2,10 +2,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "engine/data/file_record.h"
+#include "engine/spec/data_spec.h"
 
 // What each file of a data folder is for, judged by the words in its path (path_words.h). Tables, arrays and
 // the folders of images all follow these rules:
@@ -20,7 +24,7 @@
 namespace rondo {
 
 struct DataFile {
-    enum class Role : std::uint8_t { Train, Test, Unused };
+    using Role = FileRole;
     std::string path;
     std::string name;         ///< the path within the folder
     std::string client = {};  ///< empty for a common test file, and if the folder has no clients
@@ -37,6 +41,7 @@ struct DataFolder {
     bool has(DataFile::Role role) const;
     /// What each file was taken for, in a sentence for each role.
     std::vector<std::string> notes() const;
+    std::vector<FileRecord> record() const;
 };
 
 struct LayoutRules {
@@ -46,10 +51,17 @@ struct LayoutRules {
     bool areFolders = false;      ///< the names have no endings
     /// Whether the second file can be the labels of the first, rather than the samples of a client called y.
     std::function<bool(const std::string&, const std::string&)> arePair = {};
+    std::span<const FileRecord> recorded = {};  ///< replaces the guesses about the files that it names
 };
 
 /// Fills in the files, of which `path` and `name` are given. An .npy file without a partner is unused.
 DataFolder layoutOfFiles(std::vector<DataFile> files, const LayoutRules& rules);
+
+/// The layout of `files` that a schema has recorded. Empty unless that names exactly these files.
+std::optional<DataFolder> recordedLayout(const std::vector<DataFile>& files,
+                                         std::span<const FileRecord> record);
+/// The record of the files at `data.path` that reading is to follow; empty if it has to guess.
+std::span<const FileRecord> recordedFiles(const DataUse& use);
 
 /// The files with one of these endings, down to the third level of subfolders, sorted by path.
 std::vector<DataFile> dataFilesIn(const std::string& folder, std::span<const std::string_view> endings);

@@ -30,7 +30,7 @@ constexpr int kMaxImageNesting = 16;
 class ImageSearch {
   public:
     ImageSearch(std::shared_ptr<const FileTree> files, const std::string& folder, const FolderLayout& layout)
-        : shallow_(layout.shallow), earlierNames_(layout.earlierNames) {
+        : shallow_(layout.shallow), earlierNames_(layout.earlierNames), recorded_(layout.recorded) {
         found_.files = std::move(files);
         std::string root = folder;
         Folders classes = foldersBelow(root);
@@ -40,11 +40,20 @@ class ImageSearch {
         }
         const Folders parts = classes;
         const std::string key = keyOfParts(parts);
-        auto train = partOf(parts, DataPart::Train, key);
-        const auto testPart = partOf(parts, DataPart::Test, key),
-                   validationPart = partOf(parts, DataPart::Validation, key);
-        const std::size_t heldOutFolders = train ? 0 : leaveOutHeldOut(classes, {testPart, validationPart});
-        if (train) {
+        auto train = partOf(parts, DataPart::Train, key), testPart = partOf(parts, DataPart::Test, key),
+             validationPart = partOf(parts, DataPart::Validation, key);
+        std::size_t heldOutFolders = 0;
+        if (!recorded_.empty()) {
+            train = root = recordedFolder(folder, FileRole::Train).value_or(root);
+            testPart = recordedFolder(folder, FileRole::Test);
+            validationPart = recordedFolder(folder, FileRole::Unused);
+            classes = foldersIn(root);
+            std::erase_if(classes, [&](const auto& one) {
+                return one.second == testPart || one.second == validationPart;
+            });
+        } else if (!train) {
+            heldOutFolders = leaveOutHeldOut(classes, {testPart, validationPart});
+        } else {
             std::string below = *train;
             Folders inside = foldersBelow(below);
             // Among cars and ships, "train" is a class.
@@ -62,6 +71,7 @@ class ImageSearch {
             if (take(path, label, found_.train) == 0) refuseFile(path, "contains no images");
         }
         warnAboutNestedClasses(classes);
+        record(folder, root, FileRole::Train);
         if (!train && heldOutFolders == 0) {
             warnAboutStrayImages(folder);
             return;
@@ -72,6 +82,8 @@ class ImageSearch {
         if (validationPart && !hasKnownClass(test)) validation = labelledFoldersBelow(*validationPart);
         const bool usesValidation = test.empty() || hasKnownClass(validation);
         if (usesValidation) test = std::move(validation);
+        if (!test.empty()) record(folder, usesValidation ? validationPart : testPart, FileRole::Test);
+        record(folder, usesValidation ? testPart : validationPart, FileRole::Unused);
         const auto nameOf = [](const std::string& path) { return fs::path(path).filename().string(); };
         if (train) found_.notes.push_back("Training data: " + nameOf(*train));
         if (!test.empty())
@@ -118,6 +130,17 @@ class ImageSearch {
     /// Paths by names. Bytes of UTF-8 have the order of Unicode.
     using Folders = std::map<std::string, std::string>;
 
+    void record(const std::string& top, const std::optional<std::string>& folder, FileRole role) {
+        if (folder)
+            found_.record.push_back(
+                {*folder == top ? "" : fs::path(*folder).lexically_relative(top).string(), role});
+    }
+    std::optional<std::string> recordedFolder(const std::string& top, FileRole role) const {
+        const auto found = std::ranges::find(recorded_, role, &FileRecord::role);
+        if (found == recorded_.end()) return std::nullopt;
+        return found->name.empty() ? top : (fs::path(top) / found->name).string();
+    }
+
     /// The folders that have class folders, with their clients and roles.
     DataFolder layoutOfClients(const Folders& folders) {
         std::vector<DataFile> units;
@@ -132,6 +155,7 @@ class ImageSearch {
             for (const auto& [client, below] : holdsClients ? inside : Folders())
                 units.push_back({below, (fs::path(name) / client).string()});
         }
+        if (auto recorded = recordedLayout(units, recorded_)) return *std::move(recorded);
         DataFolder layout = layoutOfFiles(
             units, {.areFolders = true, .arePair = [](const auto&, const auto&) { return false; }});
         if (!earlierNames_) return layout;
@@ -139,7 +163,7 @@ class ImageSearch {
         for (const DataFile& unit : layout.files) {
             if (unit.role != DataFile::Role::Train && earlier.warnings.empty())
                 earlier.warnings.push_back(
-                    "The folders are read as in Rondo 0.6, so " + unit.name +
+                    "The folders are read by the earlier rules, so " + unit.name +
                     " is a client. In a new run without data.earlier_names, it is not trained on");
             earlier.files.push_back({unit.path, unit.name, unit.name});
             earlier.clients.push_back(unit.name);
@@ -156,6 +180,7 @@ class ImageSearch {
                 "has a train or test folder, but no folder for each client; turn off data.client_folders");
         found_.clients = layout.clients;
         found_.notes = layout.notes();
+        found_.record = layout.record();
         found_.warnings = layout.warnings;
         std::erase_if(layout.files, [](const DataFile& unit) { return unit.role == DataFile::Role::Unused; });
         std::vector<ImageFolder> parts;
@@ -339,7 +364,7 @@ class ImageSearch {
             if (!path || std::ranges::none_of(foldersIn(*path), isClass)) continue;
             if (earlierNames_)
                 found_.warnings.push_back(
-                    "The folders are read as in Rondo 0.6, so " + *path +
+                    "The folders are read by the earlier rules, so " + *path +
                     " is a class. In a new run without data.earlier_names, it is held out");
             else
                 count +=
@@ -404,6 +429,7 @@ class ImageSearch {
     }
 
     const bool shallow_, earlierNames_;
+    const std::span<const FileRecord> recorded_;
     ImageFolder found_;
     std::set<std::string> visited_;  ///< folders whose images were taken or counted
     std::vector<std::string> skipped_;

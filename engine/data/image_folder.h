@@ -2,9 +2,11 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "engine/data/file_record.h"
 #include "engine/data/file_tree.h"
 
 namespace rondo {
@@ -26,6 +28,7 @@ struct ImageFolder {
     std::vector<std::string> warnings;  ///< about skipped files and doubtful classes
     std::vector<std::string> clients;   ///< empty unless each has a folder
     std::vector<std::string> notes;     ///< what the folders were taken for
+    std::vector<FileRecord> record;     ///< of the folders that hold the class folders
 };
 
 struct FolderLayout {
@@ -33,6 +36,7 @@ struct FolderLayout {
     bool shallow = false;  ///< see ImagesData::shallowSearch
     std::size_t minClasses = 2;
     bool earlierNames = false;  ///< see ImagesData
+    std::span<const FileRecord> recorded = {};
 };
 
 /// Looks for the classes in `folder`; in its folders `train` and `test` (or `valid`, `val`) if it has them;

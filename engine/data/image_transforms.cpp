@@ -78,6 +78,10 @@ DataSchema normalisedSchema(const Dataset& data, const ImageTransforms& transfor
     DataSchema schema = data.schema;
     if (!schema.image) return schema;
     ImageSchema& image = *schema.image;
+    // The notes of a resumed run have that of its normalisation already.
+    std::erase_if(schema.notes, [](const std::string& note) {
+        return note.find(" are normalised with mean ") != std::string::npos;
+    });
     Normalisation& scaling = image.normalisation;
     const Normalisation& given = transforms.given;
     if (!transforms.normalise && given.empty()) {

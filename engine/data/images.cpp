@@ -14,6 +14,7 @@
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
+#include "engine/data/folder_layout.h"
 #include "engine/data/held_back.h"
 #include "engine/data/private_data.h"
 #include "engine/data/sample_summary.h"
@@ -64,9 +65,10 @@ std::optional<double> guessedWhiteLevel(const FileTree& files, std::span<const L
 }
 
 ImageFolder imagesOf(const ImagesData& spec) {
-    return findImages(
-        resolvedPath(spec.path),
-        {.clients = spec.clientFolders, .shallow = spec.shallowSearch, .earlierNames = spec.earlierNames});
+    return findImages(resolvedPath(spec.path), {.clients = spec.clientFolders,
+                                                .shallow = spec.shallowSearch,
+                                                .earlierNames = spec.earlierNames,
+                                                .recorded = recordedFiles(spec.use)});
 }
 
 void describeClientFolders(const ImageFolder& found, Dataset& data) {
@@ -105,6 +107,8 @@ ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::si
     DataSchema& schema = plan.data.schema;
     schema.warnings = found.warnings;
     schema.notes = found.notes;
+    schema.testSet = hasTest ? TestSet::Files : TestSet::Random;
+    schema.files = found.record;
     std::optional<double> white = spec.pixelMax;
     if (!white) {
         const std::span<const LabelledImage> images = spec.use.privateRows ? found.test : found.train;

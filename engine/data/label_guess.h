@@ -23,7 +23,7 @@ std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
                        std::vector<std::size_t> candidates, std::optional<std::size_t> client,
                        const CsvData& data);
 
-/// The last candidate, unless its values cannot be classes. This was the whole guess of Rondo 0.1.
+/// The last candidate, unless its values cannot be classes.
 std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,
                             std::span<const std::size_t> candidates);
 

@@ -25,8 +25,8 @@ NameMeaning meaningOfName(const std::string& name, bool isFolder);
 /// Without that evidence, a name such as `contest.csv` stays as it is.
 std::vector<std::string> withGluedPartsSeparated(std::vector<std::string> paths);
 
-/// meaningOfName() as Rondo 0.6 read it: only "train", "training", "test", "testing" and "validation" count,
-/// and only between separators.
+/// meaningOfName() for CsvData::earlierNames: only "train", "training", "test", "testing" and "validation"
+/// count, and only between separators.
 NameMeaning earlierMeaningOfName(const std::string& name);
 
 /// Equal for names that differ only in case, separators, leading zeros and fillers such as "data" or "set".

@@ -149,7 +149,7 @@ Dataset readPrivateData(const std::string& path, const DataSchema& host, const S
         refuseFile(place, "has classes, but the run predicts a number");
     if (format == PrivateFormat::Idx) return {readOwnSamples(place), {}};
     if (host.classes.empty() && !host.target)
-        refuseFile(place, "the host runs an older Rondo, which supports only IDX files as private data");
+        refuseFile(place, "the host has sent no description of its data, so only IDX files can be read");
     const bool fits = format == PrivateFormat::Table ? hostHasTable
                                                      : shape.isImage() || (format == PrivateFormat::Arrays &&
                                                                            shape.isPoint() && !hostHasTable);

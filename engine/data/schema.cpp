@@ -55,6 +55,23 @@ std::string decileName(const std::vector<double>& bounds, std::size_t decile) {
     return low == high ? low : low + " to " + high;
 }
 
+void fileFields(auto& io, auto& file) {
+    io("name", file.name);
+    io("role", file.role);
+    io.optional("client", file.client);
+    io.optional("labels", file.labels);
+    auto& format = file.format;
+    if (!io.has("separator", !format.separator.empty())) return;
+    io("separator", format.separator, 1);
+    io("width", format.width, 0);
+    io("header_line", format.headerLine, 0);
+    io("first_line", format.firstLine, 1);
+    io.optional("names", format.names);
+    io.optional("skipped_lines", format.skippedLines);
+    io.optional("decimal_mark", format.decimalMark);
+    io.optional("amount_columns", format.amountColumns);
+}
+
 void schemaFields(auto& io, auto& schema) {
     io.optional("summary", schema.summary);
     io("classes", schema.classes);
@@ -67,6 +84,10 @@ void schemaFields(auto& io, auto& schema) {
     io.optional("fingerprint", schema.fingerprint);
     io.defaulted("notes", schema.notes);
     io.defaulted("warnings", schema.warnings);
+    io.optional("test_set", schema.testSet);
+    const auto eachFile = [](auto& item, auto& file) { fileFields(item, file); };
+    if (io.has("files", !schema.files.empty())) io.objects("files", schema.files, eachFile);
+    if (io.has("test_files", !schema.testFiles.empty())) io.objects("test_files", schema.testFiles, eachFile);
 }
 
 }  // namespace
@@ -117,6 +138,8 @@ DataSchema DataSchema::shareable() const {
     shared.train = 0;
     shared.fingerprint.clear();
     shared.clientFolders.clear();
+    shared.files.clear();
+    shared.testFiles.clear();
     shared.notes.clear();
     shared.warnings.clear();
     for (ColumnSchema& column : shared.columns) {

@@ -9,6 +9,7 @@
 
 #include "engine/base/names.h"
 #include "engine/base/result.h"
+#include "engine/data/file_record.h"
 #include "engine/spec/data_spec.h"
 
 namespace rondo {
@@ -106,6 +107,9 @@ struct DataSchema {
     std::vector<std::string> warnings;        ///< doubtful guesses, each naming the setting that overrides it
     std::vector<std::string> clientFolders;   ///< of images that lie in a folder for each client
     std::optional<TargetSchema> target = {};  ///< set in regression
+    /// Empty if the decisions about the files are not recorded, as for generated data.
+    std::optional<TestSet> testSet = {};
+    std::vector<FileRecord> files = {}, testFiles = {};  ///< at `data.path`, and at `data.test_path`
 
     /// The class's name, or its number if the schema has no name for it. In regression, the decile's range.
     std::string className(std::int64_t label) const;
@@ -115,7 +119,7 @@ struct DataSchema {
     /// True if private rows have a client column, but were shuffled together.
     bool poolsPrivateRows() const;
     /// The part that may be published with a model. Under differential privacy this leaves out what describes
-    /// the training rows: counts, client names, notes, warnings and the fingerprint.
+    /// the training rows: counts, client names, files, notes, warnings and the fingerprint.
     DataSchema shareable() const;
     bool operator==(const DataSchema&) const = default;
 };

@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <limits>
+#include <set>
 #include <unordered_map>
 
 #include "engine/base/result.h"
@@ -164,6 +165,18 @@ std::string standardCell(const Cell& cell, const Table::Column& column, const Ro
     return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr};
 }
 
+std::size_t beginOfLine(std::string_view text, std::int64_t line) {
+    std::size_t begin = 0;
+    while (--line > 0 && begin < text.size()) begin = std::min(text.find('\n', begin), text.size() - 1) + 1;
+    return begin;
+}
+
+std::vector<std::string> namesInHeaderLine(std::string_view text, const TableFormat& format) {
+    std::vector<Cell> row;
+    RowReader reader(text.substr(beginOfLine(text, format.headerLine)), format.separator.front(), false);
+    return format.headerLine > 0 && reader.next(row) ? namesInRow(row) : std::vector<std::string>();
+}
+
 /// Counts different values, up to a limit.
 template <class Value>
 void noteDistinct(std::vector<Value>& seen, const Value& value, std::size_t limit) {
@@ -257,6 +270,8 @@ class Table::Survey {
             commas += column.commas;
         }
         table.decimalCommas_ = commas > points;
+        if (points > 0 && commas == 0) table.format_.decimalMark = ".";
+        if (commas > 0 && points == 0) table.format_.decimalMark = ",";
         for (Column& column : table.columns_) {
             const Seen& seen = columns_[column.place - 1];
             column.numbers = seen.numbers, column.words = seen.words, column.bytes = seen.bytes;
@@ -273,6 +288,8 @@ class Table::Survey {
             if (commas > 0 && points == 0) marks = {Mark::Thousands, Mark::Decimal};
             column.commaWithoutCurrency = marks.comma;
             if (seen.groupedAmounts > 0 && seen.commas == 0) marks.comma = Mark::Thousands;
+            if (marks.comma != column.commaWithoutCurrency)
+                table.format_.amountColumns.push_back(static_cast<std::int64_t>(column.place));
             column.marks = marks;
             column.currencies.assign(seen.currencies.begin(), seen.currencies.end());
         }
@@ -376,7 +393,49 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
             notes_.emplace_back(note.cells[0].text);
     std::ranges::sort(skipped_);
     columns_ = survey.filledColumns(head.names);
+    std::set<std::int64_t> withoutData(skipped_.begin(), skipped_.end());
+    for (const Note& note : notes) withoutData.insert(static_cast<std::int64_t>(note.at.line()));
+    format_ = {.separator = {separator_},
+               .width = static_cast<std::int64_t>(head.width),
+               .headerLine = static_cast<std::int64_t>(head.namesLine),
+               .firstLine = static_cast<std::int64_t>(firstLine_),
+               .skippedLines = {withoutData.begin(), withoutData.end()}};
+    if (head.names != namesInHeaderLine(text_, format_)) format_.names = head.names;
     survey.describe(*this);
+}
+
+Table::Table(std::string text, const TableFormat& format, const LoadWatch& watch)
+    : text_(std::move(text)),
+      hasHeader_(format.headerLine > 0),
+      separator_(format.separator.front()),
+      begin_(beginOfLine(text_, format.firstLine)),
+      end_(text_.size()),
+      firstLine_(static_cast<std::size_t>(format.firstLine)),
+      skipped_(format.skippedLines.begin(), format.skippedLines.end()) {
+    std::ranges::sort(skipped_);
+    // A damaged record must not ask for more columns than the text can have.
+    const auto separators = std::ranges::count(text_, separator_) + std::ranges::count(text_, '\t');
+    Survey survey(static_cast<std::size_t>(std::min<std::int64_t>(format.width, separators + 1)));
+    RowReader reader(std::string_view(text_).substr(begin_), separator_, false, firstLine_);
+    for (std::vector<Cell> row; reader.next(row);) {
+        if (std::ranges::binary_search(skipped_, reader.line())) {
+            if (survey.isNote(row) && !startsComment(row[0].text)) notes_.emplace_back(row[0].text);
+            continue;
+        }
+        survey.add(row, reader);
+        if (++rows_ % kRowsBetweenStops == 0)
+            watch.at(static_cast<double>(reader.begin()) / static_cast<double>(text_.size()));
+    }
+    columns_ = survey.filledColumns(format.names.empty() ? namesInHeaderLine(text_, format) : format.names);
+    survey.describe(*this);
+    format_ = format;
+    const std::set<std::size_t> amounts(format.amountColumns.begin(), format.amountColumns.end());
+    const auto markIf = [](bool separatesThousands) {
+        return separatesThousands ? Mark::Thousands : Mark::Decimal;
+    };
+    for (Column& column : columns_)
+        column.marks = {markIf(format.decimalMark == ","),
+                        markIf(format.decimalMark == "." || amounts.contains(column.place))};
 }
 
 Table Table::select(const std::vector<bool>& mask, bool value, const LoadWatch& watch) const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/functions.h"
+#include "engine/data/file_record.h"
 #include "engine/data/load_watch.h"
 #include "engine/spec/data_spec.h"
 
@@ -76,11 +77,16 @@ class Table {
     /// be half a row and is left out. `knownNames`: the first row has names, whatever it looks like.
     explicit Table(std::string text, bool cut = false, const LoadWatch& watch = {},
                    HeaderRow header = HeaderRow::Auto, bool knownNames = false, bool keepTotals = false);
+    /// Cuts the whole text as `format` says, without any guess.
+    Table(std::string text, const TableFormat& format, const LoadWatch& watch);
     /// A table with the same columns and line numbers, but only the rows for which `mask` equals `value`.
     Table select(const std::vector<bool>& mask, bool value, const LoadWatch& watch) const;
 
     std::int64_t rows() const { return rows_; }  ///< without the header
     bool hasHeader() const { return hasHeader_; }
+    const TableFormat& format() const {
+        return format_;
+    }  ///< with which the text is read in the same way again
     char separator() const { return separator_; }
     bool hasDecimalCommas() const { return decimalCommas_; }
     const std::vector<Column>& columns() const { return columns_; }
@@ -110,7 +116,7 @@ class Table {
         std::optional<DateOrder> dateOrder = {};  ///< if set, local dates are numbers
         std::optional<Marks> marks = {};          ///< replaces what this table's own numbers prove
     };
-    /// Reads the comma in $58,633 by the other numbers alone, and ($5) as text, as Rondo 0.7 did.
+    /// Reads the comma in $58,633 by the other numbers alone, and ($5) as text, for CsvData::earlierReading.
     void ignoreCurrencies();
     /// The cells of each wanted column. Unusable cells are counted there, because only the caller knows
     /// whether they matter.
@@ -129,6 +135,7 @@ class Table {
     std::vector<Column> columns_;
     std::vector<std::size_t> skipped_, typeLines_;
     std::vector<std::string> notes_;
+    TableFormat format_;
 };
 
 }  // namespace rondo

@@ -196,17 +196,23 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
             header = HeaderRow::Yes;
         }
         const bool knownNames = startsWithNames(text, expected);
-        file.table = Table(std::move(text), cut, watch, header, knownNames, keepTotals);
+        const bool isRecorded = rules.recorded.size() == 1 && !rules.recorded[0].format.separator.empty();
+        file.table = isRecorded ? Table(std::move(text), rules.recorded[0].format, watch)
+                                : Table(std::move(text), cut, watch, header, knownNames, keepTotals);
     } catch (const BadInput& bad) {
         file.refuse(bad.what());
     }
     if (file.table.rows() == 0) file.refuse("has no data rows");
     if (rules.earlierReading) file.table.ignoreCurrencies();
+    file.files = {{.role = setting == "data.test_path" ? FileRole::Test : FileRole::Train,
+                   .format = file.table.format()}};
     return file;
 }
 
 LayoutRules layoutRulesOf(const CsvData& data) {
-    return {.earlierNames = data.earlierNames, .earlierReading = data.earlierReading || data.earlierNames};
+    return {.earlierNames = data.earlierNames,
+            .earlierReading = data.earlierReading || data.earlierNames,
+            .recorded = recordedFiles(data.use)};
 }
 
 }  // namespace rondo

@@ -28,6 +28,7 @@ struct TableFile {
     std::vector<Part> parts = {};
     bool namesClients = false;                    ///< joining has added a last column with each row's client
     std::optional<std::size_t> labelColumn = {};  ///< that joining has added from the files of labels
+    std::vector<FileRecord> files = {};           ///< all at `path`, with the formats of those that were read
 
     /// "line 7", or "line 7 of east.csv".
     std::string lineName(std::size_t line) const;

@@ -233,6 +233,12 @@ void dropRepeatedHeaders(std::vector<HeadRow>& rows) {
 
 }  // namespace
 
+std::vector<std::string> namesInRow(const std::vector<Cell>& row) {
+    std::vector<std::string> names(filledWidth(row));
+    for (std::size_t i = 0; i < names.size(); ++i) names[i] = plainCell(row[i].text, kLongestName);
+    return names;
+}
+
 TableHead findHead(std::string_view text, const TableLayout& layout, bool cut, std::size_t line,
                    HeaderRow header, bool knownNames) {
     constexpr std::size_t kHeadRows = 200, kHeadCells = 1'000'000;
@@ -262,8 +268,8 @@ TableHead findHead(std::string_view text, const TableLayout& layout, bool cut, s
         (header == HeaderRow::Auto && (knownNames || hasNames(all[0], all.subspan(1), head.width)));
     std::size_t first = 0;
     if (head.hasNames) {
-        for (const Cell& cell : rows[0].cells) head.names.push_back(plainCell(cell.text, kLongestName));
-        head.names.resize(filledWidth(rows[0].cells));
+        head.names = namesInRow(rows[0].cells);
+        head.namesLine = rows[0].line;
         // A program that names the rows writes no name above theirs.
         if (head.names.size() + 1 == layout.width && !head.names.front().empty() && rows.size() > 1 &&
             filledWidth(rows[1].cells) == layout.width)

@@ -190,8 +190,11 @@ void TableReading::openTestFiles(const TableFile& train, std::size_t most, const
     hasTestInFolder_ = data_.testPath.empty() && layout.has(DataFile::Role::Test);
     if (hasTestInFolder_) data_.testPath = data_.path;
     if (!data_.testPath.empty()) {
+        LayoutRules rules = layoutRulesOf(data_);
+        if (data_.use.recorded && data_.testPath != data_.path)
+            rules.recorded = data_.use.recorded->testFiles;
         TableFile file = openTable("data.test_path", data_.testPath, data_.header, most, watch,
-                                   schema_.columns, data_.keepTotals, layoutRulesOf(data_));
+                                   schema_.columns, data_.keepTotals, rules);
         test_ = std::make_unique<TableRows>(std::move(file), schema_.columns);
     }
     // The test file of a competition has every column but the label.
@@ -212,7 +215,24 @@ void TableReading::openTestFiles(const TableFile& train, std::size_t most, const
     std::ranges::move(layout.notes(), std::back_inserter(schema_.notes));
     std::ranges::move(layout.warnings, std::back_inserter(schema_.warnings));
     if (test_) noteSkippedLines(schema_, test_->file());
+    recordFiles(train);
     if (data_.groupCopies && !test_) requirePublicRows(data_.use);
+}
+
+void TableReading::recordFiles(const TableFile& train) {
+    schema_.files = train.files;
+    const bool isOneFolder = data_.testPath == data_.path;
+    if (test_ && !isOneFolder) schema_.testFiles = test_->file().files;
+    for (std::size_t i = 0; i < schema_.files.size(); ++i) {
+        if (schema_.files[i].role != FileRole::Test) continue;
+        if (isOneFolder)
+            schema_.files[i].format = test_->file().files.at(i).format;
+        else
+            schema_.files[i].role = FileRole::Unused;
+    }
+    schema_.testSet = data_.groupCopies ? TestSet::CopiesTogether : TestSet::Random;
+    if (data_.holdOut == HoldOut::Latest) schema_.testSet = TestSet::Latest;
+    if (test_) schema_.testSet = TestSet::Files;
 }
 
 SampleNumbers TableReading::holdOutPrivateRows(const Table& table, const LoadWatch& watch) {
@@ -233,15 +253,29 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
     TableRows& first = data_.use.privateRows ? *test_ : *train_;
     const std::vector<Table::Column> surveyed = first.survey();
     const bool isFolder = train_->file().namesClients;
+    const DataSchema* const recorded = data_.use.recorded.get();
+    if (recorded && (recorded->columns.size() != columns.size() ||
+                     std::ranges::count(recorded->columns, ColumnRole::Label, &ColumnSchema::role) != 1))
+        train_->file().refuse("has other columns than when the model was trained");
     for (std::size_t i = 0; i < columns.size(); ++i) {
-        guessType(columns[i], i, surveyed[i], choices, data_, i + (isFolder ? 2 : 1) == columns.size());
+        if (recorded) {
+            const ColumnSchema& was = recorded->columns[i];
+            columns[i].type = was.type == ColumnType::Pixel ? ColumnType::Number : was.type;
+            columns[i].dateOrder = was.dateOrder;
+        } else {
+            guessType(columns[i], i, surveyed[i], choices, data_, i + (isFolder ? 2 : 1) == columns.size());
+        }
         if (choices.ignored[i]) columns[i].role = ColumnRole::Ignored;
         if (i == client_) columns[i].role = ColumnRole::Client;
     }
     first.require(schema_, ColumnRole::Feature);
     first.read(schema_, watch.part(0, 0.8), kMaxCategories);
-    guessRoles(schema_, first.cells(), surveyed, choices, data_);
-    if (isFolder) ignoreColumnsOfFiles(schema_, first.cells(), choices);
+    if (recorded) {
+        takeRoles(*recorded);
+    } else {
+        guessRoles(schema_, first.cells(), surveyed, choices, data_);
+        if (isFolder) ignoreColumnsOfFiles(schema_, first.cells(), choices);
+    }
     noteIgnoredColumns(schema_, choices);
     if (std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role) == 0)
         train_->file().refuse("has no feature column besides the label" +
@@ -257,6 +291,25 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
         train_->read(schema_, watch.part(0.8, 1), SIZE_MAX, surveyed);
     else
         test_->read(schema_, watch.part(0.8, 1));
+}
+
+void TableReading::takeRoles(const DataSchema& recorded) {
+    std::size_t features = 0, pixels = 0;
+    for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
+        ColumnSchema& column = schema_.columns[i];
+        const ColumnSchema& was = recorded.columns[i];
+        // The settings decide which columns are read at all, and which one names the clients.
+        const bool isChosen = column.role != ColumnRole::Feature || was.role == ColumnRole::Client;
+        if (isChosen && column.role != was.role)
+            train_->file().refuse("is read with other settings than before");
+        column.role = was.role, column.type = was.type, column.reason = was.reason;
+        features += column.role == ColumnRole::Feature ? 1 : 0;
+        pixels += column.role == ColumnRole::Feature && column.type == ColumnType::Pixel ? 1 : 0;
+    }
+    if (recorded.image ? pixels != features || sideOfImage(pixels) == 0 : pixels > 0)
+        train_->file().refuse("does not have the pixels that the model was trained on");
+    schema_.image = recorded.image;
+    if (schema_.image) schema_.image->normalisation = {};
 }
 
 /// Finds the categories of the features, and the classes if the label is text.

@@ -35,10 +35,12 @@ class TableReading {
   private:
     ColumnChoices open(std::size_t most, const LoadWatch& watch);
     void openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch);
+    void recordFiles(const TableFile& train);
     /// True if the encoding of the features must not depend on the test rows.
     bool sealsTest() const { return hasTestInFolder_ && !data_.earlierNames && !data_.use.privateRows; }
     SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
     void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
+    void takeRoles(const DataSchema& recorded);
     void findCategories(const ColumnChoices& choices);
     /// The numeric labels of the reference rows.
     std::vector<double> labelValues(const SampleChoice& kept) const;

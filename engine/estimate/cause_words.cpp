@@ -75,13 +75,8 @@ class CauseWords {
         for (const std::int64_t rank : ranks) names.push_back(worker(static_cast<std::int32_t>(rank)).text);
         return joinedWithAnd(names);
     }
-    CausePhrase uplink(double gbitPerS) const {
-        const std::string rate = "the " + formatBandwidth(gbitPerS);
-        std::vector<std::int64_t> behind;
-        for (const WorkerOverride& own : spec_.cluster.overrides)
-            if (own.secondSwitch) behind.push_back(own.worker);
-        return {rate + (behind.empty() ? " links between the racks"
-                                       : " uplink to the switch of " + namesOf(behind))};
+    static CausePhrase uplink(double gbitPerS) {
+        return {"the " + formatBandwidth(gbitPerS) + " links between the racks"};
     }
     bool isUncertain(const CausePart& part) const {
         const auto last = part.count > 1 ? std::ssize(spec_.cluster.sites) - 1 : part.site.value_or(kNone);
@@ -193,7 +188,7 @@ class CauseWords {
                         ", as in Wi-Fi" +
                         (isReal() ? "; other people's traffic on wired links would look the same" : "")};
             case Uplink:
-                return uplink(part.value) + (hasSecondSwitch(spec_.cluster) ? " is" : " are") + largest;
+                return uplink(part.value) + " are" + largest;
             case AllLinks:
                 if (real_.linksAreLowerBounds) return {"the transfers are" + largest};
                 return {"the " + formatBandwidth(part.value) + " links are" + largest};

@@ -127,7 +127,6 @@ struct ClusterParts {
         for (const WorkerOverride& own : spec_.cluster.overrides) {
             WorkerOverride& repaired = cluster.overrides[static_cast<std::size_t>(own.worker)];
             repaired.relayed = own.relayed;
-            repaired.secondSwitch = own.secondSwitch;
             if (!own.downGbitPerS) continue;
             repaired.downGbitPerS = std::max(own.downGbitPerS, repaired.gbitPerS);
             repaired.gbitPerS = std::max(own.gbitPerS.value_or(cluster.link.gbitPerS), *repaired.gbitPerS);

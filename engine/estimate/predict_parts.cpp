@@ -47,7 +47,7 @@ StageTimes timesWithSums(const RunSpec& spec, const ModelPlan& model, const Stag
     for (std::size_t stage = 0; stage < times.updates.size(); ++stage) {
         const Rank rank = rankOf(plan.mesh, {0, static_cast<int>(stage), 0});
         for (const BucketRange& bucket : traffic.compressed(static_cast<int>(stage))) {
-            const double flops = allReduceFlops(chargedMethodOf(spec), bucket, plan.mesh.data).total();
+            const double flops = allReduceFlops(methodOf(spec.compression), bucket, plan.mesh.data).total();
             times.updates[stage] += compressedSeconds(spec.compression, bucket, replicas) +
                                     secondsOf(costs.compression(rank, flops));
         }

@@ -55,7 +55,7 @@ struct StepCostBuilder {
                                         : messagesOf(collective, n, plan.network().groupSize);
             cost.seconds.push_back(compressed ? compressedSeconds(spec.compression, bucket, network)
                                               : secondsOf(collective, size, plan.network()));
-            cost.codecFlops += allReduceFlops(chargedMethodOf(spec), bucket, n).total();
+            cost.codecFlops += allReduceFlops(methodOf(spec.compression), bucket, n).total();
         }
         if (!compressed || statistics == 0) return cost;
         // Running statistics are never compressed, so they need an all-reduce of their own.

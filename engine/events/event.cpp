@@ -28,7 +28,7 @@ Stamp& stampOf(Event& event) {
 
 namespace {
 
-/// Those of version 0.1, whose readers know where each ends. Later ones say how long they are, so that they
+/// The types whose readers know where each ends. The others say how long they are, so that they
 /// can be skipped.
 constexpr std::size_t kTypesWithoutLength = 22;
 /// The type of an Evaluated that has regression scores.
@@ -56,7 +56,7 @@ class EventReader : public FieldReader {
   public:
     EventReader(std::span<const std::byte> bytes, int version) : FieldReader(bytes), version_(version) {}
     void operator()(auto&... values) { (one(values), ...); }
-    /// Fields that earlier versions of the format don't have.
+    /// Fields that a stream has only from some number of the format on.
     void since(int version, auto&... values) {
         if (version_ >= version) (one(values), ...);
     }

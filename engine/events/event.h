@@ -206,8 +206,8 @@ struct Span {
     std::int32_t microBatch = kNone;  ///< of a pipeline stage
     std::int32_t chunk = kNone;       ///< model chunk, of a stage that holds several
     Rank peer{kNone};                 ///< of a wait: whose message ended it
-    /// Of Synchronise: data is on its way for the whole span, and waiting has Wait spans of its own. Earlier
-    /// versions recorded both in one span. It is stored in the byte of `fused`.
+    /// Of Synchronise: data is on its way for the whole span, and waiting has Wait spans of its own.
+    /// Otherwise the span has both. It is stored in the byte of `fused`.
     bool transferOnly = false;
     static void fields(auto& io, auto& e) {
         io(e.stamp, e.phase, e.lane);

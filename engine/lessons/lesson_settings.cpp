@@ -11,10 +11,10 @@
 #include "engine/lessons/run_metrics.h"
 #include "engine/lessons/trimmed.h"
 #include "engine/settings/form.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_examples.h"
 #include "engine/shared_cluster/jobs_json.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

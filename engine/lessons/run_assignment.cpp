@@ -81,7 +81,7 @@ class RunAssigner {
         copy.page = kNone;
         select(add(std::move(copy)));
     }
-    /// Results are stored under these names. "page-3" is what Rondo 0.2.0 called them.
+    /// Results are stored under these names. A run without a name is called "page-3".
     void nameRuns() {
         for (std::size_t i = 0; i < lesson_.runs.size(); ++i)
             if (LessonRun& run = lesson_.runs[i]; run.name.empty())

@@ -5,6 +5,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/text_file.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -26,10 +27,8 @@ std::optional<boost::json::value> storedReport(const std::string& folder, const 
 }
 
 std::optional<RunSpec> settingsInReport(const boost::json::value& report) {
-    const boost::json::value* settings =
-        report.is_object() ? report.get_object().if_contains("spec") : nullptr;
-    if (!settings) return std::nullopt;
-    auto spec = runSpecFrom(*settings);
+    if (!report.is_object()) return std::nullopt;
+    auto spec = runSpecFrom(settingsOfReport(report.get_object()));
     return spec ? std::optional(*std::move(spec)) : std::nullopt;
 }
 

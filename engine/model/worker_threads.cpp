@@ -60,8 +60,7 @@ std::vector<std::int32_t> wantedThreads(const RunSpec& spec, const ModelPlan& mo
     const int useful = usefulThreads(spec, model);
     for (std::size_t i = 0; i < workers.size(); ++i) {
         const int automatic = std::clamp(coreShareOf(workers[i], machines.at(workers[i].machine)), 1, useful);
-        if (workers[i].usesThreads)
-            threads[i] = static_cast<std::int32_t>(spec.workerThreads.value_or(automatic));
+        threads[i] = static_cast<std::int32_t>(spec.workerThreads.value_or(automatic));
     }
     return threads;
 }

@@ -25,10 +25,9 @@ inline bool assignsThreads(const RunSpec& spec) {
 /// What a worker may compute on.
 struct WorkerCores {
     platform::Processor processor = {};
-    int logicalCpus = 1;       ///< stands in for `processor.cores`, which an older Rondo does not report
+    int logicalCpus = 1;       ///< stands in for `processor.cores` if the system does not name them
     int machine = 0;           ///< equal for the workers of one machine
     bool leavesACore = false;  ///< for the person at that machine
-    bool usesThreads = true;   ///< false before Rondo 0.7
 };
 
 /// The number of threads of each worker.

@@ -167,7 +167,7 @@ std::vector<StepCompleted> OutsideRun::stepsUntil(Nanoseconds end) const {
 
 void OutsideRun::publishStart(const Report& report, NumberedEvents& events) const {
     events.add(
-        RunStarted{.spec = boost::json::serialize(toJson(report.spec)),
+        RunStarted{.spec = boost::json::serialize(toStoredJson(report.spec)),
                    .prediction = "{}",
                    .workers = std::max(report.outside->worldSize, static_cast<std::int32_t>(spec_.workers)),
                    .virtualTime = spec_.origin == RunOrigin::Script,

@@ -170,7 +170,7 @@ void addIbmRuns(std::vector<MeasuredRun>& runs) {
     add("llama2-13b", {kH100, 96, 4096, 2, 1, Recomputation::Selective, 4850});
     add("llama2-7b", {kA100, 128, 4096, 2, 1, Recomputation::None, 4550}).shardGroup = 8;
     add("llama2-7b", {kH100, 96, 4096, 2, 1, Recomputation::None, 9600}).shardGroup = 8;
-    // An earlier version of the table, without torch.compile.
+    // The table that was measured without torch.compile.
     add("llama2-7b", {kA100, 128, 4096, 2, 1, Recomputation::None, 3760}, false).shardGroup = 8;
     add("llama2-13b", {kA100, 128, 4096, 1, 1, Recomputation::None, 1700}, false).shardGroup = 8;
     add("llama2-70b", {kA100, 128, 4096, 6, 1, Recomputation::Full, 380}, false);

@@ -215,7 +215,7 @@ std::vector<Event> previewStep(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     std::vector<Event> events;
     events.reserve(preview->trace->events.size() + 2);
-    events.emplace_back(RunStarted{.spec = boost::json::serialize(toJson(spec)),
+    events.emplace_back(RunStarted{.spec = boost::json::serialize(toStoredJson(spec)),
                                    .prediction = boost::json::serialize(toJson(preview->prediction)),
                                    .workers = static_cast<std::int32_t>(watchedRanks(spec)),
                                    .virtualTime = true,

@@ -37,7 +37,7 @@ struct Bottleneck {
         io.optional("remark", bottleneck.remark);
         io.optional("first_step", bottleneck.firstStep);
         io.optional("last_step", bottleneck.lastStep);
-        // Earlier versions wrote only the whole text.
+        // A stored report may have only the whole text.
         if constexpr (std::remove_reference_t<decltype(io)>::reads)
             if (bottleneck.cause.empty()) bottleneck.cause = text;
     }

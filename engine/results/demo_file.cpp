@@ -6,9 +6,9 @@
 
 #include "engine/base/quantity.h"
 #include "engine/base/text_columns.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/setting_words.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

@@ -9,8 +9,8 @@
 #include "engine/base/typed_input.h"
 #include "engine/model/learning_rates.h"
 #include "engine/settings/form.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

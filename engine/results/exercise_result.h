@@ -49,8 +49,8 @@ struct ExerciseCheck {
     bool passed = false;   ///< it also met every target
     std::string feedback;
     std::vector<CostCheck> costs = {};
-    /// False if the exercise's own check has failed, so that nothing is known about the solution. Recordings
-    /// of earlier versions do not say.
+    /// False if the exercise's own check has failed, so that nothing is known about the solution. A recording
+    /// may not say.
     std::optional<bool> graded = {};
 
     static void fields(auto& io, auto& c) {

@@ -156,7 +156,7 @@ Report reportFromTotals(const ResolvedRun& run, const TraceTotals& totals, const
 std::vector<Event> eventsOfTrace(const RunSpec& spec, StepTrace trace, const Report& report) {
     std::vector<Event> events;
     events.reserve(trace.events.size() + trace.applied.size() + static_cast<std::size_t>(trace.steps) + 1);
-    events.emplace_back(RunStarted{.spec = boost::json::serialize(toJson(spec)),
+    events.emplace_back(RunStarted{.spec = boost::json::serialize(toStoredJson(spec)),
                                    .prediction = boost::json::serialize(report.predicted),
                                    .workers = static_cast<std::int32_t>(spec.workers),
                                    .virtualTime = true,

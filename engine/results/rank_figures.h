@@ -34,7 +34,7 @@ struct JudgedUpdates {
 struct RankFigures {
     Picoseconds firstStepBegan{0}, lastStepEnded{0};    ///< the latter 0 if it completed none
     std::array<double, kBuiltInPhases> phaseSeconds{};  ///< both lanes together
-    /// The time in which it sent or received data without computing. Earlier versions don't measure it.
+    /// The time in which it sent or received data without computing. A checkpoint may lack it.
     std::optional<double> transferSeconds;
     std::map<Rank, LinkTraffic> sentTo;  ///< both lanes together
     std::vector<FaultHappened> faults;

@@ -15,7 +15,7 @@ namespace rondo {
 /// when worker 1 of four is lost, workers 2 and 3 continue as ranks 1 and 2. The first workers have their
 /// first ranks as places, the servers follow them, and then come the workers that joined later.
 ///
-/// WorkersPlaced says who holds each rank. Earlier versions do not publish it, so there it is inferred from
+/// WorkersPlaced says who holds each rank. In a recording without it, that is inferred from
 /// the kills and from the names of the machines.
 class RankPlaces {
   public:

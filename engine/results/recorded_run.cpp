@@ -12,7 +12,7 @@
 #include "engine/results/answer.h"
 #include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -27,11 +27,11 @@ RunSpec recordedSpec(const json::value* settings, std::vector<std::string>& note
     RunSpec spec;
     Problems problems;
     if (settings && settings->is_object())
-        readInto(spec, settings->get_object(), problems);
+        readStored(spec, settings->get_object(), problems);
     else
         problems.push_back({"", "they are missing"});
     if (!problems.empty()) notes.push_back("some settings could not be read: " + problems.front().text());
-    return settings ? withStoredCodecs(spec, *settings) : spec;
+    return spec;
 }
 
 std::uint64_t checksumOf(const Span& span) {
@@ -144,7 +144,8 @@ Result<RecordedRun> readReportFile(const std::string& file) {
         return Problem{file, "the file is neither a recording (run --record) nor a report (run --report)"};
     RecordedRun run;
     run.file = file;
-    run.spec = recordedSpec(report->if_contains("spec"), run.notes);
+    const json::value settings = settingsOfReport(*report);
+    run.spec = recordedSpec(&settings, run.notes);
     run.report = readReport(*text).value_or(Report{});
     run.hasReport = true;
     for (const HistoryEntry& entry : run.report.history) {

@@ -32,7 +32,7 @@ struct RecordedRun {
     bool cut = false;                ///< the recording ends before its run
     /// Whether `spans` are complete and in virtual time, which is exact.
     bool exactTimes = false;
-    /// False for recordings of Rondo 0.2.0 and earlier, whose transfer and Wait spans are cut differently.
+    /// False if no span is a pure transfer, so that transfer and Wait spans are cut differently.
     bool separatesWaiting = false;
     std::map<LossKey, double> losses;
     struct Place {

@@ -6,12 +6,14 @@
 #include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/json/json_fields.h"
+#include "engine/base/version.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/class_scores.h"
 #include "engine/results/outside_report.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/origin_traits.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -313,6 +315,7 @@ json::object toJson(const Report& report, const ReportLimits& limits) {
     JsonFieldWriter writer(out);
     const Report written = abridged(report, limits);
     ReportFields<JsonFieldWriter>::all(writer, written);
+    out[kVersionKey] = programVersion();
     if (report.weightsSha256.empty()) out["weights_sha256"] = nullptr;
     if (report.stages)  // whole micro-batches are written as integers
         for (json::value& peak : out["peak_activations"].as_array())
@@ -324,15 +327,16 @@ json::object toJson(const Report& report, const ReportLimits& limits) {
 }
 
 std::optional<Report> readReport(std::string_view text) {
-    const JsonText read = readJson(text);
-    const json::object* object = read.value.if_object();
+    JsonText read = readJson(text);
+    json::object* object = read.value.if_object();
     if (!object) return std::nullopt;
+    if (json::value* settings = object->if_contains("spec")) *settings = settingsOfReport(*object);
     Report report;
     Problems ignored;
     JsonFieldReader reader(*object, "report", ignored);
     ReportFields<JsonFieldReader>::all(reader, report);
     if (isOutside(report.spec)) readOutside(reader, report);
-    // The first versions said so only in the error.
+    // A stored report may say so only in the error.
     if (!isOutside(report.spec) && report.error.find("deadlock: ") != std::string::npos)
         report.deadlocked = true;
     if (const json::value* data = object->if_contains("data"))

@@ -135,13 +135,13 @@ struct Report {
     std::vector<RankTraffic> rankTraffic;                ///< by rank
     std::vector<SiteTraffic> siteTraffic;                ///< in the order of `cluster.sites`
     std::vector<std::map<Phase, double>> phases;         ///< seconds, by rank
-    std::vector<TimeSplit> timeSplit;                    ///< by rank; empty in reports of earlier versions
+    std::vector<TimeSplit> timeSplit;                    ///< by rank; a stored report may lack it
     std::optional<std::vector<std::int64_t>> staleness;  ///< a histogram; parameter servers only
     std::int64_t clockSpreadMax = 0;
     std::optional<StagesReport> stages;
     std::vector<std::int64_t> batchSizes;  ///< by replica, at the end; empty if the split is equal
     std::optional<BranchReport> branch;
-    std::optional<MemoryReport> memory;  ///< empty in reports of earlier versions
+    std::optional<MemoryReport> memory;  ///< a stored report may lack it
     std::optional<LargeModelReport> largeModel;
     std::shared_ptr<const OutsideReport> outside;  ///< set for a script or trace
     std::vector<ClientFigures> clients;

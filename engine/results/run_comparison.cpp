@@ -9,7 +9,7 @@
 
 #include "engine/results/run_names.h"
 #include "engine/results/time_shares.h"
-#include "engine/settings/released_names.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

@@ -68,7 +68,6 @@ std::string overridePhrase(const WorkerOverride& one) {
     if (one.memoryGb)
         parts.push_back("with " + quantityText(*one.memoryGb * 1e9, Quantity::Bytes) + " of memory");
     if (one.relayed) parts.emplace_back("relayed");
-    if (one.secondSwitch) parts.emplace_back("on a second switch");
     return (one.name.empty() ? "worker " + std::to_string(one.worker) : one.name) + ' ' +
            joinedWithAnd(parts);
 }

@@ -26,8 +26,7 @@ struct PhoneSeats {
     bool operator==(const PhoneSeats&) const = default;
 };
 
-/// What a verdict needs from a run's events. Reports of earlier versions lack it, but their recordings do
-/// not.
+/// What a verdict needs from a run's events. A stored report may lack it, but its recording does not.
 struct RunSigns {
     bool diverged = false;
     std::optional<PhoneSeats> phones;  ///< of the latest round that had any client

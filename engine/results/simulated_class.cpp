@@ -102,8 +102,7 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
     if (cluster.groups.size > 0) cluster.groups = {cluster.groups.size, 0, 1e6};
 }
 
-/// Some settings cannot have these sites, such as those whose racks group a hierarchical collective. They get
-/// the slowest one as a second switch.
+/// Settings that cannot have sites get none.
 void setMeasuredSites(RunSpec& spec, const MeasuredClass& measured) {
     ClusterSpec& cluster = spec.cluster;
     if (measured.sites.empty() || !cluster.sites.empty()) return;
@@ -114,12 +113,11 @@ void setMeasuredSites(RunSpec& spec, const MeasuredClass& measured) {
         if (machine.site) cluster.sites.at(static_cast<std::size_t>(*machine.site)).workers.push_back(worker);
         ++worker;
     }
-    if (cluster.groups.size == 0 && validate(spec).empty()) return;
-    const SiteSpec slowest = std::exchange(cluster.sites, {}).front();
-    if (!measured.sites.front().isCertain) return;
-    cluster.groups = {cluster.groups.size, 0, slowest.gbitPerS};
-    for (const std::int64_t worker : slowest.workers)
-        cluster.overrides[static_cast<std::size_t>(worker)].secondSwitch = true;
+    const GroupsSpec racks = cluster.groups;
+    if (traitsOf(spec).collective != Collective::Hierarchical) cluster.groups = {};
+    if (validate(spec).empty()) return;
+    cluster.sites.clear();
+    cluster.groups = racks;
 }
 
 void takeTimes(Prediction& into, const Prediction& from) {

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "engine/base/typed_input.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

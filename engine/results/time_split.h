@@ -8,7 +8,7 @@
 
 namespace rondo {
 
-/// A rank's transfer time. Figures from an earlier release have only the time of synchronisation, which
+/// A rank's transfer time. Stored figures may have only the time of synchronisation, which
 /// includes waiting; it stands in for the transfers.
 double transferSecondsOf(const RankFigures& figures);
 

@@ -5,6 +5,7 @@
 #include "engine/model/large/divisors.h"
 #include "engine/model/learning_rates.h"
 #include "engine/settings/rules.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 
@@ -43,7 +44,8 @@ namespace {
 
 void checkAllReduce(const AllReduceAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {
     const std::int64_t size = spec.cluster.groups.size;
-    const bool needsRacks = algorithm.collective == Collective::Hierarchical && spec.cluster.sites.empty();
+    const bool needsRacks =
+        algorithm.collective == Collective::Hierarchical && !sitesGroupWorkers(spec.cluster);
     check.require(!needsRacks || (size > 0 && spec.workers % size == 0), "cluster.groups.size",
                   "hierarchical all-reduce needs equal racks; use a divisor of the ",
                   counted(spec.workers, "worker"), " instead of ", size);

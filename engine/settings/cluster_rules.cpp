@@ -53,7 +53,7 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
         "cluster.clients_on_workers", "it needs federated clients and run_on simulated");
     if (spec.cluster.link.sharing != LinkSharing::Fair) {
         check.require(!needsFairSharing(spec.cluster), where,
-                      "a shared medium, a second switch or a relayed worker needs fair instead of fifo");
+                      "a shared medium or a relayed worker needs fair instead of fifo");
         return;
     }
     check.require(hasModelledLinks(spec), where, "fair needs run_on simulated or cluster.shaped");

@@ -91,13 +91,13 @@ class FormLister final : public JsonValueVisitor {
         row.value = boost::json::value(names[index]);
     }
     void group(const Field& field, const std::function<void()>& inside) override {
-        if (unwanted(field)) return;
+        if (unwanted(field, false)) return;
         add(Editor::Heading, field);
         within(field, inside);
     }
     void kind(const Field& field, std::span<const std::string_view> names, std::size_t index,
               const std::function<void(std::size_t)>&, const std::function<void()>& inside) override {
-        if (unwanted(field)) return;
+        if (unwanted(field, false)) return;
         FormRow& row = add(Editor::Kind, field);
         row.path += ".kind";
         row.choices.assign(names.begin(), names.end());
@@ -125,11 +125,6 @@ class FormLister final : public JsonValueVisitor {
     bool unwanted(const Field& field, bool given) {
         if (!field.applies && given) idle.push_back(prefix_ + std::string(field.key));
         return !field.applies && !given && !listsAll;
-    }
-    /// A whole group. Older ones may be given with any task.
-    bool unwanted(const Field& field) {
-        if (!field.applies && field.newer && !field.unset) idle.push_back(prefix_ + std::string(field.key));
-        return !field.applies && !listsAll;
     }
     FormRow& add(Editor editor, const Field& field) {
         FormRow& row = rows.emplace_back();

@@ -5,10 +5,11 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/typed_input.h"
 #include "engine/settings/described.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/usual_names.h"
 #include "engine/spec/link_sharing.h"
+#include "engine/stored/released_names.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -20,16 +21,6 @@ std::string joinedNames(const auto& names) {
     std::string all;
     for (const auto& name : names) all += (all.empty() ? "" : ", ") + std::string(name);
     return all;
-}
-
-/// What "true", "On" or 1 mean where a yes or a no is expected.
-std::optional<bool> booleanOf(const json::value& value) {
-    const std::string word = value.is_string() ? std::string(value.as_string()) : shown(value);
-    for (const std::string_view yes : {"true", "yes", "on", "1"})
-        if (sameName(word, yes)) return true;
-    for (const std::string_view no : {"false", "no", "off", "0"})
-        if (sameName(word, no)) return false;
-    return std::nullopt;
 }
 
 /// A list, also as it is typed: "200, 200".
@@ -91,6 +82,10 @@ class Reader final : public JsonValueVisitor {
             value = *meant;
         else
             wrong(field, *found, "true or false");
+    }
+    void unlistedSwitch(std::string_view key, bool& value) override {
+        boolean({.key = key}, value);
+        levels_.back().keys.pop_back();
     }
     void optionalBoolean(const Field& field, std::optional<bool>& value) override {
         const json::value* found = find(field);
@@ -377,13 +372,9 @@ class Reader final : public JsonValueVisitor {
 
 }  // namespace
 
-void readInto(RunSpec& spec, const json::object& object, Problems& problems) {
-    if (object.contains("demo")) {  // it is about the run, but no setting of it (results/demo_file.h)
-        json::object settings;
-        for (const auto& member : object)
-            if (member.key() != "demo") settings.insert(member);
-        return readInto(spec, settings, problems);
-    }
+void readInto(RunSpec& spec, const json::object& written, Problems& problems) {
+    json::object object = withCurrentKeys(written);
+    object.stable_erase("demo");  // it is about the run, but no setting of it (results/demo_file.h)
     Reader::read([&](SpecVisitor& v) { spec.describe(v); }, object, problems, aliasOf);
     spec.data = dataOf(spec);
     if (!spec.cluster.sites.empty() && spec.cluster.link.sharing == LinkSharing::Fifo) {

@@ -8,8 +8,8 @@
 #include "engine/model/large/divisors.h"
 #include "engine/model/large/plan_estimate.h"
 #include "engine/model/large/plan_rules.h"
-#include "engine/settings/released_names.h"
 #include "engine/spec/spec_visitor.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

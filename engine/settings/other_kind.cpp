@@ -6,12 +6,12 @@
 #include <tuple>
 
 #include "engine/base/typed_input.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/usual_names.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/layer_words.h"
 #include "engine/spec/spec_visitor.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 
@@ -35,6 +35,7 @@ class Described final : public SpecVisitor {
     void integer(const Field& field, std::int64_t&, const IntegerLimits&) override { note(field); }
     void real(const Field& field, double&, const RealLimits&) override { note(field); }
     void boolean(const Field& field, bool&) override { note(field); }
+    void unlistedSwitch(std::string_view key, bool&) override { note({.key = key}); }
     void optionalInteger(const Field& field, std::optional<std::int64_t>&, const IntegerLimits&) override {
         note(field);
     }

@@ -13,9 +13,9 @@
 #include "engine/data/data_files.h"
 #include "engine/data/file_tree.h"
 #include "engine/data/image_folder.h"
-#include "engine/data/released_guesses.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/earlier_readings.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

@@ -10,11 +10,6 @@
 
 namespace rondo {
 
-// The assignments with which data is read as by Rondo 0.6 and 0.7. They also bring back those versions'
-// defaults.
-inline constexpr const char* kEarlierNames = "data.earlier_names=true";
-inline constexpr const char* kEarlierReading = "data.earlier_reading=true";
-
 /// Settings that train a small model on the dataset at `path`: a table, NumPy arrays, a folder or zip file of
 /// images, or a folder in the format of MNIST or CIFAR. Empty if the path is none of these. Data that cannot
 /// be read still gets settings, so that the run reports the cause. Cost: like factsOfFiles().

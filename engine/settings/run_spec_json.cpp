@@ -11,13 +11,15 @@
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
+#include "engine/base/version.h"
 #include "engine/data/data_files.h"
 #include "engine/settings/described.h"
 #include "engine/settings/large_model_rules.h"
-#include "engine/settings/released_names.h"
-#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/data_paths.h"
+#include "engine/stored/earlier_readings.h"
+#include "engine/stored/released_names.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -151,21 +153,26 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
     return runSpecFrom(*value);
 }
 
-Result<RunSpec> runSpecWithEarlierClients(const json::value& value) {
+Result<RunSpec> runnableStoredSpec(const json::value& stored) {
+    const json::value value = withDefaultsOfTheirTime(stored);
     auto spec = runSpecFrom(value);
     if (spec) return spec;
-    for (const char* const reading : {"data.earlier_reading", "data.keep_totals", "data.earlier_names"})
-        if (const auto changed = withValue(value, reading, true))
+    for (const char* const reading : kEarlierClients)
+        if (const auto changed = withAssignment(value, reading))
             if (auto earlier = runSpecFrom(*changed)) return earlier;
     return spec;
 }
 
-Result<RunSpec> storedSpecFrom(const json::value& value) {
+Result<RunSpec> storedSpecFrom(const json::value& stored) {
+    const json::value value = withDefaultsOfTheirTime(stored);
     auto spec = runSpecFrom(value);
-    if (spec) return withStoredCodecs(*spec, value);
-    if (const auto withoutFiles = resolveWithFacts(value, impliedFacts))
-        return withStoredCodecs(withoutFiles->spec(), value);
+    if (spec) return spec;
+    if (const auto withoutFiles = resolveWithFacts(value, impliedFacts)) return withoutFiles->spec();
     return spec;
+}
+
+void readStored(RunSpec& spec, const json::object& stored, Problems& problems) {
+    readInto(spec, withDefaultsOfTheirTime(stored).get_object(), problems);
 }
 
 Result<RunSpec> parseStoredSpec(std::string_view text) {
@@ -300,16 +307,19 @@ class SettingsWriter final : public JsonValueVisitor {
         if (!value.is_null()) put(field, value);
     }
     void text(const Field& field, std::string& value) override {
-        if (!field.newer || !value.empty()) put(field, json::value(value));
+        if (!field.unset) put(field, json::value(value));
     }
     void integer(const Field& field, std::int64_t& value, const IntegerLimits&) override {
-        if (!field.unset && (!field.newer || value != 0)) put(field, value);
+        if (!field.unset) put(field, value);
     }
     void real(const Field& field, double& value, const RealLimits&) override {
         if (!field.unset) put(field, settingNumber(value));
     }
     void boolean(const Field& field, bool& value) override {
         if (!field.unset) put(field, value);
+    }
+    void unlistedSwitch(std::string_view key, bool& value) override {
+        if (value) put({.key = key}, true);
     }
     void optionalBoolean(const Field& field, std::optional<bool>& value) override {
         if (value) put(field, *value);
@@ -327,8 +337,7 @@ class SettingsWriter final : public JsonValueVisitor {
     }
     void integers(const Field& field, std::vector<std::int64_t>& value, const IntegerLimits&,
                   std::size_t) override {
-        if (isLeftOut(field) && value.empty()) return;
-        put(field, json::array(value.begin(), value.end()));
+        if (!field.unset) put(field, json::array(value.begin(), value.end()));
     }
     void reals(const Field& field, std::vector<double>& values, const RealLimits&, std::size_t) override {
         json::array numbers;
@@ -345,8 +354,7 @@ class SettingsWriter final : public JsonValueVisitor {
         put(field, std::move(all));
     }
     void choice(const Field& field, std::size_t& index, std::span<const std::string_view> names) override {
-        if (field.unset || (isLeftOut(field) && index == 0)) return;
-        put(field, json::value(names[index]));
+        if (!field.unset) put(field, json::value(names[index]));
     }
     void group(const Field& field, const std::function<void()>& inside) override {
         if (field.unset) return;
@@ -370,8 +378,6 @@ class SettingsWriter final : public JsonValueVisitor {
     }
 
   private:
-    /// Machines with version 0.1 get these settings, too.
-    static bool isLeftOut(const Field& field) { return field.newer && !field.applies; }
     void put(const Field& field, json::value value) { (*object_)[field.key] = std::move(value); }
     json::object made(const std::function<void()>& inside) {
         json::object object;
@@ -436,10 +442,13 @@ json::value toStandardJson(const RunSpec& spec) {
 }
 
 json::value toJson(const RunSpec& spec) {
-    json::value settings = toStandardJson(spec);
-    if (chargesCompression(spec))
-        settings.at("cluster").as_object()["earlier_codecs"] = spec.cluster.earlierCodecs;
-    return withReleasedNames(settings);
+    return withReleasedNames(toStandardJson(spec));
+}
+
+json::value toStoredJson(const RunSpec& spec) {
+    json::value settings = toJson(spec);
+    settings.get_object()[kVersionKey] = programVersion();
+    return settings;
 }
 
 json::value toJson(const FaultSpec& fault) {

@@ -19,9 +19,8 @@ namespace rondo {
 /// (base/json/read_json.h) is refused.
 Result<RunSpec> parseRunSpec(std::string_view text);
 Result<RunSpec> runSpecFrom(const boost::json::value& json);
-/// Like runSpecFrom(), but also accepts the settings of an earlier release that counted a table's row of
-/// totals, or a held-out file, as a client.
-Result<RunSpec> runSpecWithEarlierClients(const boost::json::value& json);
+/// Like runSpecFrom(), for stored settings (stored/stored_settings.h) that are to run again.
+Result<RunSpec> runnableStoredSpec(const boost::json::value& json);
 Result<ResolvedRun> resolvedRunFrom(const boost::json::value& json);
 /// Reads the settings in a recording or a checkpoint. Their data files may have been edited since, so files
 /// that no longer fit the settings are treated as missing.
@@ -38,12 +37,16 @@ Result<RunSpec> parseSpecOfHost(std::string_view text, const SampleShape& shape)
 /// not checked.
 void readInto(RunSpec& spec, const boost::json::object& json, Problems& problems);
 void readInto(FaultSpec& fault, const boost::json::object& json, Problems& problems);
+/// The same for what toStoredJson() has written, in any version.
+void readStored(RunSpec& spec, const boost::json::object& stored, Problems& problems);
 
-/// Every setting, including defaults, in the order of `describe`; without those that version 0.1 doesn't know
-/// if they have no effect. For documents that people read and edit.
+/// Every setting, including defaults, in the order of `describe`; without those that are `unset`. For
+/// documents that people read and edit.
 boost::json::value toStandardJson(const RunSpec& spec);
-/// The same with released names (released_names.h), for everything that is stored, reported or sent.
+/// The same with released names (stored/released_names.h), for what is reported or sent.
 boost::json::value toJson(const RunSpec& spec);
+/// The same with this program's version, for the settings of a run in a recording, checkpoint or comparison.
+boost::json::value toStoredJson(const RunSpec& spec);
 boost::json::value toJson(const FaultSpec& fault);
 /// The same as indented text.
 std::string toText(const RunSpec& spec);

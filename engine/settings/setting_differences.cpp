@@ -5,7 +5,7 @@
 #include <map>
 
 #include "engine/base/plain_number.h"
-#include "engine/settings/released_names.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

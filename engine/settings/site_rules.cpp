@@ -74,21 +74,17 @@ void checkSites(const RunSpec& spec, RuleCheck& check) {
     check.require(cluster.link.autoSharing || cluster.link.sharing == LinkSharing::Fair,
                   "cluster.link.sharing",
                   "the workers of a site share its uplink, which fifo cannot describe; use auto or fair");
-    check.require(cluster.groups.size == 0, "cluster.groups.size",
+    const bool isHierarchical = traitsOf(spec).collective == Collective::Hierarchical;
+    check.require(cluster.groups.size == 0 || isHierarchical, "cluster.groups.size",
                   "racks cannot be combined with cluster.sites; describe each rack as a site, and use 0");
-    for (std::size_t i = 0; i < cluster.overrides.size(); ++i)
-        check.require(!cluster.overrides[i].secondSwitch,
-                      "cluster.overrides." + std::to_string(i) + ".second_switch",
-                      "a second switch cannot be combined with cluster.sites; describe it as a site");
     const SiteGroups groups = groupsOfSites(cluster, spec.workers);
-    check.require(traitsOf(spec).collective != Collective::Hierarchical || groups.size > 0,
-                  "algorithm.collective", "hierarchical all-reduce needs equally many workers in each site; ",
-                  groups.whyNot);
+    check.require(!isHierarchical || !sitesGroupWorkers(cluster) || groups.size > 0, "algorithm.collective",
+                  "hierarchical all-reduce needs equally many workers in each site; ", groups.whyNot);
     if (!sitesHaveEffect(spec)) return;
     const std::string_view whyNot = whyShapingCannotShare(spec);
     check.require(whyNot.empty(), "cluster.shaped", whyNot, "; use run_on simulated, or turn shaping off");
     const ClientsSpec* clients = clientsOf(spec);
-    if (!clients) return;
+    if (!clients || cluster.clientsOnWorkers) return;
     const char* const why = " lets rounds overlap, which is not supported with cluster.sites; use ";
     check.require(traitsOf(spec).updateBuffer == 0, "algorithm.buffer", "a buffer", why, "0");
     check.require(clients->late == LateUpdates::Drop, "algorithm.late_updates", "accept", why, "drop");

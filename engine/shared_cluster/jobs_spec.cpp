@@ -23,7 +23,7 @@ void MachineOverride::describe(SpecVisitor& v) {
     v.text({.key = "type",
             .label = "Device type",
             .help = "A name for their devices; if empty, the cluster's",
-            .newer = true},
+            .unset = type.empty()},
            type);
     v.optionalInteger(
         {"devices", "Devices", "Devices in each of these machines; if empty, the cluster's number"}, devices,
@@ -154,7 +154,10 @@ void JobSpeed::describe(SpecVisitor& v) {
 }
 
 void JobSpec::describe(SpecVisitor& v) {
-    v.text({.key = "name", .label = "Name", .help = "The job's name in tables and charts", .newer = true},
+    v.text({.key = "name",
+            .label = "Name",
+            .help = "The job's name in tables and charts",
+            .unset = name.empty()},
            name);
     v.real({"arrival_seconds", "Arrival", "When the job is submitted", "s"}, arrivalSeconds, kClusterMoment);
     v.optionalInteger(

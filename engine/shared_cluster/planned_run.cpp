@@ -10,10 +10,10 @@
 #include "engine/base/text.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/estimate/predict_quickly.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/spec_visitor.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

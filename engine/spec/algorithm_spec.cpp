@@ -79,14 +79,13 @@ void ParameterServerAlgorithm::describe(SpecVisitor& v) {
             "the gradient's staleness",
             {},
             mode == ServerMode::Async,
-            true},
+            mode != ServerMode::Async && divideBy == decltype(divideBy){}},
            divideBy);
     v.boolean({.key = "shared_budget",
                .label = "Shared budget",
                .help = "In async mode, the workers share the run's steps or epochs, so fast workers do more "
                        "of them. Otherwise every worker does the same number",
                .applies = mode == ServerMode::Async,
-               .newer = true,
                .unset = !sharedBudget},
               sharedBudget);
     v.integer({"staleness", "Staleness bound",
@@ -100,7 +99,6 @@ void ParameterServerAlgorithm::describe(SpecVisitor& v) {
          .help = "In stale mode, a worker sees its own updates before the server has applied them, as in "
                  "the SSP of Ho et al. (2013)",
          .applies = mode == ServerMode::Stale,
-         .newer = true,
          .unset = !readMyWrites},
         readMyWrites);
     v.integer({"servers", "Servers", "Number of parameter servers; each holds an equal shard of the weights"},
@@ -263,7 +261,6 @@ void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsPara
             .label = "Framework",
             .help = "pytorch keeps every tensor that autograd saves, and megatron uses fused kernels. auto "
                     "is megatron for model parallelism, and pytorch for data parallelism and FSDP",
-            .newer = true,
             .unset = framework == Framework::Auto},
            framework);
     v.optionalBoolean(
@@ -271,13 +268,12 @@ void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsPara
          .label = "Overlap gradients",
          .help =
              "Reduce the gradients during the backward pass; auto does so in PyTorch, but not in Megatron-LM",
-         .newer = true,
          .unset = !overlapGradients},
         overlapGradients);
     v.integer({.key = "lora_rank",
                .label = "LoRA rank",
                .help = "Train only adapters of this rank; 0 trains all parameters",
-               .newer = true},
+               .unset = loraRank == 0},
               loraRank, {0, kMaxLoraRank});
     choose(v,
            {.key = "lora_targets",
@@ -285,7 +281,6 @@ void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsPara
             .help = "attention adapts the query and value projections, and all every linear layer but the "
                     "output layer",
             .applies = loraRank > 0,
-            .newer = true,
             .unset = loraTargets == LoraTargets::Attention},
            loraTargets);
     v.integer({.key = "weight_bits",
@@ -293,20 +288,17 @@ void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsPara
                .help = "Bits of each frozen weight with LoRA: 4 (QLoRA), 8 or 16",
                .unit = "bits",
                .applies = loraRank > 0 || weightBits < 16,
-               .newer = true,
                .unset = weightBits == 16},
               weightBits, {4, 16});
     v.integer({.key = "optimizer_bits",
                .label = "Optimiser state",
                .help = "Bits of Adam's moments: 32, or 8 as in bitsandbytes",
                .unit = "bits",
-               .newer = true,
                .unset = optimizerBits == 32},
               optimizerBits, {8, 32});
     v.boolean({.key = "offload",
                .label = "Offload optimiser",
                .help = "Keep the optimiser state in the host's memory and run the optimiser step on the CPU",
-               .newer = true,
                .unset = !offload},
               offload);
 }
@@ -321,21 +313,18 @@ void LargeModelAlgorithm::describe(SpecVisitor& v) {
     v.integer({.key = "context",
                .label = "Context ranks",
                .help = "Context-parallel degree (c): GPUs across which ring attention splits each sequence",
-               .newer = true,
                .unset = context == 1},
               context, {1, kMaxContextRanks});
     v.integer(
         {.key = "expert",
          .label = "Expert ranks",
          .help = "Expert-parallel degree (e): GPUs of a stage among which the routed experts are divided",
-         .newer = true,
          .unset = expert == 1},
         expert, {1, kMaxExperts});
     v.real({.key = "imbalance",
             .label = "Load imbalance",
             .help = "Tokens of the busiest expert rank, as a multiple of the mean",
             .applies = expert > 1,
-            .newer = true,
             .unset = layers.imbalance == 1},
            layers.imbalance, {1, kMaxImbalance});
     v.integer(
@@ -346,7 +335,7 @@ void LargeModelAlgorithm::describe(SpecVisitor& v) {
                .help = "Hybrid sharding (HSDP): the state is sharded within groups of this many replicas; 0 "
                        "shards over all",
                .applies = zero > 0 && data * context > 1,
-               .newer = true},
+               .unset = shardGroup == 0},
               shardGroup, {0, RunLimits::gpus});
     v.integer({"micro_batches", "Micro-batches",
                "Number of equal micro-batches (m) into which each replica's batch is split"},

@@ -78,7 +78,6 @@ void LinkSpec::describe(SpecVisitor& v) {
          .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
                  "bandwidth max-min fairly, and gives each rack one uplink for all of its workers. auto is "
                  "fair if there are sites or the workers' links differ, and fifo otherwise",
-         .newer = true,
          .unset = choice == SharingChoice::Fifo},
         choice);
     autoSharing = choice == SharingChoice::Auto;
@@ -188,13 +187,6 @@ void ClusterSpec::describe(SpecVisitor& v) {
                     "Factor on the simulated time of encoding and decoding gradients. With 1, it relates to "
                     "the device speed as it does on a CPU core. If empty, compression takes no time"},
                    compressionCost, {.low = 0, .high = 1e6});
-    v.boolean({.key = "earlier_codecs",
-               .label = "Earlier compression costs",
-               .help = "Charge the time of the slower codecs of Rondo 0.6. Recordings and checkpoints of "
-                       "that version turn it on, so that they continue exactly",
-               .newer = true,
-               .unset = !earlierCodecs},
-              earlierCodecs);
     v.optionalReal({"memory_gb", "Device memory",
                     "Memory capacity of each worker's device. If empty, it is unlimited, or that of the GPU "
                     "for a large model",
@@ -203,7 +195,6 @@ void ClusterSpec::describe(SpecVisitor& v) {
     v.group({.key = "gpu",
              .label = "GPUs",
              .help = "The GPUs and machines on which the large_model strategy is simulated",
-             .newer = true,
              .unset = gpu == GpuSpec{}},
             [&] { gpu.describe(v); });
     v.group(kLink, [&] { link.describe(v); });
@@ -212,7 +203,6 @@ void ClusterSpec::describe(SpecVisitor& v) {
              .help = "The link of each parameter server, federated server or dispatcher. If empty, it is "
                      "like a worker's, "
                      "but unlimited for a federated server with fifo link sharing",
-             .newer = true,
              .unset = !serverLink.given()},
             [&] { serverLink.describe(v); });
     v.optionalReal({"medium_gbit_per_s", "Shared medium",
@@ -227,7 +217,6 @@ void ClusterSpec::describe(SpecVisitor& v) {
          .label = "Pacing",
          .help = "With run_on processes, slow the real computation down to the device speed or the fixed "
                  "times set here",
-         .newer = true,
          .unset = !paced},
         paced);
     v.real(
@@ -237,7 +226,6 @@ void ClusterSpec::describe(SpecVisitor& v) {
                  "divided by the same factor, so reports show the cluster's times. A factor below 1 speeds "
                  "the processes up",
          .unit = "×",
-         .newer = true,
          .unset = slowMotion == 1},
         slowMotion, {.low = 1e-3, .high = 1e6});
     describeList(
@@ -247,13 +235,12 @@ void ClusterSpec::describe(SpecVisitor& v) {
          .help = "Places whose workers share one uplink to the common switch. Workers in no site are "
                  "on the switch",
          .unit = "Site",
-         .newer = true,
          .unset = sites.empty()},
         sites, kMaxSites);
     v.text({.key = "server_site",
             .label = "Server's site",
             .help = "Name of the site that the servers are in; if empty, they are on the switch",
-            .newer = true},
+            .unset = serverSite.empty()},
            serverSite);
     describeUnequalWorkers(*this, v);
     describeList(
@@ -264,7 +251,6 @@ void ClusterSpec::describe(SpecVisitor& v) {
          .label = "Clients on workers",
          .help =
              "Each worker trains one federated client at a time, with its own speed and link, as in a class",
-         .newer = true,
          .unset = !clientsOnWorkers},
         clientsOnWorkers);
     v.group(
@@ -277,7 +263,7 @@ void WorkerOverride::describe(SpecVisitor& v) {
     v.text({.key = "name",
             .label = "Name",
             .help = "What pictures and verdicts call this worker's machine",
-            .newer = true},
+            .unset = name.empty()},
            name);
     v.real({"speed", "Speed", "Relative compute speed: 0.25 is 4× slower"}, speed, kSpeed);
     v.optionalReal({"latency_us", "Latency", "Latency of this worker's link; if empty, the cluster's", "µs"},
@@ -293,17 +279,8 @@ void WorkerOverride::describe(SpecVisitor& v) {
                .label = "Relayed",
                .help = "Its messages to and from other workers pass through the server link. It needs fair "
                        "link sharing",
-               .newer = true,
                .unset = !relayed},
               relayed);
-    v.boolean(
-        {.key = "second_switch",
-         .label = "Second switch",
-         .help = "The worker is on a second switch, which reaches all other machines through one uplink "
-                 "with the bandwidth and latency of the racks. It needs fair link sharing",
-         .newer = true,
-         .unset = !secondSwitch},
-        secondSwitch);
 }
 
 void LayerTimesSpec::describe(SpecVisitor& v) {

@@ -63,7 +63,6 @@ struct WorkerOverride {
     std::optional<double> memoryGb = {};
     std::optional<double> downGbitPerS = {};  ///< if it differs from the upload's `gbitPerS`
     bool relayed = false;                     ///< it reaches other workers through the server's link
-    bool secondSwitch = false;                ///< it is behind an uplink with the terms of `groups`
     std::string name = {};                    ///< of its machine
     void describe(SpecVisitor&);
     bool operator==(const WorkerOverride&) const = default;
@@ -155,8 +154,6 @@ struct ClusterSpec {
     std::optional<double> passOverheadMs = {};   ///< added to each pass of a pipeline stage
     std::optional<double> compressionCost = {};  ///< factor on the work of encoding and decoding; empty is 0
     double slowMotion = 1;                       ///< see slowMotionOf()
-    bool earlierCodecs =
-        false;  ///< compression costs as much as in Rondo 0.6, whose stored runs depend on that
     std::vector<SiteSpec> sites = {};
     std::string serverSite = {};  ///< the name of the servers' site; empty if they are on the switch
     void describe(SpecVisitor&);

@@ -122,24 +122,6 @@ void copiesOfRows(SpecVisitor& v, bool& groupCopies) {
         groupCopies);
 }
 
-void namesInFolder(SpecVisitor& v, bool& earlierNames) {
-    v.boolean({.key = "earlier_names",
-               .label = "File names as in 0.6",
-               .help = "Read a folder as Rondo 0.6 did, which takes names such as val or test1 for clients",
-               .unset = !earlierNames},
-              earlierNames);
-}
-
-void readingOfRelease(SpecVisitor& v, bool& earlierReading) {
-    v.boolean(
-        {.key = "earlier_reading",
-         .label = "Read as in 0.7",
-         .help =
-             "Guess the label and its type, and read folders, amounts and 16-bit PGM files, as Rondo 0.7 did",
-         .unset = !earlierReading},
-        earlierReading);
-}
-
 }  // namespace
 
 TargetKind targetOf(const DataSpec& data) {
@@ -165,6 +147,15 @@ bool readsEarlierNames(const DataSpec& data) {
     return std::visit(
         [](const auto& kind) {
             if constexpr (requires { kind.earlierNames; }) return kind.earlierNames;
+            return false;
+        },
+        data);
+}
+
+bool usesEarlierReading(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) {
+            if constexpr (requires { kind.earlierReading; }) return kind.earlierReading;
             return false;
         },
         data);
@@ -229,7 +220,6 @@ void CsvData::describe(SpecVisitor& v) {
     v.text({.key = "client",
             .label = "Clients",
             .help = "The column that names each row's client, such as a hospital. It is never a feature",
-            .newer = true,
             .unset = client.empty()},
            client);
     v.boolean({.key = "keep_totals",
@@ -246,8 +236,8 @@ void CsvData::describe(SpecVisitor& v) {
     imageOrTable(v, readAs);
     whiteLevel(v, pixelMax);
     copiesOfRows(v, groupCopies);
-    namesInFolder(v, earlierNames);
-    readingOfRelease(v, earlierReading);
+    v.unlistedSwitch("earlier_names", earlierNames);
+    v.unlistedSwitch("earlier_reading", earlierReading);
 }
 
 void ImagesData::describe(SpecVisitor& v) {
@@ -264,8 +254,8 @@ void ImagesData::describe(SpecVisitor& v) {
               clientFolders);
     ownSamples(v, test, train);
     whiteLevel(v, pixelMax);
-    namesInFolder(v, earlierNames);
-    readingOfRelease(v, earlierReading);
+    v.unlistedSwitch("earlier_names", earlierNames);
+    v.unlistedSwitch("earlier_reading", earlierReading);
 }
 
 void NpyData::describe(SpecVisitor& v) {
@@ -286,7 +276,7 @@ void NpyData::describe(SpecVisitor& v) {
                        "to 1; auto does so for floats that look normalised"},
                       keepValues);
     copiesOfRows(v, groupCopies);
-    namesInFolder(v, earlierNames);
+    v.unlistedSwitch("earlier_names", earlierNames);
 }
 
 void ImageTransforms::describe(SpecVisitor& v, const DataSpec& data, bool trains) {
@@ -317,7 +307,7 @@ void ImageTransforms::describe(SpecVisitor& v, const DataSpec& data, bool trains
                        "random position; 0 turns it off",
                .unit = "pixels",
                .applies = images && trains,
-               .newer = true},
+               .unset = cropPadding == 0},
               cropPadding, {0, 64});
     v.boolean({.key = "random_flip",
                .label = "Random flip",
@@ -343,6 +333,15 @@ void ColumnSplit::describe(SpecVisitor& v) {
             "The column that says which client each row belongs to, such as a hospital or a user. Leave it "
             "empty if the data names its clients"},
            column);
+}
+
+DataUse useOf(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) {
+            if constexpr (requires { kind.use; }) return kind.use;
+            return DataUse();
+        },
+        data);
 }
 
 void setUse(DataSpec& data, const DataUse& use) {

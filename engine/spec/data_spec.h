@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -154,6 +155,7 @@ enum class HoldOut : std::uint8_t { Random, Latest };
 constexpr auto namesOf(HoldOut) {
     return nameList("random", "latest");
 }
+struct DataSchema;
 /// What the rest of a run's settings require of its data. These are not settings themselves: dataOf(RunSpec)
 /// derives them from `split` and `privacy`.
 struct DataUse {
@@ -164,6 +166,10 @@ struct DataUse {
     /// it.
     bool pooledRows = false;
     bool needsClasses = false;  ///< TargetKind::Auto then finds classes wherever it can
+    /// The decisions of a saved model's schema, which then replace the guesses (asRecorded in
+    /// data/same_data.h).
+    std::shared_ptr<const DataSchema> recorded = {};
+    bool recordsDecisions = true;  ///< false for a reading that a schema cannot express
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell
@@ -189,12 +195,12 @@ struct CsvData {
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
     DataUse use = {};
     bool groupCopies = false;  ///< rows with equal features stay on one side when test rows are held out
-    /// Reads the names in a folder as Rondo 0.6 did, which trained on val.csv, for models that were saved
-    /// then.
+    /// Takes only train and test in a path for a part, so that val.csv is trained on
+    /// (stored/earlier_readings.h).
     bool earlierNames = false;
     TargetKind target = TargetKind::Auto;
     HoldOut holdOut = HoldOut::Random;
-    /// Guesses the label, and reads amounts and folders, as Rondo 0.7 did.
+    /// Guesses the label, and reads amounts and folders, by simpler rules; likewise.
     bool earlierReading = false;
     /// Of a file that isn't there. Pictures fit most models, so no rule refuses one before the file is known.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
@@ -218,9 +224,8 @@ struct ImagesData {
     /// Not a setting: takes raw/v2/CLASS beside docs/ for two classes, as some saved models do.
     bool shallowSearch = false;
     DataUse use = {};
-    bool earlierNames = false;  ///< see CsvData
-    bool earlierReading =
-        false;  ///< reduces 16-bit PGM and PPM files to their upper 8 bits, as Rondo 0.7 did
+    bool earlierNames = false;    ///< see CsvData
+    bool earlierReading = false;  ///< reduces 16-bit PGM and PPM files to their upper 8 bits
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -286,12 +291,14 @@ struct ImageTransforms {
 
 /// Has no effect on kinds of data whose schema never depends on their samples.
 void setUse(DataSpec& data, const DataUse& use);
+DataUse useOf(const DataSpec& data);
 
 /// Auto for kinds of data that have no such setting.
 TargetKind targetOf(const DataSpec& data);
 /// `data` with this target in the place of Auto.
 DataSpec withTarget(DataSpec data, TargetKind target);
 
+bool usesEarlierReading(const DataSpec& data);
 bool readsEarlierNames(const DataSpec& data);
 /// Has no effect on kinds of data that do not depend on the names in a folder.
 void setEarlierNames(DataSpec& data, bool on);

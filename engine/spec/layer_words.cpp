@@ -417,24 +417,6 @@ std::string textOf(const LayerWords& layer) {
         layer);
 }
 
-bool isUsual(const LayerWords& layer) {
-    if (const auto* conv = std::get_if<ConvWords>(&layer))
-        return conv->groups == 1 && conv->kernel.isSquare() && conv->stride.isSquare() &&
-               conv->padding.isSquare();
-    if (const auto* pool = std::get_if<PoolWords>(&layer))
-        return pool->size.isSquare() && pool->stride.isSquare() && pool->padding.isSquare();
-    return !std::holds_alternative<LeakyReluWords>(layer) && layer != LayerWords(LayerName::Relu6) &&
-           layer != LayerWords(LayerName::Silu);
-}
-
-bool isBasic(const LayerWords& layer) {
-    if (const auto* conv = std::get_if<ConvWords>(&layer)) return conv->bias && conv->padding == 0;
-    if (const auto* pool = std::get_if<PoolWords>(&layer))
-        return *pool == PoolWords{pool->size, pool->stride};
-    if (const auto* linear = std::get_if<LinearWords>(&layer)) return linear->bias;
-    return !std::holds_alternative<DropoutWords>(layer) && !std::holds_alternative<LayerName>(layer);
-}
-
 void makePlain(std::vector<std::string>& texts) {
     for (std::string& text : texts)
         if (const ReadLayer read = layerIn(text); read.words) text = textOf(*read.words);

@@ -73,11 +73,6 @@ constexpr auto namesOf(LayerName) {
 using LayerWords = std::variant<ConvWords, PoolWords, LinearWords, ReluWords, GeluWords, NormWords,
                                 FlattenWords, DropoutWords, LayerName, LeakyReluWords>;
 
-/// True for the layers that every worker with the capability "custom_layers" knows.
-bool isBasic(const LayerWords& layer);
-/// The same for the capability "usual_layers".
-bool isUsual(const LayerWords& layer);
-
 struct ListedLayer {
     std::string place;                ///< "model.layers.2"
     std::string text;                 ///< as it is listed

@@ -7,17 +7,12 @@
 
 namespace rondo {
 
-bool hasSecondSwitch(const ClusterSpec& cluster) {
-    return std::ranges::any_of(cluster.overrides, &WorkerOverride::secondSwitch);
-}
-
 bool hasUplinks(const ClusterSpec& cluster) {
-    return cluster.groups.size > 0 || hasSecondSwitch(cluster);
+    return cluster.groups.size > 0 && cluster.sites.empty();
 }
 
 bool needsFairSharing(const ClusterSpec& cluster) {
-    return cluster.mediumGbitPerS || hasSecondSwitch(cluster) ||
-           std::ranges::any_of(cluster.overrides, &WorkerOverride::relayed);
+    return cluster.mediumGbitPerS || std::ranges::any_of(cluster.overrides, &WorkerOverride::relayed);
 }
 
 bool workerLinksDiffer(const RunSpec& spec) {
@@ -73,7 +68,6 @@ RunSpec settingsForWorkers(RunSpec spec) {
     if (clientsOf(spec) && !clientsAreProcesses(spec)) spec.cluster.overrides.clear();
     spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.cluster.slowMotion = slowMotionOf(spec);
-    spec.cluster.earlierCodecs = spec.cluster.earlierCodecs && chargesCompression(spec);
     return spec;
 }
 

@@ -7,12 +7,10 @@
 
 namespace rondo {
 
-/// True if overrides put some workers on a second switch. The size of the racks then only groups the workers
-/// of a hierarchical collective.
-bool hasSecondSwitch(const ClusterSpec& cluster);
-/// True if there are racks or a second switch.
+/// True if there are racks with uplinks. Beside sites, racks only group the workers of a hierarchical
+/// all-reduce.
 bool hasUplinks(const ClusterSpec& cluster);
-/// True if there is a shared medium, a second switch or a relay, which fifo cannot describe.
+/// True if there is a shared medium or a relay, which fifo cannot describe.
 bool needsFairSharing(const ClusterSpec& cluster);
 
 /// True if a worker's link differs from the others, from the start or through a fault.
@@ -29,7 +27,7 @@ std::string_view whyShapingCannotShare(const RunSpec& spec);
 /// Sets LinkSpec::sharing if the settings say auto.
 void resolveSharing(RunSpec& spec);
 
-/// The settings as workers get them. Released workers know neither auto, slow motion, sites nor the
+/// The settings as workers get them. They have the link sharing and slow motion in effect, and no
 /// names of machines. Processes of this computer keep what their shaping and pacing need.
 RunSpec settingsForWorkers(RunSpec spec);
 

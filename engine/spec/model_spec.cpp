@@ -25,7 +25,7 @@ void describePositions(SpecVisitor& v, std::int64_t& positions, bool learned) {
                .label = "Positions",
                .help = "Number of learned position embeddings, if it exceeds the sequence length",
                .applies = learned,
-               .newer = true},
+               .unset = positions == 0},
               positions, {0, 1 << 21});
 }
 
@@ -59,7 +59,7 @@ void describeExperts(SpecVisitor& v, ExpertParts& experts) {
                .label = "Latent width",
                .help = "Width to which tokens are projected for the routed experts; 0 for the model's width",
                .applies = on,
-               .newer = true},
+               .unset = experts.latentWidth == 0},
               experts.latentWidth, {0, kMaxExpertWidth});
     v.integer(partField("groups", "Expert groups", "Groups of experts for group-limited routing", on),
               experts.groups, {1, kMaxExperts});
@@ -97,10 +97,9 @@ void describeModule(SpecVisitor& v, LayerModule& module) {
         module.layers);
 }
 
-/// A group that is written only if it is used, so that older versions can read other models.
+/// A group that is written only if it is used.
 template <class Part>
 void describePart(SpecVisitor& v, Field field, Part& part, void (*describe)(SpecVisitor&, Part&)) {
-    field.newer = true;
     field.unset = part == Part();
     v.group(field, [&] { describe(v, part); });
 }
@@ -166,13 +165,12 @@ void DecoderModel::describe(SpecVisitor& v) {
     v.boolean({.key = "attention_gate",
                .label = "Attention gate",
                .help = "A projection of the queries' size gates the attention's output",
-               .newer = true,
                .unset = !parts.attentionGate},
               parts.attentionGate);
     v.integer({.key = "extra_parameters",
                .label = "Extra parameters",
                .help = "Further parameters in each layer, such as attention sinks",
-               .newer = true},
+               .unset = parts.extraParameters == 0},
               parts.extraParameters, {0, kMaxExtraParameters});
     describePart(v, {"experts", "Mixture of experts", "Routed and shared experts that replace the MLP"},
                  parts.experts, describeExperts);
@@ -226,7 +224,6 @@ void LayersModel::describe(SpecVisitor& v) {
          .label = "Output",
          .help = "softmax has an output for each class. sigmoid has a single output for two classes, "
                  "and trains with the binary cross-entropy. In regression, either has a single linear output",
-         .newer = true,
          .unset = output == OutputKind::Softmax},
         output);
 }
@@ -238,13 +235,13 @@ void WeightsSpec::describe(SpecVisitor& v) {
          .help = "Initial weights: a .safetensors file from an earlier run, a checkpoint or PyTorch. If "
                  "empty, they are initialised from the seed. A last layer that does not fit is reinitialised",
          .applies = !modelled,
-         .newer = true},
+         .unset = startFrom.empty()},
         startFrom);
     v.integer({.key = "frozen",
                .label = "Frozen layers",
                .help = "Number of layers, counted from the input, that are not trained",
                .unit = "layers",
-               .newer = true},
+               .unset = frozen == 0},
               frozen, {0, 100'000});
     static constexpr auto weights = nameList("real", "shape_only");
     std::size_t chosen = modelled ? 1 : 0;

@@ -28,7 +28,6 @@ void AdamOptimizer::describe(SpecVisitor& v) {
             .label = "Weight decay",
             .help = "Decoupled weight decay (AdamW): each step shrinks the weights by this fraction of the "
                     "learning rate",
-            .newer = true,
             .unset = weightDecay == 0},
            weightDecay, RealLimits::notNegative());
 }
@@ -44,14 +43,13 @@ void RateScheduleSpec::describe(SpecVisitor& v) {
                .label = "Warm-up steps",
                .help = "Steps over which the learning rate rises linearly to its full value",
                .unit = "steps",
-               .newer = true},
+               .unset = warmupSteps == 0},
               warmupSteps, {0, RunLimits::steps});
     choose(v,
            {.key = "schedule",
             .label = "Rate schedule",
             .help = "How the learning rate decays after the warm-up. step multiplies it by a factor at "
                     "regular intervals or at milestones; cosine anneals it along half a cosine",
-            .newer = true,
             .unset = kind == defaults.kind},
            kind);
     v.optionalInteger({.key = "decay_steps",
@@ -68,21 +66,18 @@ void RateScheduleSpec::describe(SpecVisitor& v) {
                         "decay steps",
                 .unit = "steps",
                 .applies = kind == RateSchedule::Step,
-                .newer = true,
                 .unset = milestones.empty()},
                milestones, {1, RunLimits::steps}, kMaxMilestones);
     v.real({.key = "decay_factor",
             .label = "Decay factor",
             .help = "Factor by which each decay of the step schedule multiplies the learning rate",
             .applies = kind == RateSchedule::Step,
-            .newer = true,
             .unset = decayFactor == defaults.decayFactor},
            decayFactor, {.low = 0, .high = 1, .aboveLow = true});
     v.real({.key = "final_fraction",
             .label = "Final fraction",
             .help = "The minimum of the cosine schedule, as a fraction of the learning rate",
             .applies = kind == RateSchedule::Cosine,
-            .newer = true,
             .unset = finalFraction == defaults.finalFraction},
            finalFraction, {.low = 0, .high = 1});
 }

@@ -24,7 +24,6 @@ void DifferentialPrivacySpec::describe(SpecVisitor& v) {
     v.boolean({.key = "secure_aggregation",
                .label = "Secure aggregation",
                .help = "Clients also mask their updates, so the server sees only their sum",
-               .newer = true,
                .unset = !secureAggregation},
               secureAggregation);
     v.optionalBoolean({"secure_mode", "Secure mode",

@@ -39,14 +39,12 @@ void describeTask(RunSpec& run, SpecVisitor& v) {
            {.key = "task",
             .label = "Task",
             .help = "Train the model, or serve inference requests with it",
-            .newer = true,
             .unset = trains},
            run.task);
     v.group({.key = "requests",
              .label = "Requests",
              .help = "How inference requests arrive",
              .applies = !trains,
-             .newer = true,
              .unset = trains && run.requests == RequestsSpec{}},
             [&] { run.requests.describe(v); });
     chooseKind(v,
@@ -55,7 +53,6 @@ void describeTask(RunSpec& run, SpecVisitor& v) {
                 .help = "How the model is placed on the workers: as full replicas, pipeline stages or "
                         "tensor-parallel shards",
                 .applies = !trains,
-                .newer = true,
                 .unset = trains && run.serving == ServingSpec{} && run.batching == BatchingSpec{}},
                run.serving, [&] { run.batching.describe(v); });
 }
@@ -76,7 +73,6 @@ void describeTrust(RunSpec& run, SpecVisitor& v) {
                 .label = "Attack",
                 .help = "What Byzantine (malicious) clients or workers send instead of honest updates",
                 .applies = sends,
-                .newer = true,
                 .unset = run.attack == AttackSpec{} && run.liars == AttackersSpec{}},
                run.attack, [&] { run.liars.describe(v, !std::holds_alternative<NoAttack>(run.attack)); });
     chooseKind(v,
@@ -84,7 +80,6 @@ void describeTrust(RunSpec& run, SpecVisitor& v) {
                 .label = "Defence",
                 .help = "The robust aggregation rule that replaces the mean of the updates",
                 .applies = sends,
-                .newer = true,
                 .unset = run.defence == DefenceSpec{} && run.assumedAttackers == AssumedAttackersSpec{}},
                run.defence, [&] { run.assumedAttackers.describe(v, suspects(run.defence)); });
     chooseKind(v,
@@ -92,7 +87,6 @@ void describeTrust(RunSpec& run, SpecVisitor& v) {
                 .label = "Privacy",
                 .help = "Protect each client's data with differential privacy (dp) or secure aggregation",
                 .applies = traitsOf(run).privacy,
-                .newer = true,
                 .unset = run.privacy == PrivacySpec{}},
                run.privacy);
 }
@@ -109,7 +103,6 @@ void RunSpec::describe(SpecVisitor& v) {
                     "jobs; settings "
                     "that it can run are built_in",
             .applies = false,
-            .newer = true,
             .unset = origin == RunOrigin::BuiltIn},
            origin);
     if (origin != RunOrigin::BuiltIn) return describeOutside(*this, v);
@@ -128,7 +121,6 @@ void RunSpec::describe(SpecVisitor& v) {
          .label = "Threads per worker",
          .help = "Threads on which each real worker computes. auto divides a machine's cores among its "
                  "workers, and keeps one thread for a small model. Simulated and slowed runs ignore it",
-         .newer = true,
          .unset = workerThreads == 1},
         workerThreads, {1, 256});
     v.integer({"batch",
@@ -144,7 +136,6 @@ void RunSpec::describe(SpecVisitor& v) {
                 "How the global batch is divided among data-parallel workers. speed gives each worker a part "
                 "in proportion to its speed, which is measured unless the run is simulated",
             .applies = trains,
-            .newer = true,
             .unset = batchSplit == BatchSplit::Equal},
            batchSplit);
     v.integer({.key = "accumulation",
@@ -153,7 +144,6 @@ void RunSpec::describe(SpecVisitor& v) {
                        "accumulated, so a step needs less memory for activations",
                .unit = "micro-batches",
                .applies = trains && !cutsModel(*this),
-               .newer = true,
                .unset = accumulation == 1},
               accumulation, {1, RunLimits::microBatches});
     chooseKind(v, {"data", "Data", "The dataset"}, data, [&] { images.describe(v, data, trains); });
@@ -180,7 +170,7 @@ void RunSpec::describe(SpecVisitor& v) {
                  "Partitions of the data that are left out because their workers have left, counted from 0",
                  {},
                  !missingParts.empty(),
-                 true},
+                 missingParts.empty()},
                 missingParts, {0, 2 * RunLimits::workers - 1}, RunLimits::workers);
         });
     chooseKind(v, {"model", "Model", "The model architecture"}, model, [&] { weights.describe(v); });
@@ -188,7 +178,6 @@ void RunSpec::describe(SpecVisitor& v) {
              .label = "Distillation",
              .help = "Knowledge distillation: the model learns from a trained teacher's logits",
              .applies = trains,
-             .newer = true,
              .unset = distill.from.empty()},
             [&] { distill.describe(v); });
     chooseKind(v,
@@ -231,16 +220,16 @@ void RunSpec::describe(SpecVisitor& v) {
 DataSpec dataOf(const RunSpec& spec) {
     const auto* byColumn = serves(spec) ? nullptr : std::get_if<ColumnSplit>(&spec.split);
     DataSpec data = spec.data;
-    const auto* table = std::get_if<CsvData>(&data);
     const auto* byLabel = std::get_if<LabelsSplit>(&spec.split);
     const bool needsClasses = std::holds_alternative<LabelFlipAttack>(spec.attack) ||
                               std::holds_alternative<BackdoorAttack>(spec.attack) ||
                               !spec.distill.from.empty() ||
                               (byLabel && byLabel->perWorker > kTargetQuantiles);
-    setUse(data, {.clientColumn = byColumn ? byColumn->column : std::string(),
-                  .privateRows = std::holds_alternative<DifferentialPrivacySpec>(spec.privacy),
-                  .pooledRows = table && table->use.pooledRows,
-                  .needsClasses = needsClasses});
+    DataUse use = useOf(data);
+    use.clientColumn = byColumn ? byColumn->column : std::string();
+    use.privateRows = std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
+    use.needsClasses = needsClasses;
+    setUse(data, use);
     return data;
 }
 

@@ -91,7 +91,7 @@ void DistillSpec::describe(SpecVisitor& v) {
     v.file({.key = "teacher",
             .label = "Teacher",
             .help = "Weights file of the teacher model; if empty, the model learns from the labels alone",
-            .newer = true},
+            .unset = from.empty()},
            from);
     v.real({"temperature",
             "Temperature",

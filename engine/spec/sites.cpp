@@ -67,6 +67,10 @@ std::vector<Rank> workersBySite(const ClusterSpec& cluster, std::int64_t workers
     return order;
 }
 
+bool sitesGroupWorkers(const ClusterSpec& cluster) {
+    return !cluster.sites.empty() && cluster.groups.size == 0;
+}
+
 SiteGroups groupsOfSites(const ClusterSpec& cluster, std::int64_t workers) {
     const std::vector<SiteMembers> all = membersOfSites(cluster, workers);
     if (all.empty()) return {};
@@ -87,7 +91,7 @@ RunSpec withoutSiteLinks(RunSpec spec) {
     ClusterSpec& cluster = spec.cluster;
     if (cluster.sites.empty()) return spec;
     cluster.serverSite.clear();
-    if (traitsOf(spec).collective != Collective::Hierarchical) {
+    if (traitsOf(spec).collective != Collective::Hierarchical || !sitesGroupWorkers(cluster)) {
         cluster.sites.clear();
     } else if (std::ranges::is_sorted(workersBySite(cluster, spec.workers))) {
         cluster.groups = {groupsOfSites(cluster, spec.workers).size, 0, kUnlimitedGbitPerS};

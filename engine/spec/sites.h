@@ -26,6 +26,8 @@ bool sitesHaveEffect(const RunSpec& spec);
 /// The workers site by site, in the order of each site's lowest number. Those on the switch count as a site.
 std::vector<Rank> workersBySite(const ClusterSpec& cluster, std::int64_t workers);
 
+/// True if there are sites, and no racks that group a hierarchical all-reduce instead.
+bool sitesGroupWorkers(const ClusterSpec& cluster);
 /// The groups that sites give a hierarchical all-reduce. The workers on the switch form one more group.
 struct SiteGroups {
     int size = 0;             ///< 0 unless all groups have equally many workers

@@ -17,16 +17,13 @@ namespace rondo {
 
 /// The texts of one setting: its key in the file; its label, help and unit on the screen. The unit of a list
 /// is the name of one item. `applies`: false if the setting has no effect with the present other settings, so
-/// that a form can hide it. `newer`: version 0.1 doesn't know the setting and refuses it, so a text that is
-/// empty and a whole number that is 0 aren't written. `unset`: with it a group, a kind, a choice, a boolean
-/// or a list of texts isn't either, since it says nothing.
+/// that a form can hide it. `unset`: it says nothing, and is not written.
 struct Field {
     std::string_view key;
     std::string_view label;
     std::string_view help;
     std::string_view unit = {};
     bool applies = true;
-    bool newer = false;
     bool unset = false;
 };
 
@@ -53,6 +50,8 @@ class SpecVisitor {
     virtual void integer(const Field&, std::int64_t&, const IntegerLimits&) = 0;
     virtual void real(const Field&, double&, const RealLimits&) = 0;
     virtual void boolean(const Field&, bool&) = 0;
+    /// A boolean that is read and written, but that no form or reference offers (stored/earlier_readings.h).
+    virtual void unlistedSwitch(std::string_view /*key*/, bool&) {}
     /// True, false or not set. A visitor that does not override it sees a choice of auto, true and false.
     virtual void optionalBoolean(const Field& field, std::optional<bool>& value) {
         static constexpr std::string_view kNames[]{"auto", "true", "false"};

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "engine/events/event_blocks.h"
-#include "net/membership/legacy_events.h"
 
 namespace rondo::net {
 namespace {
@@ -41,37 +40,22 @@ struct Packing {
     }
 };
 
-/// Calls `add` with what viewers of the stream get for `event`.
-void translate(const Event& event, EventFeed::Stream stream, FunctionRef<void(const Event&)> add) {
-    if (const auto released = withReleasedSettings(event)) return translate(*released, stream, add);
-    if (stream == EventFeed::Current) return add(event);
-    std::vector<Event> translated;
-    appendForLegacyViewer(event, translated);
-    for (const Event& each : translated) add(each);
-}
-
 }  // namespace
 
 EventFeed::EventFeed(bool wantsSamples, std::function<void()> wake)
     : wantsSamples_(wantsSamples), queue_(kCapacity, std::move(wake)) {}
 
-std::array<EventFeed::Blocks, EventFeed::kStreams> EventFeed::take(
-    std::array<bool, kStreams> watched, const std::function<void(const Event&)>& observe) {
+EventFeed::Blocks EventFeed::take(bool watched, const std::function<void(const Event&)>& observe) {
     queue_.drain(drained_);
+    Blocks all;
+    Packing packing;
     for (const Event& event : drained_) {
         remember(event);
         if (observe) observe(event);
+        if (watched) packing.add(event);
+        if (packing.whole.pendingBytes() >= kPieceBytes) all.push_back(packing.take());
     }
-    std::array<Blocks, kStreams> all;
-    for (const Stream stream : {Current, Legacy}) {
-        if (!watched[stream]) continue;
-        Packing packing;
-        for (const Event& event : drained_) {
-            translate(event, stream, [&](const Event& each) { packing.add(each); });
-            if (packing.whole.pendingBytes() >= kPieceBytes) all[stream].push_back(packing.take());
-        }
-        if (packing.whole.pendingBytes() > 0) all[stream].push_back(packing.take());
-    }
+    if (packing.whole.pendingBytes() > 0) all.push_back(packing.take());
     drained_.clear();
     return all;
 }
@@ -79,7 +63,7 @@ std::array<EventFeed::Blocks, EventFeed::kStreams> EventFeed::take(
 void EventFeed::remember(const Event& event) {
     const EventClass kind = classOf(event);
     if (kind != EventClass::Transition && kind != EventClass::Evaluation) return;
-    for (auto& greeting : greetings_) greeting.clear();
+    greeting_.clear();
     if (const auto* member = std::get_if<MemberChanged>(&event)) {
         members_[member->member] = *member;
         return;
@@ -103,19 +87,18 @@ void EventFeed::remember(const Event& event) {
     });
 }
 
-const std::vector<EventMessage>& EventFeed::greeting(Stream stream) {
-    std::vector<EventMessage>& greeting = greetings_[stream];
-    if (!greeting.empty()) return greeting;
-    greeting.push_back(streamBeginning());
+const std::vector<EventMessage>& EventFeed::greeting() {
+    if (!greeting_.empty()) return greeting_;
+    greeting_.push_back(streamBeginning());
     BlockWriter writer;
     const auto add = [&](const Event& event) {
-        translate(event, stream, [&](const Event& each) { writer.add(each); });
-        if (writer.pendingBytes() >= kPieceBytes) greeting.push_back(messageOf(writer));
+        writer.add(event);
+        if (writer.pendingBytes() >= kPieceBytes) greeting_.push_back(messageOf(writer));
     };
     for (const auto& [id, member] : members_) add(member);
     for (const Event& event : known_) add(event);
-    if (auto rest = messageOf(writer)) greeting.push_back(std::move(rest));
-    return greeting;
+    if (auto rest = messageOf(writer)) greeting_.push_back(std::move(rest));
+    return greeting_;
 }
 
 }  // namespace rondo::net

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <functional>
 #include <map>
 #include <memory>
@@ -26,16 +25,13 @@ class EventFeed final : public EventSink {
 
     // One thread:
 
-    /// Viewers that have announced no version get a stream of their own (legacy_events.h).
-    enum Stream : std::size_t { Current, Legacy, kStreams };
     using Blocks = std::vector<std::shared_ptr<const EventBlocks>>;
 
-    /// The events since the last call, by stream. Only streams that are `watched` are packed.
-    /// `observe` gets each of them, unless it is empty.
-    std::array<Blocks, kStreams> take(std::array<bool, kStreams> watched,
-                                      const std::function<void(const Event&)>& observe = {});
+    /// The events since the last call, which are packed only if they are `watched`. `observe` gets each of
+    /// them, unless it is empty.
+    Blocks take(bool watched, const std::function<void(const Event&)>& observe = {});
     /// For a new viewer: the stream's beginning, then the events it must know.
-    const std::vector<EventMessage>& greeting(Stream stream);
+    const std::vector<EventMessage>& greeting();
 
   private:
     void remember(const Event& event);
@@ -49,7 +45,7 @@ class EventFeed final : public EventSink {
     std::vector<Event> known_;
     std::size_t evaluations_ = 0;  ///< in known_
     std::map<std::uint32_t, MemberChanged> members_;
-    std::array<std::vector<EventMessage>, kStreams> greetings_;  ///< an empty one must be packed again
+    std::vector<EventMessage> greeting_;  ///< if empty, it must be packed again
 };
 
 }  // namespace rondo::net

@@ -12,7 +12,6 @@
 
 #include "engine/base/result.h"
 #include "engine/events/event_sink.h"
-#include "engine/settings/capabilities.h"
 #include "net/browser/browser_limits.h"
 #include "net/control/connection.h"
 #include "net/membership/host_place.h"
@@ -22,21 +21,22 @@
 #include "net/websocket/io_thread.h"
 #include "net/wire/control_message.h"
 #include "net/wire/frame.h"
+#include "net/wire/software.h"
 
 namespace rondo::net {
 
 class PhoneClass;
 
 struct HostOptions {
-    std::string address;                         ///< to listen at, or its name; empty: all interfaces
-    std::stop_token calledOff;                   ///< ends the wait for a name server
-    std::uint16_t port = 0;                      ///< 0: any free one
-    bool secure = false;                         ///< wss, with a certificate of its own
-    std::shared_ptr<const Identity> identity;    ///< its certificate; null: a new one
-    std::optional<JoinCode> code;                ///< none: a random one
-    std::string advertise;                       ///< the address in the join line; empty: ownAddresses()
-    std::string software = Announcement::own();  ///< version and capabilities, sent to members
-    bool browsers = false;                       ///< serve the voting page from the start
+    std::string address;                       ///< to listen at, or its name; empty: all interfaces
+    std::stop_token calledOff;                 ///< ends the wait for a name server
+    std::uint16_t port = 0;                    ///< 0: any free one
+    bool secure = false;                       ///< wss, with a certificate of its own
+    std::shared_ptr<const Identity> identity;  ///< its certificate; null: a new one
+    std::optional<JoinCode> code;              ///< none: a random one
+    std::string advertise;                     ///< the address in the join line; empty: ownAddresses()
+    std::string software = ownSoftware();      ///< a worker must have the same version
+    bool browsers = false;                     ///< serve the voting page from the start
     std::size_t mostMembers = 1024, mostViewers = 1024;
     std::size_t memberOutbox = std::size_t{2} << 30;  ///< bytes that may wait for one worker
     ViewerFlow::Limits viewer;

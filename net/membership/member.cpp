@@ -134,6 +134,11 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
         if (!asked) return close(CloseCode::OutOfTurn, "the host sent its welcome before its challenge");
         if (!same(welcome.proof, proofOfHost(key, handshake)))
             return close(CloseCode::WrongProof, "the server doesn't know the code, so it is not your host");
+        if (const std::string why = versionConflict(options.software, welcome.software);
+            options.role == Role::Worker && !why.empty()) {
+            connection->send(Outgoing(toText(Leave{why})));  // which the host shows
+            return close(CloseCode::Version, why);
+        }
         joined = true;
         connection->clearDeadline();
         connection->setLimits({kMostTextBytesAfter, kMostBody + FrameHeader::kBytes, options.outbox});

@@ -9,13 +9,13 @@
 #include <string>
 
 #include "engine/base/clock.h"
-#include "engine/settings/capabilities.h"
 #include "net/control/connection.h"
 #include "net/security/join_code.h"
 #include "net/websocket/io_thread.h"
 #include "net/websocket/url.h"
 #include "net/wire/control_message.h"
 #include "net/wire/frame.h"
+#include "net/wire/software.h"
 
 namespace rondo::net {
 
@@ -26,7 +26,7 @@ struct MemberOptions {
     Role role = Role::Worker;                ///< or Viewer, Respondent
     std::string name;
     std::optional<Bytes16> token;  ///< of the last welcome, to return as the same member
-    std::string software = Announcement::own();
+    std::string software = ownSoftware();
     std::size_t outbox = std::size_t{2} << 30;  ///< bytes that may wait for the host
     /// A viewer's: bytes of events that may be on their way to it. 0: the caller sends Credit messages
     /// itself.

@@ -37,8 +37,8 @@ struct MemberInfo {
     std::string reachedAt;       ///< the address of this machine that it has dialled
     std::uint16_t peerPort = 0;  ///< where other ranks dial it; 0: nowhere
     std::vector<std::string> offeredAddresses;
-    std::string software;
-    platform::Processor processor;  ///< has no cores if an older Rondo has not described it
+    WorkerSituation situation;
+    platform::Processor processor;
     bool present() const {
         return state == MemberState::Joining || state == MemberState::Ready || state == MemberState::Training;
     }

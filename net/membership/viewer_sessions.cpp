@@ -3,7 +3,6 @@
 #include <utility>
 #include <variant>
 
-#include "engine/settings/capabilities.h"
 #include "net/security/authentication.h"
 
 namespace rondo::net {
@@ -34,9 +33,7 @@ ViewerId ViewerSessions::enter(const std::shared_ptr<Connection>& connection, co
         {kMostTextBytesBefore, 0, options_.flow.outbox + options_.flow.waiting + kSpareOutbox});
     connection->keepAlive(options_.heartbeat, options_.silence);
     const std::string name = tidyName(hello.name);
-    const bool legacy = !Announcement(connection->userAgent()).announced();
-    const auto stream = legacy ? EventFeed::Legacy : EventFeed::Current;
-    viewers_.emplace(id, Viewer{connection, name, flowTo(id, connection), stream});
+    viewers_.emplace(id, Viewer{connection, name, flowTo(id, connection)});
     Connection::Handlers own;
     own.text = [self = shared_from_this(), id](std::string_view text) { self->received(id, text); };
     own.drained = [self = shared_from_this(), id] {
@@ -48,11 +45,9 @@ ViewerId ViewerSessions::enter(const std::shared_ptr<Connection>& connection, co
     };
     connection->setHandlers(std::move(own));
     connection->send(Outgoing(toText(Welcome{proof, 0, name, std::nullopt, options_.software})));
-    log_.say("viewer",
-             connection->remoteAddress() + ": " + name + " is watching" +
-                 (legacy ? " with an older Rondo, which gets no serving, attack or privacy metrics" : ""));
+    log_.say("viewer", connection->remoteAddress() + ": " + name + " is watching");
     ViewerFlow& flow = viewers_.at(id).flow;
-    for (const EventMessage& message : feed_->greeting(stream)) flow.must(message, 0);
+    for (const EventMessage& message : feed_->greeting()) flow.must(message, 0);
     return id;
 }
 
@@ -115,11 +110,9 @@ void ViewerSessions::armFeed() {
 
 void ViewerSessions::feed() {
     try {
-        std::array<bool, EventFeed::kStreams> watched{};
-        for (const auto& [id, viewer] : viewers_) watched[viewer.stream] = true;
-        const auto streams = feed_->take(watched, options_.observe);
+        const EventFeed::Blocks taken = feed_->take(!viewers_.empty(), options_.observe);
         for (auto& [id, viewer] : viewers_)
-            for (const auto& blocks : streams[viewer.stream]) {
+            for (const auto& blocks : taken) {
                 viewer.flow.offer(blocks, viewer.connection->waitingBytes());
                 if (viewer.flow.tooSlow()) tooSlow(id);
             }

@@ -47,7 +47,6 @@ class ViewerSessions : public std::enable_shared_from_this<ViewerSessions> {
         std::shared_ptr<Connection> connection;
         std::string name;
         ViewerFlow flow;
-        EventFeed::Stream stream;
     };
     ViewerSessions(IoThread& io, Options options, RateLimitedLog& log);
     ViewerFlow flowTo(ViewerId id, const std::shared_ptr<Connection>& connection);

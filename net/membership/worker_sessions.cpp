@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "engine/base/functions.h"
-#include "engine/settings/capabilities.h"
+#include "net/wire/software.h"
 
 namespace rondo::net {
 
@@ -113,15 +113,16 @@ void WorkerSessions::receivedBinary(MemberId member, std::span<const std::byte> 
 }
 
 void WorkerSessions::readied(MemberId member, const Ready& ready) {
+    if (const std::string why = versionConflict(ready.software, options_.software); !why.empty())
+        return lose(member, MemberState::Removed, CloseCode::Removed, why);
     change(member, [&](MemberInfo& info) {
         info.cores = ready.cores;
         info.processor = ready.processor;
         info.gflops = ready.gflops;
         info.peerPort = ready.peerPort;
-        info.software = ready.software;
+        info.situation = ready.situation;
         info.offeredAddresses = ready.addresses;
-        if (!ready.addresses.empty() && Announcement(ready.software).has(kTunnelCapability))
-            info.address = ready.addresses.front();
+        if (!ready.addresses.empty() && ready.situation.tunnelled) info.address = ready.addresses.front();
         if (info.state == MemberState::Joining) info.state = MemberState::Ready;
     });
 }

@@ -153,6 +153,9 @@ struct WireFormat : PlainJson {
         io.optional("cpu_quota", m.processor.quota, 0, 65535);
         io.optional("thread_limit", m.processor.threadLimit, 0, 65535);
         io.optional("dynamic_teams", m.processor.dynamicTeams);
+        io.optional("local_data", m.situation.hasLocalData);
+        io.optional("tunnel", m.situation.tunnelled);
+        io.optional("spare_core", m.situation.leavesACore);
     }
     static void fields(auto& io, MaybeConst<Rename> auto& m) { name(io, m.name); }
     static void fields(auto& io, MaybeConst<Leave> auto& m) { freeText(io, "why", m.why); }

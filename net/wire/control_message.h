@@ -82,6 +82,12 @@ struct Refused {
 
 // Members.
 
+struct WorkerSituation {
+    bool hasLocalData = false;  ///< its federated clients train on its machine's own data
+    bool tunnelled = false;     ///< it reaches the host through a tunnel, which hides its address
+    bool leavesACore = false;   ///< with `worker_threads: auto`, for the person at that PC
+    bool operator==(const WorkerSituation&) const = default;
+};
 /// The worker can train from now on. May be sent again with new values.
 struct Ready {
     std::uint32_t cores = 1;
@@ -89,7 +95,8 @@ struct Ready {
     std::uint16_t peerPort = 0;  ///< where other ranks can dial it; 0: they can't
     std::string software;
     std::vector<std::string> addresses = {};  ///< its own numeric addresses, the most promising first
-    platform::Processor processor = {};       ///< only for a host that has announced `processor`
+    platform::Processor processor = {};
+    WorkerSituation situation = {};
     static constexpr std::size_t kMaxAddresses = 6, kMaxCores = 4096;
     bool operator==(const Ready&) const = default;
 };
@@ -181,7 +188,7 @@ struct PhoneState {
     bool operator==(const PhoneState&) const = default;
 };
 
-// Progress. Sent only to programs that have announced that capability.
+// Progress.
 
 /// One end of a connection between two ranks.
 struct LinkProgress {
@@ -198,12 +205,11 @@ struct Progress {
     std::int64_t bytes = 0;          ///< of binary messages; only a change matters
     std::optional<int> dataPercent;  ///< while it downloads the samples
     std::uint32_t generation = 0;
-    std::vector<LinkProgress> links;  ///< left out while its steps end in quick succession
-    // Only for a host that has announced `transfers`.
+    std::vector<LinkProgress> links;            ///< left out while its steps end in quick succession
     std::vector<TransferSlice> transfers = {};  ///< `from` is not sent
     double coreWait = 0;                        ///< see platform::CoreWaitWatch
-    std::int64_t pulse = 0;                     ///< Pulse::read(), for a host that has announced `pulse`
-    double standstill = 0;  ///< platform::FreezeWatch::fraction(), for a host that has announced `standstill`
+    std::int64_t pulse = 0;                     ///< Pulse::read()
+    double standstill = 0;                      ///< platform::FreezeWatch::fraction()
     static constexpr std::size_t kMaxTransfers = 200;
     bool operator==(const Progress&) const = default;
 };

@@ -1,4 +1,6 @@
 // Each folder has a row in its README's table, and includes only folders above it there.
+#include <QFile>
+#include <QRegularExpression>
 #include <QTest>
 #include <filesystem>
 #include <fstream>
@@ -29,12 +31,13 @@ std::map<std::string, Place> rowsOf(const std::string& top) {
     static const std::regex row("^\\| `(([a-z_]+)[a-z_/]*)/`.*");
     std::map<std::string, Place> rows;
     std::map<std::string, std::size_t> layers;
-    std::size_t number = 0;
+    std::size_t number = 0, layerPart = 1;  // in the table of layers, a subfolder is a layer of its own
     std::smatch found;
     for (const std::string& line : linesOf(kRoot / top / "README.md")) {
+        if (line.starts_with("| Folder |")) layerPart = 2;
         if (!std::regex_match(line, found, row)) continue;
         const std::size_t layer =
-            layers.emplace(top == "engine" ? found[2].str() : top, number).first->second;
+            layers.emplace(top == "engine" ? found[layerPart].str() : top, number).first->second;
         rows[top + "/" + found[1].str()] = {layer, number++};
     }
     return rows;
@@ -79,6 +82,27 @@ class TestRooms : public QObject {
             }
         }
         problems.removeDuplicates();
+        QVERIFY2(problems.isEmpty(), qPrintable("\n" + problems.join('\n')));
+    }
+
+    void sources_mentionEarlierReleasesOnlyInStored() {
+        const QRegularExpression mention(
+            R"(\b(Rondo|version|releases?( up to)?|as in|before|since) 0\.\d+(?![\d%])\b(?! ?[mµ]?s\b)|)"
+            R"(\b(earlier|older|previous|first|released) (releases?|versions?|Rondo)\b|\bolder (host|worker|viewer|program))",
+            QRegularExpression::CaseInsensitiveOption);
+        QVERIFY(mention.match("as Rondo 0.7 did").hasMatch() && mention.match("Older releases").hasMatch());
+        const QRegularExpression lineBreak(R"(\s*\n\s*(//+<?)?\s*)");
+        QStringList problems;
+        for (const char* top : {"engine", "net", "ui", "app"})
+            for (const auto& entry : fs::recursive_directory_iterator(kRoot / top)) {
+                const QString file = QString::fromStdString(fs::relative(entry.path(), kRoot).string());
+                if ((!file.endsWith(".h") && !file.endsWith(".cpp")) || file.startsWith("engine/stored/"))
+                    continue;
+                QFile source(entry.path().c_str());
+                QVERIFY(source.open(QIODevice::ReadOnly));
+                const auto found = mention.match(QString::fromUtf8(source.readAll()).replace(lineBreak, " "));
+                if (found.hasMatch()) problems << file + ": " + found.captured();
+            }
         QVERIFY2(problems.isEmpty(), qPrintable("\n" + problems.join('\n')));
     }
 

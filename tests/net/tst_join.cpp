@@ -32,13 +32,53 @@ class TestJoin : public QObject {
         QCOMPARE(ann.welcome->member, 1u);
         QCOMPARE(ann.welcome->name, std::string("ann"));
         QVERIFY(room.untilState(1, MemberState::Joining));
-        ann.member->send(Ready{4, 12.5, 40000, "rondo 0.1"});
+        ann.member->send(Ready{4, 12.5, 40000, ownSoftware()});
         QVERIFY(room.untilState(1, MemberState::Ready));
         const MemberInfo info = room.latest(1);
         QCOMPARE(info.cores, 4u);
         QCOMPARE(info.gflops, 12.5);
         QCOMPARE(info.peerPort, std::uint16_t{40000});
         QCOMPARE(info.address, std::string("127.0.0.1"));
+    }
+
+    void workerOfAnotherVersion_isRefusedOnBothScreens_data() {
+        QTest::addColumn<QString>("software");
+        QTest::addColumn<QString>("why");
+        const QString host = ", but the host has Rondo 1.10.2. Update the ";
+        QTest::newRow("another patch") << "rondo/1.10.0"
+                                       << "";
+        QTest::newRow("earlier") << "rondo/0.8.0 (serving probe)"
+                                 << "has Rondo 0.8.0" + host + "worker";
+        QTest::newRow("a prefix") << "rondo/1.1.2"
+                                  << "has Rondo 1.1.2" + host + "worker";
+        QTest::newRow("later") << "rondo/2.10.2"
+                               << "has Rondo 2.10.2" + host + "host";
+        QTest::newRow("no version") << "rondo 0.1"
+                                    << "has an unknown version of Rondo" + host + "worker";
+    }
+    void workerOfAnotherVersion_isRefusedOnBothScreens() {
+        QFETCH(QString, software);
+        QFETCH(QString, why);
+        HostOptions options = quickHost();
+        options.software = "rondo/1.10.2";
+        // Either side may be the only one that compares them.
+        for (const std::string& checked : {options.software, software.toStdString()}) {
+            TestRoom room(options);
+            TestMember ann(room, "ann", [&](MemberOptions& own) { own.software = checked; });
+            if (checked == options.software || why.isEmpty()) {
+                QVERIFY(ann.untilJoined());
+                ann.member->send(Ready{.software = software.toStdString()});
+            }
+            if (why.isEmpty()) {
+                QVERIFY(room.untilState(1, MemberState::Ready));
+                continue;
+            }
+            QVERIFY(ann.untilEnd() && !ann.end->mayRetry);
+            QVERIFY2(QString::fromStdString(ann.end->why).contains(why), ann.end->why.c_str());
+            QVERIFY(
+                room.untilState(1, checked == options.software ? MemberState::Removed : MemberState::Left));
+            QCOMPARE(room.latest(1).detail, ann.end->why);
+        }
     }
 
     void wrongCode_isRefusedAfterItsDelay() {
@@ -398,7 +438,7 @@ class TestJoin : public QObject {
         TestRoom room;
         TestMember ann(room, "ann");
         QVERIFY(ann.untilJoined());
-        ann.member->send(Ready{1, 0, 0, "x"});
+        ann.member->send(Ready{1, 0, 0, ownSoftware()});
         QVERIFY(room.untilState(1, MemberState::Ready));
         room.host->setRank(1, Rank{2});
         QVERIFY(room.untilState(1, MemberState::Training));

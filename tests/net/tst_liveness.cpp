@@ -58,7 +58,7 @@ class TestLiveness : public QObject {
         room.io.perform([&] { waited = ann.notes.until([&] { return ann.waits; }); });
         QVERIFY(waited);
         QVERIFY(ann.notes.until([&] { return !ann.waits; }));
-        ann.member->send(Ready{});
+        ann.member->send(Ready{.software = ownSoftware()});
         QVERIFY(room.untilState(1, MemberState::Ready));
         QVERIFY(room.notes.look([&] { return room.gone.empty(); }));
     }

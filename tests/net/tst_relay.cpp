@@ -39,7 +39,7 @@ struct Exchange {
         for (int i = 0; i < count; ++i) {
             members.push_back(std::make_unique<TestMember>(*room, "lab"));
             ready = members.back()->untilJoined() && ready;
-            members.back()->member->send(Ready{1, 0, 0, "rondo"});
+            members.back()->member->send(Ready{1, 0, 0, ownSoftware()});
             ready = room->untilState(memberOf(i), MemberState::Ready) && ready;
             room->host->setRank(memberOf(i), Rank{i});
             ready = room->untilState(memberOf(i), MemberState::Training) && ready;

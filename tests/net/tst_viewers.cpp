@@ -32,10 +32,9 @@ MemberOptions viewerOf(TestRoom& room) {
 
 /// A viewer that reads the stream.
 struct Watcher {
-    explicit Watcher(TestRoom& room, std::int64_t credit = 1 << 20, bool announces = true)
-        : givesCredit(credit > 0) {
+    explicit Watcher(TestRoom& room, std::int64_t credit = 1 << 20) : givesCredit(credit > 0) {
         MemberOptions options = viewerOf(room);
-        if (!announces) options.software.clear();
+        options.software.clear();  // a viewer needs no version
         options.credit = credit;
         MemberHandlers handlers;
         handlers.joined = [this](const Welcome&) { notes.note([&] { joined = true; }); };
@@ -105,49 +104,6 @@ void publishAll(Host& host, std::vector<Event> events) {
 class TestViewers : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void viewerOfRondo01_getsOnlyEventsThatItCanRead() {
-        TestRoom room(quickViewers());
-        Watcher current(room), early(room, 1 << 20, false);
-        QVERIFY(current.untilJoined() && early.untilJoined());
-        QVERIFY(room.untilLogged("older Rondo"));
-        RunSpec spec;
-        spec.algorithm = FederatedAlgorithm{};
-        spec.stop.rounds = 1;
-        spec.defence = MedianDefence{};
-        const std::vector<Event> run{RunStarted{.spec = toText(spec)}, LiarsDescribed{},
-                                     ClientReturned{.outcome = ClientReturned::Outcome::LeftOut},
-                                     TrustMeasured{}, RunEnded{}};
-        publishAll(*room.host, run);
-        QVERIFY(current.untilEndOfRun() && early.untilEndOfRun());
-        Watcher late(room, 1 << 20, false);
-        QVERIFY(late.untilEndOfRun());
-
-        QCOMPARE(current.events.size(), run.size());
-        for (const Watcher* old : {&early, &late}) {
-            for (const Event& event : old->events) QVERIFY(event.index() < 22);
-            QVERIFY(std::get<Notice>(old->events.at(1)).text.find("robust aggregation") != std::string::npos);
-        }
-        QCOMPARE(std::get<ClientReturned>(early.events.at(2)).outcome, ClientReturned::Outcome::Refused);
-    }
-
-    void viewer_getsNoSettingThatAReleasedOneRefuses() {
-        TestRoom room(quickViewers());
-        Watcher watcher(room);
-        QVERIFY(watcher.untilJoined());
-        const auto spec = parseRunSpec(R"({"run_on": "processes", "stop": {"steps": 3}, "cluster": {
-            "paced": true, "shaped": true, "slow_motion": 5, "link": {"sharing": "auto"},
-            "overrides": [{"worker": 1, "gbit_per_s": 0.01}]}})");
-        QVERIFY2(spec.ok(), spec ? "" : spec.error().c_str());
-        publishAll(*room.host, {RunStarted{.spec = toText(*spec)},
-                                RunEnded{.report = R"({"spec": )" + toText(*spec) + "}"}});
-        QVERIFY(watcher.untilEndOfRun());
-        for (const std::string& text : {std::get<RunStarted>(watcher.events.front()).spec,
-                                        std::get<RunEnded>(watcher.events.back()).report}) {
-            QVERIFY2(text.find(R"("sharing":"fair")") != std::string::npos, text.c_str());
-            QVERIFY2(text.find("slow_motion") == std::string::npos, text.c_str());
-        }
-    }
-
     void viewer_getsTheRunAsItWas() {
         TestRoom room(quickViewers());
         Watcher watcher(room);

@@ -253,9 +253,9 @@ class TestWire : public QObject {
                 const bool mayBeLeftOut =
                     (key == "token" && object["role"] != "relay" && (name == "hello" || name == "welcome")) ||
                     (name == "progress" && (key == "data_percent" || key == "pulse")) ||
-                    (name == "ready" &&
-                     QStringList{"physical_cores", "cpu_quota", "thread_limit", "dynamic_teams"}.contains(
-                         key)) ||
+                    (name == "ready" && QStringList{"physical_cores", "cpu_quota", "thread_limit",
+                                                    "dynamic_teams", "local_data", "tunnel", "spare_core"}
+                                            .contains(key)) ||
                     (name == "poll" && (key == "context" || key == "outcome" || key == "theory"));
                 const auto less = QJsonDocument(changed).toJson(QJsonDocument::Compact).toStdString();
                 QVERIFY2(readControlMessage(less).ok() == mayBeLeftOut,

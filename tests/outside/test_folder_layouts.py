@@ -214,7 +214,7 @@ class FolderLayouts(CommandLineTest):
                                "--resume", folder.with_suffix(".ckpt"), "--record", f"{name}.rondo")
             self.assertEqual(report["steps"], 2)
             for one in report, self.json("branch", f"{name}.rondo", "--at", 2, "--set=stop.rounds=3"):
-                self.assertIn(f"read as in Rondo 0.6, so {held_out} is training data", " ".join(one["data"]["warnings"]))
+                self.assertIn(f"read by the earlier rules, so {held_out} is training data", " ".join(one["data"]["warnings"]))
 
 
 class Copies(CommandLineTest):

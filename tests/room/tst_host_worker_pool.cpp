@@ -29,13 +29,6 @@ FaultHappened fault(std::uint32_t run, std::int32_t rank, std::int32_t number) {
     return event;
 }
 
-RunSpec secureAggregation() {
-    RunSpec spec;
-    spec.algorithm = FederatedAlgorithm{};
-    spec.privacy = SecureAggregationSpec{};
-    return spec;
-}
-
 using Sends = std::function<void(TestMember&, std::uint32_t world)>;
 
 RankFigures figures(const std::function<void(RankFigures&)>& change) {
@@ -64,54 +57,6 @@ class TestHostWorkerPool : public QObject {
         QVERIFY(message);
         // The coordinator counts worlds from 0 in each run; the numbers that members get never repeat.
         QCOMPARE(std::get<StateAtEnd>(std::get<RankReport>(message->news)).generation, 0u);
-    }
-
-    void memberThatAnnouncesTooFewCapabilities_waitsAndIsToldWhy() {
-        ScriptedHost host;
-        TestMember ann(host.room, "ann"), bob(host.room, "bob");
-        QVERIFY(ann.untilJoined() && bob.untilJoined());
-        const MemberId current = ann.welcome->member, older = bob.welcome->member;
-        QCOMPARE(ann.welcome->software, Announcement::own());
-        ann.member->send(net::Ready{1, 1, 0, Announcement::own()});
-        bob.member->send(net::Ready{1, 1, 0, "rondo/0.1.5 (serving)"});
-        for (const MemberId member : {current, older})
-            QVERIFY(host.room.untilState(member, net::MemberState::Ready));
-
-        const auto reasons = host.pool->expect(secureAggregation());
-        QCOMPARE(reasons, std::vector<std::string>{"bob runs an older Rondo without secure aggregation"});
-        QCOMPARE(host.pool->workers(), std::vector<MemberId>{current});
-        QVERIFY(bob.notes.until([&] { return bob.bytes.find(reasons.front()) != std::string::npos; }));
-        QVERIFY(host.room.notes.until([&] {
-            return std::ranges::any_of(host.room.changes, [&](const net::MemberInfo& info) {
-                return info.member == older && info.detail.ends_with("without secure aggregation");
-            });
-        }));
-
-        QVERIFY(host.pool->expect(RunSpec{}).empty());
-        QCOMPARE(host.pool->workers().size(), std::size_t{2});
-    }
-
-    void memberOfRondo01_thatRefusesANewerSetting_isRemovedWithTheReason() {
-        ScriptedHost host;
-        TestMember ann(host.room, "ann"), bob(host.room, "bob");
-        QVERIFY(ann.untilJoined() && bob.untilJoined());
-        const cli::HostWorkerPool::Run run(*host.pool, 1);
-        QVERIFY(host.pool->expect(secureAggregation()).empty());
-        const auto world = host.begin({ann.welcome->member, bob.welcome->member}, 1, 0);
-
-        // A failure that has nothing to do with the version is passed on as it is.
-        sendAs(bob, world[1].generation, RankFailed{{}, "its own data: samples of another shape", {}});
-        auto message = host.next();
-        QVERIFY(message && std::holds_alternative<RankReport>(message->news));
-
-        sendAs(ann, world[0].generation, RankFailed{{}, "privacy: unknown setting", {}});
-        message = host.next();
-        QVERIFY(message);
-        QCOMPARE(std::get<MemberLost>(message->news).why,
-                 std::string("runs an older Rondo without secure aggregation"));
-        QVERIFY(ann.untilEnd());
-        QVERIFY2(ann.end->why.starts_with("ann runs an older Rondo without secure aggregation"),
-                 ann.end->why.c_str());
     }
 
     // Reports of an ended run may still arrive during the next one.

@@ -34,11 +34,6 @@ class TestRankEndpoint final : public QObject {
         QCOMPARE(server_.addressesFor(one), "192.0.2.1");
         QVERIFY(!one.sharesComputerWith(two) && one.sharesComputerWith(one));
     }
-    void olderWorker_getsOneAddress() {
-        const RankEndpoint older{
-            .address = "10.0.0.3", .port = 5000, .hostAddress = "192.0.2.1", .dialsSeveral = false};
-        QCOMPARE(worker("10.0.0.2", "10.0.0.2", true).addressesFor(older), "10.0.0.2");
-    }
 };
 
 RONDO_TEST(TestRankEndpoint)

@@ -159,23 +159,17 @@ RunSpec specOf(AlgorithmSpec algorithm) {
 class TestRunsInARoom : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void transferTime_isSentOnlyToAHostThatAnnouncesIt() {
+    void waitForAPausedNeighbour_isNoTransfer() {
         RunSpec spec = smallSpec(RunOn::Lab, 2, 8);
         spec.algorithm = GossipAlgorithm{};
         spec.stop = {.steps = 3};
         spec.faults = {{.kind = FaultKind::Pause, .worker = 1, .atStep = 1, .forSeconds = 0.2}};
-        for (const bool released : {false, true}) {
-            cli::Room::Options options = RoomOfWorkers::loopback();
-            if (released) options.host.software = "rondo/0.2.0 (serving)";
-            NullSink sink;
-            RoomOfWorkers all(2, sink, options);
-            RunControl control(2, false);
-            const Report report = all.room.train(spec, control, {.run = 1}).report;
-            QCOMPARE(report.error, std::string());
-            // Without the figure, worker 0's wait for its paused neighbour counts as transfer.
-            const double waited = report.phases[0].at(Phase::Synchronise) - report.timeSplit[0].transfer;
-            QCOMPARE(waited > 1e-6, !released);
-        }
+        NullSink sink;
+        RoomOfWorkers all(2, sink);
+        RunControl control(2, false);
+        const Report report = all.room.train(spec, control, {.run = 1}).report;
+        QCOMPARE(report.error, std::string());
+        QVERIFY(report.phases[0].at(Phase::Synchronise) - report.timeSplit[0].transfer > 1e-6);
     }
 
     void everyPreset_runsInARoom_orIsRefusedWithTheReason() {

@@ -59,7 +59,7 @@ QString problemOf(SampleReceiver& samples) {
 class TestSampleTransfer : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void samples_reachAllMembersInPieces_andTheRosterShowsProgress() {
+    void samples_reachAllMembersInPieces() {
         ScriptedHost host;
         TestMember ann(host.room, "ann"), bob(host.room, "bob");
         QVERIFY(ann.untilJoined() && bob.untilJoined());
@@ -78,21 +78,6 @@ class TestSampleTransfer : public QObject {
             QVERIFY(member->notes.until([&] { return member->bytes.size() >= whole.size(); }));
             QVERIFY(member->bytes.size() == whole.size() &&
                     std::memcmp(member->bytes.data(), whole.data(), whole.size()) == 0);
-        }
-        QVERIFY(host.room.notes.until([&] {
-            const auto details = lastDetails(host)[a];
-            return details.size() > 3 && details.back().empty();
-        }));
-        int before = 0;
-        auto details = host.room.notes.look([&] { return lastDetails(host)[a]; });
-        details.pop_back();
-        for (const std::string& detail : details) {
-            if (detail.empty()) continue;
-            int percent = 0;
-            QVERIFY2(std::sscanf(detail.c_str(), "downloading the data: %d%%", &percent) == 1,
-                     detail.c_str());
-            QVERIFY(percent > before && percent <= 100);
-            before = percent;
         }
     }
 
@@ -162,7 +147,7 @@ class TestSampleTransfer : public QObject {
         net::MemberHandlers handlers;
         handlers.joined = [&](const net::Welcome&) {
             notes.until([&] { return self != nullptr; });
-            self->send(net::Ready{1, 0, 0, "x"});
+            self->send(net::Ready{1, 0, 0, net::ownSoftware()});
         };
         handlers.controlMessage = [&](const net::ControlMessage& message) {
             if (std::holds_alternative<net::BlobComes>(message)) control.stop();
@@ -191,7 +176,7 @@ class TestSampleTransfer : public QObject {
         TestMember ann(host.room, "ann");
         QVERIFY(ann.untilJoined());
         const MemberId id = ann.welcome->member;
-        ann.member->send(net::Ready{1, 0, 0, Announcement::own()});
+        ann.member->send(net::Ready{1, 0, 0, net::ownSoftware()});
         QTRY_COMPARE_WITH_TIMEOUT(host.pool->preparing(), std::vector{id}, 60'000);
         QVERIFY(host.pool->workers().empty() && !host.inbox.take({}));
         host.pool->progressed(id, {.bytes = 400, .dataPercent = 40});
@@ -288,17 +273,6 @@ class TestSampleTransfer : public QObject {
         QVERIFY(samples.expect(sha));
         samples.received(net::NoBlob{sha, "the run is over"});
         QVERIFY(samples.expect(sha));
-    }
-
-  private:
-    /// The successive details of each member. Called under the notes' lock.
-    static std::map<MemberId, std::vector<std::string>> lastDetails(ScriptedHost& host) {
-        std::map<MemberId, std::vector<std::string>> all;
-        for (const net::MemberInfo& info : host.room.changes) {
-            auto& details = all[info.member];
-            if (details.empty() || details.back() != info.detail) details.push_back(info.detail);
-        }
-        return all;
     }
 };
 

@@ -3,7 +3,6 @@
 #include <numeric>
 
 #include "engine/estimate/predict.h"
-#include "engine/settings/capabilities.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"
@@ -125,11 +124,6 @@ class TestBatchSplit : public QObject {
                          read.error().find(reason) != std::string::npos,
                      read.error().c_str());
         }
-    }
-
-    void olderMachines_getNoSuchRunAndSeeNoSuchSetting() {
-        QVERIFY(Announcement("rondo/0.2.0 (serving)").whyUnfit(bySpeed({})));
-        QVERIFY(!toJson(RunSpec{}).as_object().contains("batch_split"));
     }
 };
 

@@ -20,8 +20,7 @@ class TestLostMembers : public QObject {
         QTest::newRow("a meeting after 2^40 steps")
             << 2 << "member 3 requested an evaluation at the wrong step";
         QTest::newRow("steps left out") << 3 << "member 3 skipped an invalid range";
-        QTest::newRow("left by itself") << 4 << "member 3 reported a kill that it was not given";
-        QTest::newRow("weights of another model") << 5 << "member 3: rank 2: 3 weights, expected";
+        QTest::newRow("weights of another model") << 4 << "member 3: rank 2: 3 weights, expected";
     }
     void memberThatFails_orSendsImpossibleReports_isLostAlone() {
         QFETCH(int, which);
@@ -31,7 +30,6 @@ class TestLostMembers : public QObject {
             StepEnded{.step = Step{9999}, .samples = 1},
             ReadyForEvaluation{std::int64_t{1} << 40, {}},
             StepsSkipped{Step{1000}, Step{2000}},
-            KilledByFault{Step{5000}},
             ReadyForEvaluation{8, {1, 2, 3}},
         };
         Coordinated run(runOf(AllReduceAlgorithm{}));

@@ -254,7 +254,7 @@ class TestNetworkCapacities : public QObject {
             QVERIFY2(std::abs(report.seconds / 4 / (4 * 10 * kTransfer) - 1) < 0.02,
                      qPrintable(QString::number(report.seconds)));
             QCOMPARE(report.bottleneck.cause,
-                     "The 100 kbit/s uplink to the switch of worker 0 and worker 2 is the largest overhead.");
+                     "The 100 kbit/s uplink of Second switch is the largest overhead.");
         }
         QVERIFY_THROWS_EXCEPTION(BadInput, runWith(apart + " cluster.link.sharing=fifo"));
     }

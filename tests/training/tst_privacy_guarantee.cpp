@@ -10,7 +10,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/random.h"
 #include "engine/events/recording.h"
-#include "engine/results/stored_epsilon.h"
+#include "engine/stored/runs/stored_epsilon.h"
 #include "engine/training/branch/branch_plan.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/places.h"

@@ -249,18 +249,14 @@ class TestPrivateRuns : public QObject {
     void ownData_turnsSecureNoiseOn_data() {
         QTest::addColumn<bool>("atClients");
         QTest::addColumn<bool>("turnedOff");
-        QTest::addColumn<bool>("olderWorkers");
         QTest::addColumn<bool>("secure");
-        QTest::newRow("server") << false << false << false << true;
-        QTest::newRow("clients") << true << false << false << true;
-        QTest::newRow("turned off") << true << true << false << false;
-        QTest::newRow("server, older workers") << false << false << true << true;
-        QTest::newRow("clients, older workers") << true << false << true << false;
+        QTest::newRow("server") << false << false << true;
+        QTest::newRow("clients") << true << false << true;
+        QTest::newRow("turned off") << true << true << false;
     }
     void ownData_turnsSecureNoiseOn() {
         QFETCH(bool, atClients);
         QFETCH(bool, turnedOff);
-        QFETCH(bool, olderWorkers);
         QFETCH(bool, secure);
         DifferentialPrivacySpec noise{.at = atClients ? NoiseAddedBy::Clients : NoiseAddedBy::Server};
         if (turnedOff) noise.secure = false;
@@ -276,9 +272,6 @@ class TestPrivateRuns : public QObject {
                 thread_local WorkerMessage message;
                 std::memcpy(&message, parcel.bytes.data(), sizeof message);
                 if (message.done.lossSum != 0) lossSent = true;
-                if (!olderWorkers || message.task >= 0) return;
-                message.done = {};
-                parcel.bytes = std::as_bytes(std::span(&message, 1));
             };
             const Report report = run.train().report;
             QCOMPARE(report.status, RunState::Finished);

@@ -321,16 +321,14 @@ class TestRecovery : public QObject {
         QCOMPARE(readCheckpoint(folder.filePath("state-step-3.safetensors").toStdString())->stepsDone, 3);
     }
 
-    void olderWorkers_areAWarning() {
+    void newMachineWithItsOwnData_getsNoStateOfClients() {
         Coordinated run(runs().at("SCAFFOLD"));
-        run.pool.abilities[1].undoesSteps = false;
         afterFirstEvaluation(run, [&] {
             const MemberId joined = run.pool.add();
-            run.pool.abilities[joined] = {false, false};
+            run.pool.withOwnData.insert(joined);
             run.inbox.post({joined, MemberJoined{}});
         });
         QCOMPARE(run.train().report.status, RunState::Finished);
-        QVERIFY(run.sink.hasNotice("The older Rondo on member 1 cannot undo"));
         QVERIFY(run.sink.hasNotice("all clients continue without their earlier control variates"));
     }
 

@@ -7,6 +7,7 @@
 
 #include "engine/data/dataset.h"
 #include "engine/estimate/predict.h"
+#include "engine/stored/earlier_readings.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/places.h"

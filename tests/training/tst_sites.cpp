@@ -5,7 +5,6 @@
 #include "engine/comm/control/world_settings.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/speed_remedies.h"
-#include "engine/settings/capabilities.h"
 #include "engine/spec/link_sharing.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/chosen_seed.h"
@@ -206,9 +205,6 @@ class TestSites : public QObject {
         QTest::newRow("racks") << "cluster.groups.size=2"
                                << "cluster.groups.size"
                                << "racks cannot be combined";
-        QTest::newRow("a second switch") << R"(cluster.overrides=[{"worker":1,"second_switch":true}])"
-                                         << "cluster.overrides.0.second_switch"
-                                         << "describe it as a site";
         QTest::newRow("two sites") << "cluster.sites.1.workers=[1,2]"
                                    << "cluster.sites.1.workers"
                                    << "worker 1 is already in the site north";
@@ -355,13 +351,12 @@ class TestSites : public QObject {
                 R"(cluster.sites.0.workers=[0] cluster.sites.1.workers=[1,2] cluster.overrides=[{"worker":2,"name":"laptop"}])"));
     }
 
-    void releasedWorkers_getNoNewSettings() {
+    void workersOfAClass_getNoSimulatedSites() {
         const QString real =
             R"(run_on=class cluster.server_site=north cluster.overrides=[{"worker":3,"name":"laptop"}])";
         for (const QString& strategy :
              {QString(), kServer, kFedAvg, kHierarchical, QString(" algorithm.collective=auto")}) {
             const RunSpec spec = specWith(real + strategy);
-            QVERIFY(capabilitiesOf(spec).empty());
             const QString sent =
                 QString::fromStdString(boost::json::serialize(toJson(settingsForWorkers(spec))));
             for (const char* word : {"site", "laptop", "sharing"})
@@ -369,7 +364,6 @@ class TestSites : public QObject {
             QVERIFY(runSpecFrom(toJson(settingsForWorkers(spec))));
         }
         const RunSpec dealt = specWith(real + kHierarchical + kDealt);
-        QCOMPARE(capabilitiesOf(dealt).size(), 1U);
         QVERIFY(runSpecFrom(toJson(settingsForWorkers(dealt))));
     }
 

@@ -7,6 +7,8 @@
 #include <QStandardPaths>
 #include <filesystem>
 
+#include "engine/base/version.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -65,6 +67,7 @@ std::optional<Session::Settings> Session::settings() const {
 }
 
 void Session::keepSettings(const Settings& settings) {
+    keep(kVersionKey, QString::fromStdString(programVersion()));
     keep("settings/text", settings.text);
     keep("settings/file", settings.file);
     keep("settings/dirty", settings.dirty);

@@ -13,6 +13,7 @@
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/stored_settings.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/toast.h"
@@ -245,11 +246,15 @@ void SettingsFiles::warnOfDemoProblems() {
 bool SettingsFiles::load(const QString& file) {
     const QByteArray seen = fingerprintOf(file);
     const auto spec = document_.open(file);
-    if (spec)
-        seen_[document_.file()] = seen;
-    else
+    if (!spec) {
         messages_.show(Severity::Error, QString::fromStdString(spec.error()));
-    return spec.ok();
+        return false;
+    }
+    seen_[document_.file()] = seen;
+    const auto written = loadJson(file.toStdString());
+    if (const std::string notice = written ? droppedSettingNotice(*written) : ""; !notice.empty())
+        messages_.show(Severity::Warning, QString::fromStdString(notice));
+    return true;
 }
 
 bool SettingsFiles::openTemplate(const QString& file, bool runsBaseline) {

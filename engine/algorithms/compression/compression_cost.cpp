@@ -103,7 +103,7 @@ double compressedSeconds(const CompressionSpec& spec, const BucketRange& bucket,
 }
 
 CodecFlops messageFlops(const RunSpec& spec, std::int64_t elements) {
-    return chargedMethodOf(spec).flopsPerValue.times(elements);
+    return methodOf(spec.compression).flopsPerValue.times(elements);
 }
 
 CodecFlops allReduceFlops(const CompressionMethod& method, const BucketRange& bucket, int ranks) {

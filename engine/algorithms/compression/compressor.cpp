@@ -75,7 +75,7 @@ class CodecCompressor final : public Compressor {
 
 CodecCompressor::CodecCompressor(CompressionMethod method, const RunSpec& spec, Rank rank,
                                  const std::vector<BucketRange>& buckets)
-    : charged_(chargedMethodOf(spec)),
+    : charged_(methodOf(spec.compression)),
       buckets_(buckets),
       route_(method.route),
       gossips_(traitsOf(spec).layout == RankLayout::Neighbours),

@@ -121,20 +121,18 @@ double dgcDensity(const DgcCompression& spec, std::int64_t epoch) {
 }
 
 CompressionMethod compressionMethod(const DgcCompression& settings) {
-    return {
-        .route = CompressedRoute::Gather,
-        .codec = std::make_unique<RunLengthCodec>(settings.density),
-        .copiesKept = 2,
-        .keepsMomentum = true,
-        .flopsPerValue = {.encode = 75 + 2100 * settings.density, .decode = 90 * settings.density},
-        .earlierFlopsPerValue = {.encode = 360 + 1500 * settings.density, .decode = 90 * settings.density},
-        .makeResidual = [settings](const RunSpec& spec) {
-            const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
-            // An asynchronous server uses each gradient alone, not their sum.
-            const bool alone = !traitsOf(spec).lockStep();
-            return deepGradientCompression(settings, sgd ? sgd->momentum : 0.0,
-                                           alone ? 1 : meshOf(spec).data);
-        }};
+    return {.route = CompressedRoute::Gather,
+            .codec = std::make_unique<RunLengthCodec>(settings.density),
+            .copiesKept = 2,
+            .keepsMomentum = true,
+            .flopsPerValue = {.encode = 75 + 2100 * settings.density, .decode = 90 * settings.density},
+            .makeResidual = [settings](const RunSpec& spec) {
+                const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
+                // An asynchronous server uses each gradient alone, not their sum.
+                const bool alone = !traitsOf(spec).lockStep();
+                return deepGradientCompression(settings, sgd ? sgd->momentum : 0.0,
+                                               alone ? 1 : meshOf(spec).data);
+            }};
 }
 
 }  // namespace rondo

@@ -27,12 +27,6 @@ CompressionMethod methodOf(const CompressionSpec& spec) {
         spec);
 }
 
-CompressionMethod chargedMethodOf(const RunSpec& spec) {
-    CompressionMethod method = methodOf(spec.compression);
-    if (spec.cluster.earlierCodecs) method.flopsPerValue = method.earlierFlopsPerValue;
-    return method;
-}
-
 std::unique_ptr<GradientCodec> makeCodec(const CompressionSpec& spec) {
     return methodOf(spec).codec;
 }

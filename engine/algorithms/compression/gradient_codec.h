@@ -72,8 +72,6 @@ struct CompressionMethod {
     double consensusStepSize = 1;
     /// For each value of a gradient: to encode it with any error feedback, and to add one decoded message.
     CodecFlops flopsPerValue = {};
-    /// The same with `cluster.earlier_codecs`. Stored runs depend on these numbers, so they never change.
-    CodecFlops earlierFlopsPerValue = flopsPerValue;
 
     /// For Reduce: the elements of the two sums that stand for a bucket.
     std::function<std::pair<std::int64_t, std::int64_t>(const BucketRange&)> sumsOf = {};
@@ -87,8 +85,6 @@ struct CompressionMethod {
 };
 
 CompressionMethod methodOf(const CompressionSpec& spec);
-/// The run's method, whose `flopsPerValue` are those that the run is charged.
-CompressionMethod chargedMethodOf(const RunSpec& spec);
 
 /// The method's codec: null for `none` and power_sgd, which send floats.
 std::unique_ptr<GradientCodec> makeCodec(const CompressionSpec& spec);

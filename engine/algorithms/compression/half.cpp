@@ -104,8 +104,7 @@ void HalfCodec::add(std::span<const std::byte> bytes, std::span<float> into) con
 CompressionMethod compressionMethod(const Fp16Compression&) {
     return {.route = CompressedRoute::Chunks,
             .codec = std::make_unique<HalfCodec>(),
-            .flopsPerValue = {.encode = 25, .decode = 5},
-            .earlierFlopsPerValue = {.encode = 240, .decode = 45}};
+            .flopsPerValue = {.encode = 25, .decode = 5}};
 }
 
 }  // namespace rondo

@@ -206,8 +206,7 @@ CompressionMethod compressionMethod(const QuantizeCompression& settings) {
     return {.route = CompressedRoute::Chunks,
             .codec = std::move(codec),
             .consensusStepSize = squaredLevels / (squaredLevels + 9),
-            .flopsPerValue = isBytewise ? CodecFlops{185, 22} : CodecFlops{380, 110},
-            .earlierFlopsPerValue = {.encode = 670, .decode = 200}};
+            .flopsPerValue = isBytewise ? CodecFlops{185, 22} : CodecFlops{380, 110}};
 }
 
 }  // namespace rondo

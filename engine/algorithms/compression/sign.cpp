@@ -105,8 +105,7 @@ CompressionMethod compressionMethod(const SignCompression& settings) {
             .codec = std::make_unique<SignCodec>(),
             .copiesKept = settings.errorFeedback ? 1 : 0,
             .consensusStepSize = 0.3,
-            .flopsPerValue = {.encode = 60, .decode = 6},
-            .earlierFlopsPerValue = {.encode = 270, .decode = 65}};
+            .flopsPerValue = {.encode = 60, .decode = 6}};
 }
 
 }  // namespace rondo

@@ -138,14 +138,12 @@ void TopKCodec::add(std::span<const std::byte> bytes, std::span<float> into) con
 }
 
 CompressionMethod compressionMethod(const TopKCompression& settings) {
-    return {
-        .route = CompressedRoute::Gather,
-        .codec = std::make_unique<TopKCodec>(settings.density),
-        .copiesKept = settings.errorFeedback ? 1 : 0,
-        // Close to the values that Koloskova et al. 2020 tuned: 0.04 at 1%, 0.15 at 10% and 0.5 at 50%.
-        .consensusStepSize = std::sqrt(settings.density) * (0.4 + 0.6 * settings.density),
-        .flopsPerValue = {.encode = 45 + 900 * settings.density, .decode = 80 * settings.density},
-        .earlierFlopsPerValue = {.encode = 400 + 900 * settings.density, .decode = 80 * settings.density}};
+    return {.route = CompressedRoute::Gather,
+            .codec = std::make_unique<TopKCodec>(settings.density),
+            .copiesKept = settings.errorFeedback ? 1 : 0,
+            // Close to the values that Koloskova et al. 2020 tuned: 0.04 at 1%, 0.15 at 10% and 0.5 at 50%.
+            .consensusStepSize = std::sqrt(settings.density) * (0.4 + 0.6 * settings.density),
+            .flopsPerValue = {.encode = 45 + 900 * settings.density, .decode = 80 * settings.density}};
 }
 
 }  // namespace rondo

@@ -29,7 +29,7 @@ struct ClientTransfer {
     }
 };
 
-/// Racks have no effect on clients, and a second switch only on those that the workers host.
+/// Racks have no effect on clients, and overrides only on those that the workers host.
 ClusterLinks linksForClients(const RunSpec& spec) {
     ClusterSpec cluster = spec.cluster;
     cluster.groups.size = 0;

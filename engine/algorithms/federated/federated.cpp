@@ -20,9 +20,6 @@ RoundTerms termsOfTask(const RunSpec& spec, const ServerMessage& order) {
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
     if (!noise) return terms;
     terms.secure = terms.secure || noise->secure.value_or(false);
-    if (terms.cohort <= 0)  // an older host samples by the seed and does not send the number
-        terms.cohort =
-            std::ssize(drawClients(*clientsOf(spec), static_cast<std::uint64_t>(spec.seed), terms.number));
     return terms;
 }
 

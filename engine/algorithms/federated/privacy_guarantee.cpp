@@ -91,14 +91,13 @@ std::vector<AccountingRule> accountingRules() {
         {"privacy.",
          "kind=dp added_by clipping_norm noise_multiplier delta max_epsilon secure_aggregation secure_mode"},
         {"cluster.", "device_gflops memory_gb shaped paced medium_gbit_per_s clients_on_workers"},
-        {"cluster.", "pass_overhead_ms compression_cost earlier_codecs slow_motion"},
+        {"cluster.", "pass_overhead_ms compression_cost slow_motion"},
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
         {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
         {"cluster.groups.", "size latency_us gbit_per_s"},
         {"cluster.", "server_site"},
         {"cluster.sites.", "name workers gbit_per_s latency_us medium_gbit_per_s"},
-        {"cluster.overrides.",
-         "worker name speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed second_switch"},
+        {"cluster.overrides.", "worker name speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed"},
         {"cluster.devices.",
          "kind fraction gflops down_mbit_per_s up_mbit_per_s joules_per_gflop joules_per_mb available "
          "dropout "

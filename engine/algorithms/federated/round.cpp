@@ -77,13 +77,8 @@ void RoundServer::registerWorkers() {
 bool RoundServer::chooseRandomness() {
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec_.privacy);
     if (!noise) return false;
-    const bool wanted = noise->secure.value_or(std::ranges::count(hasOwnData_, true) > 0);
-    // An older worker would take its noise share from the seed. It refuses a run that sets privacy.secure.
-    secure_ = wanted && (noise->secure.has_value() || noise->at == NoiseAddedBy::Server || !olderWorker_);
-    roster_.notice(
-        secure_ ? Notice::Kind::Information : Notice::Kind::Warning,
-        (wanted && !secure_ ? "A machine runs an older version of Rondo without secure mode. " : "") +
-            describeRandomness(secure_));
+    secure_ = noise->secure.value_or(std::ranges::count(hasOwnData_, true) > 0);
+    roster_.notice(secure_ ? Notice::Kind::Information : Notice::Kind::Warning, describeRandomness(secure_));
     return secure_;
 }
 
@@ -150,10 +145,7 @@ void RoundServer::receiveNext() {
         }
         idle_.push_back(from);
         hasOwnData_[from.index()] = message.hasOwnData != 0;
-        if (message.task < 0) {
-            olderWorker_ = olderWorker_ || message.done.steps != WorkerMessage::kHasSecureNoise;
-            return;
-        }
+        if (message.task < 0) return;
         const auto begun = begun_.find(message.task);
         if (begun == begun_.end())
             throw CommError(CommError::Kind::WrongPeer, "worker " + std::to_string(from.value) +
@@ -179,7 +171,7 @@ void RoundServer::receiveNext() {
                                 : std::isfinite(answer.norm) && std::isfinite(squaredLength(answer.control));
         if (masked_ && !finite && std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy))
             roster_.notice(Notice::Kind::Warning,
-                           "A machine with an older Rondo withheld a non-finite update instead of sending "
+                           "A machine withheld a non-finite update instead of sending "
                            "zeros, so ε may not hold for this run.");
         answer.diverged = !finite && !broken && !pipeline_.isAttacker(client);
         answer.refused =

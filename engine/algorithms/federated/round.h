@@ -33,11 +33,7 @@ struct WorkerMessage {
 
     /// In `done.steps` of an answer: the masked update is not finite, which the server cannot see.
     static constexpr std::int64_t kNonFinite = -1;
-    /// In `done.steps` of a request: this worker can draw secure noise. Older releases send 0.
-    static constexpr std::int64_t kHasSecureNoise = 1;
-    static WorkerMessage request(bool hasOwnData) {
-        return {kRequestsWork, hasOwnData ? 1 : 0, {.steps = kHasSecureNoise}};
-    }
+    static WorkerMessage request(bool hasOwnData) { return {kRequestsWork, hasOwnData ? 1 : 0, {}}; }
 };
 /// Follows a WorkerMessage in the same note, if the task asked for it.
 struct MeasuredDurations {
@@ -51,7 +47,7 @@ struct ServerMessage {
     static constexpr std::int64_t kRoundOver = -1;
     std::int64_t task = kRoundOver;  ///< less: a MaskOrder
     std::int64_t client = 0, round = 0;
-    /// In `withModel`: answer with a TimedAnswer. Older releases take it for 1.
+    /// In `withModel`: answer with a TimedAnswer.
     static constexpr std::int64_t kModelAndTiming = 2;
     std::int64_t withModel = 0;  ///< the model follows
     // At the end of a round: totals of its clients. A task has its RoundTerms here instead.
@@ -59,7 +55,6 @@ struct ServerMessage {
     double lossSum = 0;
     std::int64_t refused = 0;  ///< 1: the worker's last answer was not accepted
 
-    // Older releases send zeros for the cohort and for `secure`, and ignore both.
     void setTerms(const RoundTerms& terms) {
         samples = terms.samples;
         steps = terms.cohort;
@@ -165,7 +160,6 @@ class RoundServer {
     Tasks begun_;                       ///< in progress
     std::optional<ServerControl> control_;
     std::optional<SiteModels> sites_;
-    bool olderWorker_ = false;  ///< some worker cannot draw secure noise
     bool secure_ = false;
 
     // State of the current round.

@@ -18,7 +18,7 @@ struct ClientAnswer {
     std::vector<float> control;  ///< the change of SCAFFOLD's control variate
     double norm = 0;             ///< of the update; NaN if the device is broken
     std::int64_t bytesUp = 0;
-    /// Measured, for runs in real time. Workers of older releases do not time the download and the training.
+    /// Measured, for runs in real time.
     Picoseconds begin{0}, received{0}, trained{0}, returned{0};
 };
 

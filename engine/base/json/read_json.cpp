@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/typed_input.h"
+
 namespace rondo {
 
 namespace {
@@ -154,6 +156,16 @@ std::string shown(const boost::json::value& value) {
         text += "...";
     }
     return text;
+}
+
+std::optional<bool> booleanOf(const boost::json::value& value) {
+    const std::string word =
+        value.is_string() ? std::string(value.as_string()) : boost::json::serialize(value);
+    for (const std::string_view yes : {"true", "yes", "on", "1"})
+        if (sameName(word, yes)) return true;
+    for (const std::string_view no : {"false", "no", "off", "0"})
+        if (sameName(word, no)) return false;
+    return std::nullopt;
 }
 
 }  // namespace rondo

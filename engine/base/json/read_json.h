@@ -28,6 +28,8 @@ JsonText readJson(std::string_view text, std::size_t mostDepth = kMostJsonDepth)
 /// The same for text typed by a user: a number such as 1.500 stays text, since it may mean 1500
 /// (base/typed_input.h).
 JsonText readTypedJson(std::string_view text);
+/// What "true", "On" or 1 mean where a yes or a no is expected.
+std::optional<bool> booleanOf(const boost::json::value& value);
 
 /// The first key that stands twice in one object of a well-formed JSON text. JSON doesn't say which value
 /// counts then, so settings with such a key are refused.

@@ -95,7 +95,7 @@ LinkTerms termsOfHierarchical(const ClusterLinks& links, std::span<const Directe
 CollectivePlan::CollectivePlan(Collective chosen, const ClusterSpec& cluster, int workers)
     : chosen_(chosen), network_(networkTermsOf(cluster, workers)) {
     const bool choosesBySites = chosen == Collective::Auto && cluster.link.sharing == LinkSharing::Fair;
-    if (cluster.sites.empty() || (chosen != Collective::Hierarchical && !choosesBySites)) return;
+    if (!sitesGroupWorkers(cluster) || (chosen != Collective::Hierarchical && !choosesBySites)) return;
     network_.groupSize = groupsOfSites(cluster, workers).size;
     if (std::vector<Rank> order = workersBySite(cluster, workers); !std::ranges::is_sorted(order))
         order_ = std::move(order);

@@ -42,8 +42,6 @@ struct ProbeNote {
     /// network.
     double backlog = 0, segments = 0, lost = 0, roundTrip = 0;
 };
-/// Older releases send and read only this part.
-constexpr std::size_t kMinNoteBytes = offsetof(ProbeNote, backlog);
 
 /// The sending end of a flow. Acknowledgements limit the bytes in flight, because a socket's buffers alone
 /// could keep a slow link busy for many seconds.
@@ -149,10 +147,8 @@ class ProbeNode {
     std::pair<int, ProbeNote> receive() {
         ProbeNote note{.bytes = -1};
         const Rank from = own_.comm.receiveAny(0, [&](Rank, ReceivedBytes bytes) {
-            if (bytes.size() >= kMinNoteBytes)
-                std::memcpy(static_cast<void*>(&note), bytes.data(), kMinNoteBytes);
-            if (bytes.size() >= kMinNoteBytes && note.kind == ProbeNote::Kind::Result)
-                std::memcpy(static_cast<void*>(&note), bytes.data(), std::min(bytes.size(), sizeof note));
+            if (bytes.size() >= sizeof note)
+                std::memcpy(static_cast<void*>(&note), bytes.data(), sizeof note);
         });
         for (const double number :
              {note.seconds, note.bytes, note.detail, note.backlog, note.segments, note.lost, note.roundTrip})

@@ -41,8 +41,7 @@ class InterleavedOrder {
     /// The forward passes that a stage makes before forward and backward passes alternate.
     std::int64_t warmUp(std::int64_t stage) const {
         // If m = p, all forward passes come first, as in early versions of Megatron-LM. That takes equally
-        // long and needs more memory, but ranks with different orders wait for each other forever, and
-        // version 0.1 has this one.
+        // long and needs more memory.
         if (microBatches_ == stages_) return passes();
         return std::min(passes(), 2 * (stages_ - stage - 1) + (chunks_ - 1) * largestRound());
     }

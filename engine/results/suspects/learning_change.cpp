@@ -7,9 +7,9 @@
 #include "engine/base/format_text.h"
 #include "engine/base/typed_input.h"
 #include "engine/data/data_files.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/setting_words.h"
+#include "engine/stored/released_names.h"
 
 namespace rondo {
 

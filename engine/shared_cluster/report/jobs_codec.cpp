@@ -6,6 +6,7 @@
 
 #include "engine/base/byte_fields.h"
 #include "engine/base/json/read_json.h"
+#include "engine/base/version.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/shared_cluster/jobs_rules.h"
@@ -164,7 +165,9 @@ bool isHistoryConsistent(const JobsPlan& plan, const JobsOutcome& outcome) {
 
 /// Gives the plan its settings, its layout and its runs.
 Problems restorePlan(const StoredPlan& stored, JobsPlan& plan) {
-    auto spec = jobsSpecFrom(readJson(stored.settings).value);
+    boost::json::value written = readJson(stored.settings).value;
+    if (written.is_object()) written.get_object().erase(kVersionKey);
+    auto spec = jobsSpecFrom(written);
     if (!spec) return spec.problems();
     if (Problems problems = machineProblems(spec->cluster); !problems.empty()) return problems;
     plan.spec = *std::move(spec);
@@ -178,7 +181,7 @@ Problems restorePlan(const StoredPlan& stored, JobsPlan& plan) {
         if (!settings.value.is_object()) return {{"", "the settings of a run are not a JSON object"}};
         RunSpec run;
         Problems unknown;  // the run is only shown, so settings of later versions do no harm
-        readInto(run, settings.value.get_object(), unknown);
+        readStored(run, settings.value.get_object(), unknown);
         runs.push_back(std::make_shared<ResolvedRun>(ResolvedRun().with(std::move(run))));
     }
     for (std::size_t job = 0; job < plan.jobs.size(); ++job) {
@@ -189,7 +192,7 @@ Problems restorePlan(const StoredPlan& stored, JobsPlan& plan) {
     return {};
 }
 
-/// Earlier releases stored fractions of the time since 0, instead of since the first arrival.
+/// A recording may have fractions of the time since 0, instead of since the first arrival.
 void countFromFirstArrival(SimulatedJobs& jobs) {
     JobsOutcome& outcome = jobs.outcome;
     outcome.begin = jobs.plan.firstArrival();
@@ -200,12 +203,14 @@ void countFromFirstArrival(SimulatedJobs& jobs) {
 }
 
 StoredPlan storedPlanOf(const JobsPlan& plan) {
-    StoredPlan stored{.settings = boost::json::serialize(toJson(plan.spec))};
+    boost::json::value settings = toJson(plan.spec);
+    settings.as_object()[kVersionKey] = programVersion();
+    StoredPlan stored{.settings = boost::json::serialize(settings)};
     std::map<const ResolvedRun*, int> indices{{nullptr, kNone}};
     stored.runOfJob.reserve(plan.jobs.size());
     for (const PlannedJob& job : plan.jobs) {
         const auto [entry, added] = indices.try_emplace(job.run.get(), static_cast<int>(stored.runs.size()));
-        if (added) stored.runs.push_back(boost::json::serialize(toJson(job.run->spec())));
+        if (added) stored.runs.push_back(boost::json::serialize(toStoredJson(job.run->spec())));
         stored.runOfJob.push_back(entry->second);
     }
     return stored;

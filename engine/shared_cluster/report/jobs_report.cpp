@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "engine/base/plain_number.h"
+#include "engine/base/version.h"
 
 namespace rondo {
 
@@ -129,6 +130,7 @@ std::vector<std::string> notesOf(const SimulatedJobs& jobs) {
 json::object jobsReport(const SimulatedJobs& jobs) {
     const JobsPlan& plan = jobs.plan;
     json::object report{{"status", "finished"},
+                        {kVersionKey, programVersion()},
                         {"name", plan.spec.name},
                         {"policy", nameOf(plan.spec.scheduler.kind)},
                         {"devices", plan.cluster.devices()}};

@@ -12,7 +12,6 @@
 #include "engine/comm/control/world_settings.h"
 #include "engine/data/client_split.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
 #include "engine/training/checkpoint/resume.h"
 
@@ -33,8 +32,7 @@ std::optional<Fork> readFork(const RunBranched& event) {
     if (!settings || !settings->is_object()) return {};
     Fork fork{event.step, secondsOf(event.stamp.at), {}};
     Problems problems;
-    readInto(fork.parent, settings->get_object(), problems);
-    fork.parent = withStoredCodecs(std::move(fork.parent), *settings);
+    readStored(fork.parent, settings->get_object(), problems);
     JsonFieldReader reader(*object, "branch", problems);
     reader.optional("begun", fork.parentBegun);
     reader.optional("killed", fork.killed);
@@ -110,7 +108,7 @@ Problems stopProblems(const RunSpec& spec, std::int64_t step) {
 }  // namespace
 
 RunBranched eventOf(const Fork& fork) {
-    boost::json::object parent{{"settings", toJson(fork.parent)}};
+    boost::json::object parent{{"settings", toStoredJson(fork.parent)}};
     JsonFieldWriter writer(parent);
     writer.optional("begun", fork.parentBegun);
     writer.optional("killed", fork.killed);

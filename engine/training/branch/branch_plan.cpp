@@ -8,10 +8,10 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/text.h"
 #include "engine/events/recording.h"
-#include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
 #include "engine/settings/validate.h"
+#include "engine/stored/runs/stored_epsilon.h"
+#include "engine/stored/stored_settings.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/replay_point.h"
 
@@ -132,11 +132,16 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     if (!end) return end.problems();
     if (!reader.started) return Problem{file, "the recording contains no run"};
     const boost::json::value settings = readJson(reader.started->spec).value;
-    const auto spec = runSpecWithEarlierClients(settings);
+    const auto spec = runnableStoredSpec(settings);
     if (!spec) return Problem{file, "the recorded settings cannot run here: " + spec.error()};
 
-    const Lineage whole{forksOf(reader.branches), withStoredCodecs(*spec, settings),
-                        reader.started->unixMilliseconds};
+    if (!changedCostsNotice(settings, *spec).empty())
+        return Problem{
+            file,
+            "its compression was simulated with slower codecs, so its steps cannot be repeated. Run "
+            "its settings again, and branch from the new run"};
+
+    const Lineage whole{forksOf(reader.branches), *spec, reader.started->unixMilliseconds};
     RunPast past{whole.upTo(step),         {},           std::move(reader.events), reader.firstStepBegan,
                  std::move(reader.schema), reader.target};
     for (const std::string& why : {whyNoBranch(past.lineage.spec), reader.whyStepIsUnusable()})

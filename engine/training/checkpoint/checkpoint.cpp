@@ -16,6 +16,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/sha256.h"
 #include "engine/base/text.h"
+#include "engine/base/version.h"
 #include "engine/training/checkpoint/checkpoint_json.h"
 #include "engine/training/checkpoint/tensor_file.h"
 
@@ -69,6 +70,7 @@ std::string headerOf(const Checkpoint& checkpoint) {
     json::object header;
     header["__metadata__"] = {{"format", kFormat},
                               {"version", versionOf(checkpoint)},
+                              {kVersionKey, programVersion()},
                               {"checkpoint", json::serialize(plainToJson(checkpoint))}};
     std::size_t offset = 0;
     eachTensor(checkpoint, [&](const std::string& name, const std::vector<float>& values) {
@@ -238,8 +240,8 @@ class CheckpointInput {
         readUpTo(8 + tensorHeaderLength(bytes_, size_));
         plain_ = headerFrom(bytes_, size_).plain;
     }
-    RunSpec settings() const {
-        return plainFromJson(parsedObject(plain_, "the checkpoint in the header")).spec;
+    Checkpoint withoutFloats() const {
+        return plainFromJson(parsedObject(plain_, "the checkpoint in the header"));
     }
     Checkpoint whole() {
         readUpTo(size_);
@@ -271,9 +273,9 @@ Result<Checkpoint> decodeCheckpoint(std::span<const std::byte> bytes) {
     }
 }
 
-Result<RunSpec> readCheckpointSettings(const std::string& file) {
+Result<Checkpoint> readCheckpointHeader(const std::string& file) {
     try {
-        return CheckpointInput(file).settings();
+        return CheckpointInput(file).withoutFloats();
     } catch (const BadInput& problem) {
         return inFile(problem.problems(), file);
     }

@@ -49,10 +49,10 @@ struct Checkpoint {
     RunProgress progress;
     /// Of the whole model, with which the run began; empty: drawn from the seed.
     std::vector<float> initialWeights;
-    /// The data was read as version 0.1 did (readAsFirstEdition in data/dataset.h). Such a file looks like
-    /// one of that version; all others have the entry "data_edition".
+    /// The data was read by readAsFirstEdition() (stored/earlier_readings.h). All other files have the entry
+    /// "data_edition".
     bool dataAsFirstEdition = false;
-    std::optional<DataSchema> schema = {};  ///< of the data; empty in files of earlier releases
+    std::optional<DataSchema> schema = {};  ///< of the data; a file may lack it
     std::optional<SampleShape> input = {};  ///< likewise; it lets the model be used without its data
     std::optional<ReplayPoint> replay = {};
     /// The model that the run ended with, if it trained on after `states`.
@@ -60,6 +60,9 @@ struct Checkpoint {
     /// Of a simulated SSP run, whose `states` were taken after all workers had reached `stepsDone`: the
     /// moment when the first one did, with its `replay`. It has only the members up to `progress` besides.
     std::shared_ptr<const Checkpoint> moment = {};
+    // Set by reading it.
+    bool isOfThisVersion = true;
+    std::string notice = {};  ///< about what is simulated differently today
 };
 
 // A checkpoint is one file, since two can't be replaced at once: a .safetensors file that any reader of the
@@ -73,7 +76,7 @@ struct Checkpoint {
 //                      the weights that the run began with, unless they are drawn from the seed
 //   "sha256"           32 bytes, the last of the file: SHA-256 of every byte before them
 //
-// Version "2" is written if steps overlap, so that older releases refuse to resume. It adds the entry
+// Version "2" is written if steps overlap. It adds the entry
 // "replay" to the JSON, and the tensors "replay/R/NAME" of worker R and "final".
 //
 // Version "3" is version "1" with a `moment`, which is stored like a checkpoint of version "2" in the entry
@@ -90,7 +93,7 @@ std::vector<std::byte> encodeCheckpoint(const Checkpoint& checkpoint);
 /// is a valid float.
 Result<Checkpoint> readCheckpoint(const std::string& file);
 /// Reads only the header, so it is quick but does not verify the checksum.
-Result<RunSpec> readCheckpointSettings(const std::string& file);
+Result<Checkpoint> readCheckpointHeader(const std::string& file);
 Result<Checkpoint> decodeCheckpoint(std::span<const std::byte> bytes);
 
 }  // namespace rondo

@@ -8,10 +8,11 @@
 #include <utility>
 
 #include "engine/base/json/json_fields.h"
+#include "engine/base/version.h"
 #include "engine/data/batch_plan.h"
 #include "engine/results/worker_numbers.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -20,7 +21,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::int64_t kMostCount = std::int64_t{1} << 62;
-/// How data files are read today. Version 0.1 ignores the entry.
+/// How data files are read today.
 constexpr std::int64_t kDataEdition = 2;
 
 /// The encoding of a checkpoint's header. Reals are stored as strings, so that NaN and infinity survive.
@@ -81,7 +82,7 @@ struct CheckpointFormat : PlainJson {
         for (const auto& [name, value] : found.get_object())
             in.readPlain(path + '.' + std::string(name), value, counts.emplace_back(name, 0).second);
     }
-    /// An entry that version 0.1 does not know, left out if it is empty.
+    /// An entry that is left out if it is empty.
     template <class T>
     static void newer(auto& io, std::string_view key, T& value) {
         if (io.has(key, value != T{})) io(key, value);
@@ -229,8 +230,8 @@ void require(bool valid, const std::string& where, const std::string& what) {
 }
 
 RunSpec specIn(const json::object& all, const std::string& where) {
-    auto spec = runSpecWithEarlierClients(all.at("spec"));
-    if (spec) return withStoredCodecs(*spec, all.at("spec"));
+    auto spec = runnableStoredSpec(all.at("spec"));
+    if (spec) return *spec;
     if (auto stored = storedSpecFrom(all.at("spec"))) return std::move(*stored);
     Problems problems = spec.problems();
     for (Problem& problem : problems)
@@ -340,7 +341,7 @@ std::shared_ptr<const Checkpoint> momentFrom(const json::value& found, const Che
 }  // namespace
 
 json::object plainToJson(const Checkpoint& checkpoint) {
-    json::object all{{"spec", toJson(checkpoint.spec)}};
+    json::object all{{"spec", toStoredJson(checkpoint.spec)}};
     JsonWriterFor<CheckpointFormat> out(all);
     CheckpointFormat::fields(out, checkpoint);
     if (!checkpoint.dataAsFirstEdition) out("data_edition", kDataEdition);
@@ -357,6 +358,9 @@ Checkpoint plainFromJson(const json::object& all) {
     Checkpoint checkpoint;
     require(all.contains("spec"), "spec", "missing");
     checkpoint.spec = specIn(all, "spec");
+    const json::value* writer = all.at("spec").get_object().if_contains(kVersionKey);
+    checkpoint.isOfThisVersion = writer && *writer == json::value(programVersion());
+    checkpoint.notice = changedCostsNotice(all.at("spec"), checkpoint.spec);
     readState(all, "", checkpoint);
 
     Problems problems;

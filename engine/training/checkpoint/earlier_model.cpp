@@ -7,8 +7,8 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/platform/cores.h"
 #include "engine/data/data_files.h"
+#include "engine/data/same_data.h"
 #include "engine/results/answer.h"
-#include "engine/training/checkpoint/same_data.h"
 
 namespace rondo {
 

@@ -88,9 +88,9 @@ std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, c
     if (!clientsOf(spec)) return warnings;
     if (clientsRemember(checkpoint.spec) && clientsRemember(spec) && !hasAllMemories(checkpoint.states))
         warnings.emplace_back(
-            "The checkpoint does not have the state of all clients: it stayed on a machine with private data "
-            "or "
-            "an older Rondo, or was too large to gather. Control variates and error feedback restart from "
+            "The checkpoint does not have the state of all clients: it stayed on a machine with private "
+            "data, "
+            "or was too large to gather. Control variates and error feedback restart from "
             "zero.");
     const bool wasPrivate = accountantOf(checkpoint.spec).has_value();
     const auto accountant = accountantOf(spec, privacyHistoryOf(checkpoint));

@@ -9,21 +9,21 @@
 #include "engine/base/platform/cores.h"
 #include "engine/base/sha256.h"
 #include "engine/base/shape_words.h"
+#include "engine/data/same_data.h"
 #include "engine/quantization/c_export.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/training/checkpoint/same_data.h"
+#include "engine/stored/earlier_readings.h"
 
 namespace rondo {
 
 Dataset dataOf(const SavedModel& model, const std::string& file) {
     if (!model.trained)
-        throw BadInput(Problem{file,
-                               "does not record its training data (files from Rondo 0.1 and other programs "
-                               "don't); pass the run's settings with --settings RUN.json"});
+        throw BadInput(Problem{
+            file, "does not record its training data; pass the run's settings with --settings RUN.json"});
     const std::optional<DataSchema>& schema = model.trained->schema;
     Dataset data;
     try {
-        const auto read = [&](const DataSpec& spec) {
+        const auto read = [&](const DataSpec& spec) -> std::shared_ptr<const Dataset> {
             return std::make_shared<Dataset>(
                 loadDataset(spec, static_cast<std::uint64_t>(model.trained->seed), platform::usableCores()));
         };
@@ -31,8 +31,8 @@ Dataset dataOf(const SavedModel& model, const std::string& file) {
         if (schema)
             spec = asDescribed(spec, *schema);
         else
-            setUse(spec, {});  // earlier releases had no client column and read private data like any other
-        data = std::move(*readAsTrained(spec, schema, read));
+            setUse(spec, {});  // without a schema, there was no client column and no private data
+        data = std::move(*std::const_pointer_cast<Dataset>(readAsTrained(spec, schema, read)));
     } catch (const BadInput& bad) {
         if (!isFromFiles(model.trained->data)) throw;
         throw BadInput(
@@ -85,7 +85,7 @@ ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bo
     if (!saved && !raw) return {};
     if (!saved && model.trained && model.trained->privateRun && isFromFiles(model.trained->data))
         throw BadInput(Problem{"--inputs raw",
-                               file + " is from an earlier release, whose preprocessing used the private "
+                               file + " has no schema, and its preprocessing used the private "
                                       "training rows; train the model again to export it with raw inputs"});
     ExportedData exported{schemaOf(model, file).shareable()};
     exported.origin = originOf(model.spec, model.trained->data, *exported.schema);

@@ -24,8 +24,8 @@ ActivationRanges rangesOf(const SavedModel& model, const std::string& file);
 /// integers or has diverged: its weights are worth saving all the same.
 ActivationRanges rangesAfter(const ModelPlan& plan, std::span<const float> weights, const Samples& train);
 
-/// The schema in the file. For a file of an earlier release, it is recovered by reading the data as that
-/// release did, which throws BadInput like dataOf().
+/// The schema in the file. If it has none, it is recovered by reading the data as its
+/// run did, which throws BadInput like dataOf().
 DataSchema schemaOf(const SavedModel& model, const std::string& file);
 
 /// A hash of the architecture and the training data. An export contains it as text, so that a later run can

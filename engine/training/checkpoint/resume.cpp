@@ -16,11 +16,11 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/comm/control/recovery.h"
-#include "engine/data/released_guesses.h"
+#include "engine/data/same_data.h"
 #include "engine/results/answer.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/earlier_readings.h"
 #include "engine/training/checkpoint/federated_resume.h"
-#include "engine/training/checkpoint/same_data.h"
 #include "engine/training/checkpoint/server_restart.h"
 
 namespace rondo {
@@ -46,8 +46,8 @@ json::value kindOf(const json::value& value) {
     return kind ? *kind : value;
 }
 
-/// Equal but for the last bits of a number: older versions rounded settings, so their checkpoints hold some
-/// numbers an ulp or two off.
+/// Equal but for the last bits of a number: a checkpoint may hold settings that are
+/// an ulp or two off.
 bool sameSetting(const json::value& a, const json::value& b) {
     if ((a.is_double() && b.is_number()) || (a.is_number() && b.is_double())) {
         const double one = a.to_number<double>(), other = b.to_number<double>();
@@ -113,12 +113,7 @@ RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
                         if (before.empty() == path.empty()) path = before;
                     });
     now.weights.startFrom = checkpoint.spec.weights.startFrom;  // the checkpoint has newer weights
-    // Earlier releases kept a row of totals without this setting. The fingerprint shows whether they did.
-    const auto* saved = std::get_if<CsvData>(&checkpoint.spec.data);
-    if (auto* table = std::get_if<CsvData>(&now.data); table && saved && !saved->keepTotals)
-        table->keepTotals = false;
-    setEarlierNames(now.data, readsEarlierNames(checkpoint.spec.data));
-    now.data = withEarlierReading(now.data, usesEarlierReading(checkpoint.spec.data));
+    now.data = withReadingOf(checkpoint.spec.data, std::move(now.data));
     // Naming the target that was guessed changes nothing. The fingerprint shows whether it is the same.
     if (checkpoint.schema && withTarget(checkpoint.spec.data, targetOf(now.data)) == now.data)
         now.data = checkpoint.spec.data;
@@ -238,7 +233,7 @@ std::vector<SettingChange> changedTrainingSettings(const Checkpoint& checkpoint,
 std::vector<SettingChange> movedData(const Checkpoint& checkpoint, const RunSpec& spec) {
     std::vector<SettingChange> moved;
     DataSpec data = spec.data;
-    // Paths are relative to the folder of the settings, and in older versions to the working directory.
+    // Paths are relative to the folder of the settings, or in some checkpoints to the working directory.
     forEachDataPath(checkpoint.spec.data, data,
                     [&](const char* name, const std::string& before, std::string& now) {
                         if (!mayBeSamePath(before, now))

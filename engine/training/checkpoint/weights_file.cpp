@@ -14,15 +14,17 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
+#include "engine/base/version.h"
 #include "engine/data/data_files.h"
 #include "engine/data/image_transforms.h"
+#include "engine/data/same_data.h"
 #include "engine/model/language_model.h"
 #include "engine/results/step_meters.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/data_paths.h"
+#include "engine/stored/earlier_readings.h"
 #include "engine/training/checkpoint/match_tensors.h"
 #include "engine/training/checkpoint/resume.h"
-#include "engine/training/checkpoint/same_data.h"
 
 namespace rondo {
 
@@ -56,7 +58,8 @@ std::string noteOf(const TrainedWith& trained, const std::string& folder) {
     return boost::json::serialize(boost::json::object{{"name", trained.run},
                                                       {"seed", trained.seed},
                                                       {"data", toJson(spec).at("data")},
-                                                      {"ranges", std::move(ranges)}});
+                                                      {"ranges", std::move(ranges)},
+                                                      {kVersionKey, programVersion()}});
 }
 
 /// Finds the data of a model in `folder`. Checkpoints and older files have whole paths, which may be those of
@@ -92,10 +95,12 @@ std::optional<TrainedWith> trainedFrom(const std::string& note, const std::strin
     boost::json::object settings;
     for (const char* key : {"name", "seed", "data"})
         if (const auto* value = all->if_contains(key)) settings[key] = *value;
+    if (settings.size() != 3) return {};
+    if (const auto* writer = all->if_contains(kVersionKey)) settings[kVersionKey] = *writer;
     RunSpec spec;
     Problems problems;
-    readInto(spec, settings, problems);
-    if (!problems.empty() || settings.size() != 3) return {};
+    readStored(spec, settings, problems);
+    if (!problems.empty()) return {};
     findData(spec.data, folder);
     const auto* ranges = all->if_contains("ranges");
     return TrainedWith{spec.name, spec.data, spec.seed,
@@ -226,7 +231,8 @@ Problems writeWeights(const std::string& file, const ModelSpec& model, const Mod
         std::ranges::transform(weights, halves.begin(), halfOf);
     }
     // "pt": names and shapes are PyTorch's, which some of its libraries want to be told.
-    boost::json::object metadata{{"format", "pt"}, {kModelEntry, noteOf(model, plan.input)}};
+    boost::json::object metadata{
+        {"format", "pt"}, {kVersionKey, programVersion()}, {kModelEntry, noteOf(model, plan.input)}};
     if (trained)
         metadata[kTrainedEntry] = noteOf(*trained, std::filesystem::path(file).parent_path().string());
     if (trained && trained->schema)
@@ -315,8 +321,8 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
     const auto note = opened->metadata().find(kModelEntry);
     if (note == opened->metadata().end() && !settings)
         throw BadInput(Problem{file,
-                               "does not record its model architecture (files from Rondo 0.1 and other "
-                               "programs don't); pass the run's settings with --settings RUN.json"});
+                               "does not record its model architecture; "
+                               "pass the run's settings with --settings RUN.json"});
     if (note == opened->metadata().end()) requireWeights(*settings);
     // Releases that did not record the model had only classifiers, with an output for each class.
     const bool hasOneOutput = std::ranges::any_of(opened->tensors(), [](const TensorFile::Tensor& tensor) {

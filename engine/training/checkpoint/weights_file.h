@@ -23,7 +23,7 @@ struct TrainedWith {
     std::int64_t seed = 1;  ///< of the data
     /// Measured on the training data, or on the test data under differential privacy; may be empty.
     ActivationRanges ranges = {};
-    /// Empty in files of earlier releases. A weights file holds only the shareable part.
+    /// A file may lack it. A weights file holds only the shareable part.
     std::optional<DataSchema> schema = {};
     bool privateRun = false;  ///< trained with differential privacy, as far as the file says
 };
@@ -44,7 +44,7 @@ struct SavedModel {
 };
 
 /// The model in a file of writeWeights or writeCheckpoint. `settings`: of the run that has written the file;
-/// needed only for weights of version 0.1, whose files don't say which model they hold. Its data replaces
+/// needed only for weights whose files don't say which model they hold. Its data replaces
 /// what the file says of data. Throws BadInput.
 SavedModel readModel(const std::string& file, const std::optional<RunSpec>& settings = {});
 

@@ -11,12 +11,13 @@
 #include "engine/base/format_text.h"
 #include "engine/base/text.h"
 #include "engine/data/client_split.h"
+#include "engine/data/same_data.h"
 #include "engine/model/worker_threads.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/recorded_run.h"
+#include "engine/stored/earlier_readings.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/resume.h"
-#include "engine/training/checkpoint/same_data.h"
 
 namespace rondo {
 

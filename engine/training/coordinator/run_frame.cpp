@@ -23,6 +23,7 @@
 #include "engine/data/batch_plan.h"
 #include "engine/data/dataset.h"
 #include "engine/data/image_transforms.h"
+#include "engine/data/same_data.h"
 #include "engine/data/schema_text.h"
 #include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/fifo_warning.h"
@@ -38,6 +39,7 @@
 #include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "engine/stored/earlier_readings.h"
 #include "engine/training/branch/branch.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/branch/resume_notices.h"
@@ -45,7 +47,6 @@
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/resume.h"
-#include "engine/training/checkpoint/same_data.h"
 #include "engine/training/checkpoint/start_weights.h"
 #include "engine/training/checkpoint/tensor_file.h"
 #include "engine/training/checkpoint/weights_file.h"
@@ -124,10 +125,7 @@ std::string uncheckedDataWarning(const Checkpoint& checkpoint, const RunSpec& sp
     std::string text;
     for (const SettingChange& moved : movedData(checkpoint, spec))
         text += "The data has moved from " + moved.before + " to " + moved.now + ". ";
-    return text +
-           "The checkpoint is from an earlier release and has no data fingerprint, so Rondo cannot check "
-           "that the "
-           "data is unchanged.";
+    return text + "The checkpoint has no data fingerprint, so Rondo cannot check that the data is unchanged.";
 }
 
 }  // namespace
@@ -310,6 +308,7 @@ void RunFrame::publishResumeNotices() {
     const BranchStart* const branch = options_.branch.get();
     if (!branch) {
         warn(options_.resumeNote);
+        warn(resumed_->notice);
         warn(changedSettingsNotice(*resumed_, spec_));
     } else if (!branch->report.changes.empty()) {
         // The user has chosen these changes, and the summary and the legend show them, so they are no
@@ -381,7 +380,7 @@ std::vector<std::string> RunFrame::readData(const DataSource& source, const Load
     return warnings;
 }
 
-/// Version 0.1 read data files differently. Its checkpoints continue with the data as it was then, even if
+/// A checkpoint of the first edition continues with the data as it was then, even if
 /// the model fits today's, too: a text may have as many different bytes as characters, in another order.
 void RunFrame::readAsItWas() {
     if (!resumed_->dataAsFirstEdition || !resumeProblems(*resumed_, spec_).empty()) return;
@@ -575,7 +574,7 @@ TrainingResult RunFrame::end() {
 void RunFrame::publishStart() {
     RunStarted started;
     started.stamp = stamp();
-    started.spec = boost::json::serialize(toJson(spec_));
+    started.spec = boost::json::serialize(toStoredJson(spec_));
     started.prediction = boost::json::serialize(result_.report.predicted);
     started.workers = static_cast<std::int32_t>(watchedRanks(spec_));
     started.virtualTime = spec_.runOn == RunOn::Virtual;

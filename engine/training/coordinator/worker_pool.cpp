@@ -74,11 +74,4 @@ void WorkerInbox::clear() {
     bytes_.clear();
 }
 
-void requireNormalisation(WorkerPool& pool, MemberId member) {
-    if (pool.abilitiesOf(member).readsSchema) return;
-    const std::string why = pool.nameOf(member) + " runs an older Rondo without the normalisation of images";
-    pool.order(member, EndWorld{0, false, why});
-    throw BadInput(Problem{"data", why + "; update it, or set data.keep_values to false for arrays"});
-}
-
 }  // namespace rondo

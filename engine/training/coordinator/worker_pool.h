@@ -96,14 +96,6 @@ class WorldNumbers {
     std::uint32_t first_ = 0, next_ = 0;
 };
 
-/// What a recovery may rely on.
-struct MemberAbilities {
-    bool undoesSteps = true;  ///< its state keeps no trace of an interrupted step that is repeated
-    bool usesRunData = true;  ///< its federated clients are known not to train on the machine's own data
-    bool readsSchema = true;  ///< it knows BeginWorld's normalisation and schema
-    bool hasPulse = true;     ///< it reports when it computes; else pulseOf() follows its traffic
-};
-
 /// How long a worker has computed in the present world, and for how much work.
 struct ComputeTally {
     double seconds = 0;
@@ -197,7 +189,8 @@ class WorkerPool {
     virtual std::chrono::seconds replacementTimeout() { return std::chrono::seconds(0); }
     /// True if the host has just woken from a suspension.
     virtual bool wasSuspended() { return false; }
-    virtual MemberAbilities abilitiesOf(MemberId /*member*/) { return {}; }
+    /// True if its federated clients train on its machine's own data.
+    virtual bool hasOwnData(MemberId /*member*/) { return false; }
     /// What each of these workers may compute on.
     virtual std::vector<WorkerCores> coresOf(std::span<const MemberId> workers) {
         return std::vector<WorkerCores>(workers.size());
@@ -207,9 +200,5 @@ class WorkerPool {
     /// The host's clock, with which members compare theirs.
     virtual Nanoseconds now() const = 0;
 };
-
-/// Arrays and initial weights can need a normalisation that the settings do not show. If the member lacks it,
-/// this tells the member so and throws BadInput.
-void requireNormalisation(WorkerPool& pool, MemberId member);
 
 }  // namespace rondo

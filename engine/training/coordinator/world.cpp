@@ -122,13 +122,7 @@ void World::beginRanks(const WorldStart& start) {
         order.data = own.place;
         order.shape = run_.model.input;
         order.normalisation = run_.model.normalisation();
-        const MemberAbilities abilities =
-            member.server ? MemberAbilities{} : run_.pool.abilitiesOf(member.id);
-        member.hasPulse = abilities.hasPulse;
-        if (!member.server &&
-            (!order.normalisation.empty() || run_.schema.image.value_or(ImageSchema{}).keepsValues))
-            requireNormalisation(run_.pool, member.id);
-        if (traits_.hasClients() && abilities.readsSchema && !abilities.usesRunData)
+        if (traits_.hasClients() && !member.server && run_.pool.hasOwnData(member.id))
             order.schema = boost::json::serialize(toJson(schemaForPrivateData(run_.schema)));
         order.dataSha256 = run_.dataSha256;
         order.wantsSamples = run_.sink.wantsSamples();

@@ -188,8 +188,7 @@ class World {
         bool mayKeepState = false;  ///< its program has not said that it exits
         bool returned = false;      ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
-        bool hasPulse = true;  ///< see MemberAbilities
-        Step first{0};         ///< the step it begins with
+        Step first{0};  ///< the step it begins with
         std::optional<StateAtEnd> endState;
         std::optional<RankFailed> failed;  ///< it has lost the connection to another rank
         RankFigures figures;

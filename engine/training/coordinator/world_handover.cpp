@@ -94,7 +94,7 @@ std::optional<World::GatheredMemories> World::gatherMemories(std::int64_t done) 
         } catch (const BadInput& wrong) {
             lose(member, std::string(" sent a state that cannot be restored: ") + wrong.what());
         }
-        all.exact = all.exact && member.survived() && run_.pool.abilitiesOf(member.id).undoesSteps;
+        all.exact = all.exact && member.survived();
     }
     return all;
 }
@@ -102,15 +102,14 @@ std::optional<World::GatheredMemories> World::gatherMemories(std::int64_t done) 
 void World::dealMemories(std::optional<GatheredMemories> gathered, WorldStart& next) const {
     const auto takesMemories = [this](MemberId id) {
         const Rank rank = rankOf(id);
-        return (rank.value != kNone && members_[rank.index()].survived()) ||
-               run_.pool.abilitiesOf(id).usesRunData;
+        return (rank.value != kNone && members_[rank.index()].survived()) || !run_.pool.hasOwnData(id);
     };
     const std::string round = "From round " + std::to_string(next.first.value + 1) + " on, ";
     if (!gathered || !std::ranges::all_of(next.workers, takesMemories)) {
         next.warnings.push_back(round + "all clients continue without their earlier " +
                                 clientStateWords(spec_) +
-                                ". That state cannot be handed over if a machine has private data or an "
-                                "older Rondo, or if it is too large.");
+                                ". That state cannot be handed over if a machine has private data, "
+                                "or if it is too large.");
         return;
     }
     for (Rank rank{0}; rank.index() < remote_.size(); ++rank.value)
@@ -172,19 +171,11 @@ void World::warnOfLostData(WorldStart& next) const {
 
 void World::warnOfLostState(WorldStart& next) const {
     const bool errorFeedback = rememberedCopies(spec_.compression) > 0;
-    const bool changesEarly = traits_.hasClients()
-                                  ? clientsRemember(spec_)
-                                  : !std::holds_alternative<NoCompression>(spec_.compression) ||
-                                        traits_.layout == RankLayout::Neighbours;
     for (Rank rank{0}; rank.index() < remote_.size(); ++rank.value) {
         const Member& member = members_[rank.index()];
         const std::string name = run_.pool.nameOf(member.id);
-        if (member.survived() && hasMember(next.workers, member.id)) {
-            if (changesEarly && !run_.pool.abilitiesOf(member.id).undoesSteps)
-                next.warnings.push_back(
-                    "The older Rondo on " + name +
-                    " cannot undo an interrupted step, so its state may include that step twice.");
-        } else if (!traits_.replicasAgree) {
+        if (member.survived() && hasMember(next.workers, member.id)) continue;
+        if (!traits_.replicasAgree) {
             next.warnings.push_back("The local weights and optimiser state of " + name + " are lost.");
         } else if (hasDriver(spec_) && rank.value == 0) {
             next.warnings.push_back("The driver, " + name +

@@ -101,7 +101,6 @@ void World::take(Member& member, Rank rank, RankReport report) {
                    [&](const StepsSkipped& steps) {
                        if (worker) takeSkipped(member, rank, steps);
                    },
-                   [&](const KilledByFault&) { lose(member, " reported a kill that it was not given"); },
                    [&](FiguresSoFar& soFar) {
                        if (worker && !member.ended && !member.endState)
                            member.figures = std::move(soFar.figures);

@@ -90,7 +90,7 @@ void World::collectReturnedStates() {
     await(asked, run_.pool.maxWaitWithoutProgress());
     for (const Rank rank : asked) {
         Member& member = members_[rank.index()];
-        // A worker that was restarted, or has an older version, answers with an empty state. It is a new one.
+        // A worker that was restarted answers with an empty state. It is a new one.
         member.lost = member.lost || !member.endState || member.endState->state.stepsDone == 0;
         if (member.lost) continue;
         member.figures = member.endState->figures;

@@ -11,10 +11,7 @@ std::string World::nameOfWorker(std::size_t rank) const {
 std::int64_t World::pulseOf(Rank rank) const {
     const Member& member = members_[rank.index()];
     if (member.ended || member.lost || member.failed) return 0;
-    // The traffic of an older worker does not show these waits.
-    const bool mayWait =
-        grants_->isWaiting(rank) || member.readyForEvaluation || hasFaults_ || spec_.cluster.paced;
-    return !member.hasPulse && mayWait ? 0 : run_.pool.pulseOf(member.id);
+    return run_.pool.pulseOf(member.id);
 }
 
 void World::watchPulses() {
@@ -29,9 +26,7 @@ void World::watchPulses() {
     }
     if (!run_.control.stopToken().stop_requested() || ++secondsSinceStop_ < kSecondsToStop) return;
     for (std::size_t rank = 0; rank < remote_.size(); ++rank) {
-        // An older worker's silence may be a long federated round, which is worth waiting for.
-        const bool mayBeTraining = !members_[rank].hasPulse && traits_.hasClients();
-        if (!standstills_.standsStill(rank) || mayBeTraining) continue;
+        if (!standstills_.standsStill(rank)) continue;
         lose(members_[rank], " did not finish its step");
         run_.pool.endProcess(members_[rank].id);
     }

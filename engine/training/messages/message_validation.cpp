@@ -98,7 +98,6 @@ struct ReportCheck {
         step(report.first);
         step(report.next);
     }
-    void operator()(const KilledByFault& report) { step(report.first); }
     void operator()(const WaitingForStep& report) { step(report.step); }
     void operator()(const ReadyForEvaluation& report) { stepsDone(report.stepsDone, bounds.first.value); }
     void operator()(const RankEnded& report) { figures(report.figures); }

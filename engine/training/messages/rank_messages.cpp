@@ -119,32 +119,13 @@ void fields(Io& io, In<Io, RankFigures>& f) {
     io.value(clockSpread);
     list(io, clients, 21, kMostCounts, [&](auto& client) {
         auto& [rounds, counted, bytesDown, bytesUp, messages, messagesDown, seconds, joules] = client;
-        all(io, rounds, counted, bytesDown, bytesUp, messages, seconds, joules);
-        if constexpr (Io::reads) messagesDown = rounds;  // unless newerFields says otherwise
+        all(io, rounds, counted, bytesDown, bytesUp, messages, messagesDown, seconds, joules);
     });
-}
-/// Figures that version 0.1 doesn't know. They end a message, and are left out where there are none.
-template <class Io>
-void newerFields(Io& io, In<Io, RankFigures>& f) {
-    if constexpr (Io::reads) {
-        if (io.wrong || io.rest().empty()) return;
-    } else {
-        if (f.judged.empty() && !f.epsilon && f.clients.empty() && !f.transferSeconds) return;
-    }
-    list(io, f.judged, 2, kMostCounts, [&](auto& updates) { all(io, updates.all, updates.leftOut); });
-    optional(io, f.epsilon, [&](auto& spent) { io.value(spent); });
-    for (auto& client : f.clients) io.value(client.messagesDown);
-    // Version 0.2.0 ends here, and so does a message to a host that has not announced "time_split".
-    if constexpr (Io::reads) {
-        if (!io.wrong && !io.rest().empty()) f.transferSeconds.emplace();
-    }
-    if (!f.transferSeconds) return;
-    io.value(*f.transferSeconds);
-    // Only for a host that has announced "resident_memory".
-    if constexpr (Io::reads) {
-        if (!io.wrong && !io.rest().empty()) f.residentBytes.emplace();
-    }
-    if (f.residentBytes) io.value(*f.residentBytes);
+    list(io, judged, 2, kMostCounts, [&](auto& updates) { all(io, updates.all, updates.leftOut); });
+    const auto number = [&](auto& value) { io.value(value); };
+    optional(io, epsilon, number);
+    optional(io, transferSeconds, number);
+    optional(io, residentBytes, number);
 }
 template <class Io>
 void fields(Io& io, In<Io, RankState>& s) {
@@ -175,21 +156,12 @@ void fields(Io& io, In<Io, StepEnded>& m) {
         auto& [time, busy] = part;
         all(io, time, busy);
     });
-    // Only for a host that has announced "core_wait".
-    if constexpr (Io::reads) {
-        if (!io.wrong && !io.rest().empty()) coreWait.emplace();
-    }
-    if (coreWait) io.value(*coreWait);
+    optional(io, coreWait, [&](auto& seconds) { io.value(seconds); });
 }
 template <class Io>
 void fields(Io& io, In<Io, StepsSkipped>& m) {
     auto& [first, next] = m;
     all(io, first, next);
-}
-template <class Io>
-void fields(Io& io, In<Io, KilledByFault>& m) {
-    auto& [first] = m;
-    io.value(first);
 }
 template <class Io>
 void fields(Io& io, In<Io, WaitingForStep>& m) {
@@ -206,13 +178,11 @@ void fields(Io& io, In<Io, RankEnded>& m) {
     auto& [figures, weights] = m;
     fields(io, figures);
     io.value(weights);
-    newerFields(io, figures);
 }
 template <class Io>
 void fields(Io& io, In<Io, FiguresSoFar>& m) {
     auto& [figures] = m;
     fields(io, figures);
-    newerFields(io, figures);
 }
 template <class Io>
 void fields(Io& io, In<Io, RankFailed>& m) {
@@ -220,7 +190,6 @@ void fields(Io& io, In<Io, RankFailed>& m) {
     optional(io, lost, [&](auto& kind) { io.value(kind); });
     io.value(why);
     fields(io, figures);
-    newerFields(io, figures);
 }
 template <class Io>
 void fields(Io& io, In<Io, StateAtEnd>& m) {
@@ -228,7 +197,6 @@ void fields(Io& io, In<Io, StateAtEnd>& m) {
     io.value(generation);
     fields(io, state);
     fields(io, figures);
-    newerFields(io, figures);
 }
 
 template <class Io>
@@ -236,7 +204,6 @@ void fields(Io& io, In<Io, StateSaved>& m) {
     auto& [state, figures] = m;
     fields(io, state);
     fields(io, figures);
-    newerFields(io, figures);
 }
 
 template <class Io>
@@ -264,12 +231,6 @@ void fields(Io& io, In<Io, BeginWorld>& m) {
     list(io, peers, 5 + kKeyBytes, kMostLinks, [&](auto& peer) { fields(io, peer); });
     all(io, glooStore, wantsSamples, keepsState);
     optional(io, state, [&](auto& given) { fields(io, given); });
-    // Only for a worker that has announced "image_transforms".
-    if constexpr (Io::reads) {
-        if (io.wrong || io.rest().empty()) return;
-    } else {
-        if (normalisation.empty() && schema.empty()) return;
-    }
     for (auto* values : {&normalisation.mean, &normalisation.std})
         list(io, *values, 8, kMostDims, [&](auto& value) { io.value(value); });
     io.value(schema);

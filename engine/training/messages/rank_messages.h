@@ -40,12 +40,6 @@ struct StepsSkipped {
     Step first, next;
     bool operator==(const StepsSkipped&) const = default;
 };
-/// A planned fault takes it out of the run before step `first`. Only a host of Rondo 0.6 or earlier leaves
-/// kills to its workers.
-struct KilledByFault {
-    Step first;
-    bool operator==(const KilledByFault&) const = default;
-};
 /// It waits before this step until AllowSteps includes it.
 struct WaitingForStep {
     Step step;
@@ -100,9 +94,8 @@ struct FiguresSoFar {
     RankFigures figures;
     bool operator==(const FiguresSoFar&) const = default;
 };
-using RankReport =
-    std::variant<StepEnded, StepsSkipped, KilledByFault, WaitingForStep, ReadyForEvaluation, RankEnded,
-                 RankFailed, StateAtEnd, StateSaved, InferenceResponse, FiguresSoFar>;
+using RankReport = std::variant<StepEnded, StepsSkipped, WaitingForStep, ReadyForEvaluation, RankEnded,
+                                RankFailed, StateAtEnd, StateSaved, InferenceResponse, FiguresSoFar>;
 
 // To a rank.
 

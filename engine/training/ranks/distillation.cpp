@@ -7,9 +7,9 @@
 #include "engine/base/shape_words.h"
 #include "engine/base/text.h"
 #include "engine/data/image_transforms.h"
+#include "engine/data/same_data.h"
 #include "engine/results/memory_need.h"
 #include "engine/training/checkpoint/model_data.h"
-#include "engine/training/checkpoint/same_data.h"
 #include "engine/training/checkpoint/weights_file.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
@@ -40,7 +40,7 @@ SavedModel loadTeacher(const std::string& file) {
         refuseTeacher(file, bad.what());
     }
     refuseTeacher(file,
-                  "the file does not describe its model, so it is from Rondo 0.1 or another program; use a "
+                  "the file does not describe its model; use a "
                   "checkpoint or a file written with --weights");
 }
 

@@ -52,8 +52,8 @@ void RemoteStepReporter::skip(TorchWorker&, Step first, Step next) {
     gate_.tell(StepsSkipped{first, next});
 }
 
-void RemoteStepReporter::leave(TorchWorker&, Step first) {
-    gate_.tell(KilledByFault{first});
+void RemoteStepReporter::leave(TorchWorker&, Step) {
+    throw std::logic_error("a kill has reached a worker, but only its host carries one out");
 }
 
 }  // namespace rondo

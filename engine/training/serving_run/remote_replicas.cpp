@@ -250,8 +250,6 @@ void RemoteReplicas::startReplicas() {
         order.normalisation = run_.model.normalisation();
         order.wantsSamples = isModelParallel() && run_.sink.wantsSamples();
     }
-    for (const MemberId member : members)
-        if (!run_.model.normalisation().empty()) requireNormalisation(pool_, member);
     pool_.arrange(members, world);
     for (std::size_t i = 0; i < world.size(); ++i) {
         const std::size_t rank = world[i].rank.index();

@@ -7,7 +7,6 @@
 #include "engine/algorithms/pipeline/schedule_check.h"
 #include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/algorithms/topology.h"
-#include "engine/settings/capabilities.h"
 #include "tests/support/test_main.h"
 
 namespace tst_v_schedules {
@@ -238,18 +237,6 @@ class TestVSchedules : public QObject {
         QVERIFY(topologyOf(spec, 100).links == chain);
         QVERIFY(std::ranges::count(topologyOf(manualRun("0F0,0B0/2F0,2B0/1F0,1B0", 3), 100).links,
                                    DirectedLink{Rank{0}, Rank{2}}) == 1);
-    }
-
-    void olderWorkers_areNotGivenTheNewNotations() {
-        const Announcement older("rondo/0.2.0 (serving)");
-        QVERIFY(!older.whyUnfit(manualRun("F0 BW0 # (a comment)", 1)));
-        for (const char* order : {"0F0,0B0", "F0 (F1 BW0) BW1", "placement 1 0 / F0 BW0 / F0 BW0"})
-            QVERIFY2(older.whyUnfit(manualRun(order, 1)), order);
-        RunSpec interleaved = manualRun("F0 BW0 / F0 BW0", 2);
-        *stagesOf(interleaved) = {.schedule = ScheduleChoice::Interleaved, .microBatches = 4, .chunks = 2};
-        QVERIFY(!older.whyUnfit(interleaved));
-        stagesOf(interleaved)->microBatches = 5;
-        QVERIFY(older.whyUnfit(interleaved));
     }
 };
 

@@ -3,6 +3,7 @@
 #include <QTest>
 #include <array>
 #include <numeric>
+#include <set>
 
 #include "engine/base/random.h"
 #include "engine/comm/probe/link_probe.h"
@@ -190,12 +191,14 @@ class TestLinkProbe : public QObject {
             const Rates rates(3 + random.below(9), 40);
             ClusterSpec cluster = room(rates, trial % 2 == 0 ? 40 : 400);
             const double uplink = 3 + static_cast<double>(random.below(8));
-            cluster.groups = {.latencyUs = 0, .gbitPerS = uplink / 1e3};
-            const auto wanted = static_cast<std::ptrdiff_t>(2 + random.below(rates.size() - 2));
-            while (std::ranges::count(cluster.overrides, true, &WorkerOverride::secondSwitch) < wanted)
-                cluster.overrides[random.below(rates.size())].secondSwitch = true;
+            const std::size_t wanted = 2 + random.below(rates.size() - 2);
+            std::set<std::int64_t> behind;
+            while (behind.size() < wanted)
+                behind.insert(static_cast<std::int64_t>(random.below(rates.size())));
+            cluster.sites = {{"apart", {behind.begin(), behind.end()}, uplink / 1e3, 0}};
             QByteArray where;
-            for (const WorkerOverride& own : cluster.overrides) where += own.secondSwitch ? '2' : '1';
+            for (const WorkerOverride& own : cluster.overrides)
+                where += behind.contains(own.worker) ? '2' : '1';
 
             const NetworkEstimate network = probe(cluster).network;
             QVERIFY2(!network.medium && network.uplinks.size() == 1 &&
@@ -203,7 +206,7 @@ class TestLinkProbe : public QObject {
                      where);
             for (const WorkerOverride& own : cluster.overrides) {
                 const LinkEstimate& link = network.machines.at(static_cast<std::size_t>(own.worker));
-                QVERIFY2(link.site.has_value() == own.secondSwitch, where);
+                QVERIFY2(link.site.has_value() == behind.contains(own.worker), where);
                 QVERIFY2(link.atLeast || isNear(link.up, 40), where);
             }
         }
@@ -292,8 +295,7 @@ class TestLinkProbe : public QObject {
 
     void machinesThatOnlyMetPeersAcrossAnUplink_areTriedAlone() {
         ClusterSpec cluster = room(Rates(8, 40), 400);
-        cluster.groups = {.latencyUs = 0, .gbitPerS = 0.006};
-        for (const std::size_t worker : {0U, 1U, 4U, 7U}) cluster.overrides[worker].secondSwitch = true;
+        cluster.sites = {{"apart", {0, 1, 4, 7}, 0.006, 0}};
         const NetworkEstimate network = probe(cluster).network;
         QVERIFY(!network.medium && network.uplinks.size() == 1 &&
                 isNear(network.uplinks[0].bytesPerSecond, 6));

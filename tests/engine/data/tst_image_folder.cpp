@@ -395,7 +395,9 @@ class TestImageFolder : public QObject {
         }
         const ImagesData spec{.path = put("pets.zip", test::zip(entries, true))};
         const Dataset zipped = loadDataset(spec, 1, 4);
-        QVERIFY(zipped.schema == loadDataset(ImagesData{.path = root() + "/pets"}, 1).schema);
+        DataSchema ofFolder = loadDataset(ImagesData{.path = root() + "/pets"}, 1).schema;
+        ofFolder.files.at(0).name = "pets";  // where the archive has its classes
+        QVERIFY(zipped.schema == ofFolder);
         QCOMPARE(zipped.schema.classes, (std::vector<std::string>{"cat", "cat 2"}));
         QVERIFY(zipped.schema.warnings.empty());
         QCOMPARE(requireFiles(spec)->train, 32);

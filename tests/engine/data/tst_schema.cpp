@@ -7,10 +7,10 @@
 #include "engine/data/client_split.h"
 #include "engine/data/local_date.h"
 #include "engine/data/overview.h"
-#include "engine/data/released_guesses.h"
 #include "engine/data/table_samples.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/earlier_readings.h"
 #include "tests/support/test_main.h"
 
 namespace tst_schema {
@@ -34,6 +34,10 @@ bool mentions(const std::vector<std::string>& texts, const char* word) {
 }
 
 }  // namespace
+
+CsvData releasedTable(const CsvData& data) {
+    return std::get<CsvData>(asReleased(data));
+}
 
 class TestSchema : public QObject {
     Q_OBJECT
@@ -264,12 +268,12 @@ class TestSchema : public QObject {
         const CsvData digits{.path = named("pixel_", 17)};
         QCOMPARE(schemaOf(digits).image->white, 16.0);
         QCOMPARE(std::ranges::max(loadDataset(digits, 1).train.pixels), 255);
-        QCOMPARE(std::ranges::max(loadDataset(withReleasedGuesses(digits), 1).train.pixels), 16);
+        QCOMPARE(std::ranges::max(loadDataset(asReleased(digits), 1).train.pixels), 16);
     }
 
     void releasedGuesses_keepTheLastColumnAsTheLabel() {
         const auto row = [](int i) { return QString::number(i % 2) + ',' + noise(i) + ',' + "CQS"[i % 3]; };
-        QCOMPARE(schemaOf(withReleasedGuesses({.path = table("Survived,Age,Embarked", 100, row)})).label,
+        QCOMPARE(schemaOf(releasedTable({.path = table("Survived,Age,Embarked", 100, row)})).label,
                  "Embarked");
     }
 

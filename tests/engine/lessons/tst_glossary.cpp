@@ -2,7 +2,7 @@
 #include <QTest>
 
 #include "engine/lessons/glossary.h"
-#include "engine/settings/released_names.h"
+#include "engine/stored/released_names.h"
 #include "tests/support/every_setting.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"

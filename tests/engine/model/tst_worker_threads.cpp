@@ -59,9 +59,8 @@ class TestWorkerThreads final : public QObject {
         for (WorkerCores& worker : workers) worker.leavesACore = true;
         QCOMPARE(Assignment(workers).threads, (Threads{3, 3, 1}));
     }
-    void olderWorkers_getTheirReleasedShare() {
-        QCOMPARE(Assignment({{.logicalCpus = 8}, on(0, 4), {.machine = 1, .usesThreads = false}}).threads,
-                 (Threads{4, 2, 1}));
+    void workerWithUnknownCores_sharesTheLogicalCpus() {
+        QCOMPARE(Assignment({{.logicalCpus = 8}, on(0, 4)}).threads, (Threads{4, 2}));
     }
 
     void threadLimit_isKeptAndNamed() {

@@ -2,7 +2,6 @@
 #include <QTest>
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
-#include "engine/settings/capabilities.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/every_setting.h"
 #include "tests/support/message_facts.h"
@@ -96,19 +95,15 @@ class TestPrivacyRules : public QObject {
         QVERIFY(changed({model, "model.frozen=4", R"(privacy={"kind":"noise"})"}).ok());
     }
 
-    void newSettings_reachOlderMachinesOnlyIfTheyAreSet() {
-        const Announcement older("rondo/0.2.0 (secure_aggregation differential_privacy)");
+    void secureSettings_areWrittenOnlyIfTheyAreSet() {
         for (const char* unset : {"privacy.secure=auto", "privacy.secure_aggregation=false"}) {
             const RunSpec spec = *changed({"privacy.kind=noise", unset});
             QVERIFY2(toText(spec).find("secure") == std::string::npos, unset);
-            QVERIFY2(!older.whyUnfit(spec), unset);
         }
         for (const char* set :
              {"privacy.secure=true", "privacy.secure=false", "privacy.secure_aggregation=true"}) {
             const RunSpec spec = *changed({"privacy.kind=noise", set});
             QVERIFY2(*runSpecFrom(toJson(spec)) == spec, set);
-            QVERIFY2(older.whyUnfit(spec), set);
-            QVERIFY2(!Announcement(Announcement::own()).whyUnfit(spec), set);
         }
     }
 

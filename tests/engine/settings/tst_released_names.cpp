@@ -6,9 +6,9 @@
 #include <fstream>
 #include <set>
 
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/setting_differences.h"
+#include "engine/stored/released_names.h"
 #include "tests/support/every_setting.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "engine/base/plain_number.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_spec.h"
+#include "engine/stored/released_names.h"
 #include "tests/support/every_setting.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
@@ -22,7 +22,7 @@ A run is described by one JSON object. A dotted path such as `data.train` names 
 settings that all its kinds share, and those listed under the chosen kind. A setting that is left out has its default.
 
 An *alias* is another accepted spelling, usually the name in earlier releases. Reports, recordings and checkpoints store those
-earlier names, so that existing scripts and older versions can read them.
+earlier names, so that existing scripts can read them.
 
 This page is generated from the code. To update it, run `tst_settings_reference` with `RONDO_UPDATE_REFERENCES=1`.
 )";

@@ -37,8 +37,8 @@ class TestMessageValidation : public QObject {
                        StageShare{1, 0.5}};
         for (const RankReport& report :
              {RankReport{step}, RankReport{StepsSkipped{Step{20}, Step{23}}},
-              RankReport{KilledByFault{Step{20}}}, RankReport{WaitingForStep{Step{20}}},
-              RankReport{ReadyForEvaluation{20, {}}}, RankReport{RankEnded{figures, {}}},
+              RankReport{WaitingForStep{Step{20}}}, RankReport{ReadyForEvaluation{20, {}}},
+              RankReport{RankEnded{figures, {}}},
               RankReport{RankFailed{CommError::Kind::PeerGone, "gone", figures}},
               RankReport{StateAtEnd{0, {21, {}, {}}, figures}}, RankReport{StateAtEnd{}},
               RankReport{StateSaved{{20, {}, {}}, figures}},
@@ -51,8 +51,8 @@ class TestMessageValidation : public QObject {
     void stepBeforeItsWorld_isRefused() {
         for (const RankReport& report :
              {RankReport{StepEnded{Step{19}}}, RankReport{StepsSkipped{Step{19}, Step{21}}},
-              RankReport{KilledByFault{Step{19}}}, RankReport{WaitingForStep{Step{19}}},
-              RankReport{ReadyForEvaluation{19, {}}}, RankReport{StateSaved{{19, {}, {}}, {}}}})
+              RankReport{WaitingForStep{Step{19}}}, RankReport{ReadyForEvaluation{19, {}}},
+              RankReport{StateSaved{{19, {}, {}}, {}}}})
             QVERIFY2(whyImpossible(report, kBounds), qPrintable(QString::number(report.index())));
     }
     void answerThatEndsBeforeItBegins_isRefused() {

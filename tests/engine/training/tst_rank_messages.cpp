@@ -65,19 +65,19 @@ class TestRankMessages : public QObject {
     void bytes_areThoseOfTheProtocol() {
         QVERIFY(bytesOf(RankReport(StepsSkipped{Step{3}, Step{-1}})) == raw({1, 6, 1}));
         QVERIFY(bytesOf(RankReport(ReadyForEvaluation{64, {1.0f}})) ==
-                raw({4, 0x80, 1, 1, 0, 0, 0x80, 0x3f}));
+                raw({3, 0x80, 1, 1, 0, 0, 0x80, 0x3f}));
         QVERIFY(bytesOf(RankCommand(AllowSteps{Step{2}, true, Nanoseconds{-3}})) == raw({1, 4, 1, 5}));
         QVERIFY(bytesOf(RankCommand(EndWorld{300, false, "by"})) == raw({4, 0xac, 2, 0, 2, 'b', 'y'}));
         QVERIFY(bytesOf(RankCommand(SaveState{Step{64}})) == raw({5, 0x80, 1}));
         QVERIFY(bytesOf(RankReport(InferenceResponse{
                     2, Nanoseconds{1}, Nanoseconds{2}, Nanoseconds{3}, Nanoseconds{1}, {9}})) ==
-                raw({9, 4, 2, 4, 6, 2, 1, 9}));
+                raw({8, 4, 2, 4, 6, 2, 1, 9}));
         QVERIFY(bytesOf(RankCommand(InferenceRequest{3, 1, 1.0, Nanoseconds{-1}, {7}, {1.0f}})) ==
                 raw({6, 6, 2, 0, 0, 0, 0, 0, 0, 0xf0, 0x3f, 1, 1, 7, 1, 0, 0, 0x80, 0x3f}));
         QVERIFY(bytesOf(RankCommand(StallInference{Nanoseconds{5}, true})) == raw({7, 10, 1}));
         const auto left = bytesOf(RankReport(StateSaved{{3, {{"w", {1.0f}}}, {{"u", -1}}}, {}}));
         QVERIFY(std::vector(left.begin(), left.begin() + 14) ==
-                raw({8, 6, 1, 1, 'w', 1, 0, 0, 0x80, 0x3f, 1, 1, 'u', 1}));
+                raw({7, 6, 1, 1, 'w', 1, 0, 0, 0x80, 0x3f, 1, 1, 'u', 1}));
     }
     void nan_keepsItsBits() {
         const float quiet = std::bit_cast<float>(0x7fc12345u);
@@ -106,25 +106,25 @@ class TestRankMessages : public QObject {
         QTest::addColumn<QString>("says");
         QTest::newRow("report, empty") << true << QList<int>{} << "rank message: empty";
         QTest::newRow("command, empty") << false << QList<int>{} << "rank command: empty";
-        QTest::newRow("report, type=11")
-            << true << QList<int>{11, 0} << "type 11 is unknown, expected 0 to 10";
+        QTest::newRow("report, type=10")
+            << true << QList<int>{10, 0} << "type 10 is unknown, expected 0 to 9";
         QTest::newRow("command, type=8") << false << QList<int>{8, 0} << "type 8 is unknown, expected 0 to 7";
         QTest::newRow("command, type=255") << false << QList<int>{255} << "type 255 is unknown";
         QTest::newRow("weights=4 GB of 4 bytes")
-            << true << QList<int>{4, 0, 255, 255, 255, 255, 15, 0, 0, 0, 0}
+            << true << QList<int>{3, 0, 255, 255, 255, 255, 15, 0, 0, 0, 0}
             << "longer than the remaining data";
         QTest::newRow("weights=2 of 7 bytes")
-            << true << QList<int>{4, 0, 2, 1, 2, 3, 4, 5, 6, 7} << "longer than";
+            << true << QList<int>{3, 0, 2, 1, 2, 3, 4, 5, 6, 7} << "longer than";
         QTest::newRow("step=2^31") << true << QList<int>{2, 128, 128, 128, 128, 16}
                                    << "out of range for its field";
         QTest::newRow("end=2") << false << QList<int>{1, 0, 2, 0} << "out of range for its field";
-        QTest::newRow("lost=7") << true << QList<int>{6, 1, 7, 0} << "out of range for its field";
+        QTest::newRow("lost=7") << true << QList<int>{5, 1, 7, 0} << "out of range for its field";
         QTest::newRow("lost, neither there nor not")
-            << true << QList<int>{6, 2, 0, 0} << "out of range for its field";
+            << true << QList<int>{5, 2, 0, 0} << "out of range for its field";
         QTest::newRow("floats=a thousand in 3 bytes")
-            << true << QList<int>{7, 0, 0, 0xe8, 7, 0, 0, 0} << "longer than the remaining data";
+            << true << QList<int>{6, 0, 0, 0xe8, 7, 0, 0, 0} << "longer than the remaining data";
         QTest::newRow("left, floats=4 GB in 4 bytes")
-            << true << QList<int>{8, 0, 1, 1, 'w', 255, 255, 255, 255, 15, 0, 0, 0, 0}
+            << true << QList<int>{7, 0, 1, 1, 'w', 255, 255, 255, 255, 15, 0, 0, 0, 0}
             << "longer than the remaining data";
         QTest::newRow("values=4 GB in 4 bytes")
             << false << QList<int>{6, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255, 15, 0, 0, 0, 0}

@@ -98,10 +98,10 @@ class ThreadWorkerPool final : public WorkerPool {
     }
     /// `ownData`: samples of that machine itself, if it has any.
     MemberId add(std::shared_ptr<const Dataset> ownData = nullptr) {
-        const bool usesRunData = !ownData;
+        const bool hasData = ownData != nullptr;
         const MemberId id = start(std::move(ownData));
         const std::lock_guard lock(mutex_);
-        abilities[id].usesRunData = usesRunData;
+        if (hasData) withOwnData.insert(id);
         workers_.push_back(id);
         return id;
     }
@@ -137,10 +137,10 @@ class ThreadWorkerPool final : public WorkerPool {
         }
         return std::chrono::seconds(60);
     }
-    std::map<MemberId, MemberAbilities> abilities;
-    MemberAbilities abilitiesOf(MemberId member) override {
+    std::set<MemberId> withOwnData;
+    bool hasOwnData(MemberId member) override {
         const std::lock_guard lock(mutex_);
-        return abilities[member];
+        return withOwnData.contains(member);
     }
 
     /// Called before a command goes out, so that a test can act at some point of the run.

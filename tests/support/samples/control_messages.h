@@ -29,7 +29,7 @@ inline std::vector<net::ControlMessage> controlMessages() {
         Welcome{proof, 0, "viewer", {}, ""},
         Refused{CloseCode::NotReachable, "the other rank isn't there"},
         Ready{65535, 52.5, 65535, "0.1.0"},
-        Ready{8, 0, 0, "", {}, {{0, 2, 1023}, 65535, 1, true}},
+        Ready{8, 0, 0, "", {}, {{0, 2, 1023}, 65535, 1, true}, {true, true, true}},
         Rename{"\\/\"{}"},
         Leave{""},
         Removed{std::string(kMostWordsBytes, 'w')},

@@ -168,6 +168,10 @@ inline Report fullReport() {
 /// The same with the keys that a regression has instead of accuracies.
 inline Report fullRegressionReport() {
     Report report = fullReport();
+    report.data.testSet = TestSet::Files;
+    report.data.files = {
+        {"east.csv", FileRole::Train, "east", "y.csv", {";", 3, 1, 2, {"a", "b"}, {7}, ",", {2}}}};
+    report.data.testFiles = {{"", FileRole::Test}};
     report.data.target = {300, 20, {270, 280, 290, 295, 300, 305, 310, 320, 330}};
     report.testRmse = report.history.back().testRmse = 8.5;
     report.testR2 = report.history.back().testR2 = 0.75;

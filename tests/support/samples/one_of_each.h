@@ -137,7 +137,6 @@ inline std::vector<RankReport> rankReports() {
                       Nanoseconds{-1}, Nanoseconds{kMostInteger}, StageShare{1.5, 0.5}},
             StepEnded{},
             StepsSkipped{Step{3}, Step{9}},
-            KilledByFault{Step{7}},
             WaitingForStep{Step{0}},
             ReadyForEvaluation{50, {1, 2, -3.5f}},
             ReadyForEvaluation{},

@@ -12,6 +12,7 @@
 #include <QTest>
 #include <QTimer>
 
+#include "engine/base/version.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
@@ -46,6 +47,18 @@ class TestWindowSession final : public QObject {
         QCOMPARE(window->document().validSpec().batch, 99);
         QVERIFY(!window->document().dirty() && !window->document().undoStack().canUndo());
         QCOMPARE(window->messages().count(), 0);
+    }
+
+    void sessionOfRelease08_opens_andThenNamesItsWriter() {
+        QVERIFY(QFile::copy(test::sourcePath("tests/outside/released/0.8/session.ini"),
+                            folder_->path("session.ini")));
+        auto window = folder_->open();
+        const RunSpec& spec = window->document().readable().spec();
+        QCOMPARE(spec.name, "Rain");
+        QCOMPARE(spec.cluster.sites.at(0).workers, (std::vector<std::int64_t>{1, 2}));
+        window->close();
+        window.reset();
+        QCOMPARE(folder_->session().text(kVersionKey).toStdString(), programVersion());
     }
 
     void unsavedSettings_stay_andAChangedFileIsReported_data() {

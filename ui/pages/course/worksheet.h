@@ -40,7 +40,7 @@ struct WorksheetSource {
     const Lesson& lesson;
     const LessonProgress& progress;
     LessonResults& results;
-    /// The folder of the lesson's runs, in which Rondo 0.2.0 stored pictures of them. It may be empty.
+    /// The folder of the lesson's runs, which for format 1 may have pictures of them. It may be empty.
     QString folder = {};
     /// Makes the views that makeStageView() doesn't know. It may be empty, or return null.
     std::function<StageView*(const LessonView&)> makeView = {};

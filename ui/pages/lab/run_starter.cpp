@@ -4,7 +4,7 @@
 
 #include "engine/training/branch/branch.h"
 #include "engine/training/checkpoint/checkpoint.h"
-#include "engine/training/checkpoint/example_versions.h"
+#include "engine/training/checkpoint/resumed_example.h"
 #include "ui/pages/lab/training_place.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/settings/table_sheet.h"
@@ -78,16 +78,15 @@ void RunStarter::run() {
 }
 
 void RunStarter::runAsSet(const QString& checkpoint) {
-    std::optional<EarlierExample> earlier;
-    if (const auto saved = readCheckpointSettings(checkpoint.toStdString());
+    std::optional<ResumedExample> example;
+    if (const auto saved = readCheckpointHeader(checkpoint.toStdString());
         saved && document_.problems().empty())
-        earlier =
-            earlierEditedExampleFor(*saved, document_.loadedName().toStdString(), document_.validSpec());
-    if (earlier) {
-        earlier->spec.name = document_.validSpec().name;
-        document_.changeTo(earlier->spec, "data");
+        example = resumedEditedExample(*saved, document_.loadedName().toStdString(), document_.validSpec());
+    if (example) {
+        example->spec.name = document_.validSpec().name;
+        document_.changeTo(example->spec, "data");
     }
-    choosePlace([this, checkpoint, note = earlier ? earlier->note : std::string()] {
+    choosePlace([this, checkpoint, note = example ? example->note : std::string()] {
         launch(checkpoint);
         if (!note.empty()) messages_.show(Severity::Information, QString::fromStdString(note));
     });

@@ -161,7 +161,6 @@ std::vector<ShownRow> shownRowsOf(const SettingsDocument& document, const std::s
             row.applies ? reasonToRefuse(row.path, spec, traits) : reasonNotToApply(row.path, spec);
         const bool wrong = std::ranges::count(document.problems(), row.path, &Problem::where) > 0;
         if (((!row.applies && !reason) || isForOtherModelSize(row.path, spec)) && !wrong) continue;
-        if (row.path == "cluster.earlier_codecs" && !spec.cluster.earlierCodecs && !wrong) continue;
         if (isForImages(row.path) && !document.readable().data().shape.isImage() && !wrong) continue;
         ShownRow& shown = rows.emplace_back(ShownRow{std::move(row)});
         shown.fallback = fallbackOf(shown.row.path, spec);

@@ -25,7 +25,6 @@ QString overrideText(const WorkerOverride& one) {
     if (one.gbitPerS) parts << Scale::bandwidth().format(*one.gbitPerS);
     if (one.downGbitPerS) parts << tr("%1 down").arg(Scale::bandwidth().format(*one.downGbitPerS));
     if (one.relayed) parts << tr("relayed");
-    if (one.secondSwitch) parts << tr("second switch");
     if (one.latencyUs) parts << Scale::latency().format(*one.latencyUs);
     if (one.memoryGb) parts << gigabytesText(*one.memoryGb);
     return tr("%1: %2").arg(

@@ -80,7 +80,7 @@ void fairLinks(RunSpec& spec, Facts) {
 void automaticSharing(RunSpec& spec, Facts) {
     spec.cluster.link.autoSharing = true;
     spec.cluster.mediumGbitPerS.reset();
-    for (WorkerOverride& own : spec.cluster.overrides) own.relayed = own.secondSwitch = false;
+    for (WorkerOverride& own : spec.cluster.overrides) own.relayed = false;
 }
 
 void fullSpeed(RunSpec& spec, Facts) {

@@ -12,9 +12,10 @@
 #include "engine/results/metrics.h"
 #include "engine/settings/described.h"
 #include "engine/settings/form.h"
-#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "engine/stored/released_names.h"
+#include "engine/stored/stored_settings.h"
 #include "ui/kit/save_file.h"
 #include "ui/run/settings/adjustment.h"
 #include "ui/run/settings/large_models.h"
@@ -426,8 +427,9 @@ void SettingsDocument::load(const RunSpec& spec, const QString& file, const json
 bool SettingsDocument::restore(const QString& text, const QString& file, bool dirty) {
     json::value value = withStandardNames(readJson(text.toStdString()).value);
     if (!value.is_object()) return false;
+    value = withCurrentKeys(value.get_object());
     const bool typed = value.as_object().erase(kTypedNameMark) > 0;
-    // Earlier versions wrote no mark, so a name without one may be the user's too.
+    // A session may have no marks at all, so a name without one may be the user's too.
     const bool automatic = sourceOfName(ReadSettings(value, file).spec, file) == NameSource::Automatic;
     const NameSource untyped = automatic ? NameSource::Automatic : NameSource::File;
     reset(stateOf(value, typed ? NameSource::User : untyped, file), file, dirty);

@@ -15,9 +15,6 @@ namespace {
 void makeRoomForSites(RunSpec& spec) {
     ClusterSpec& cluster = spec.cluster;
     cluster.groups = {};
-    for (WorkerOverride& own : cluster.overrides) own.secondSwitch = false;
-    std::erase_if(cluster.overrides,
-                  [](const WorkerOverride& own) { return own == WorkerOverride{.worker = own.worker}; });
     if (cluster.link.sharing == LinkSharing::Fifo) cluster.link.autoSharing = true;
     resolveSharing(spec);
 }
@@ -48,11 +45,10 @@ RunSpec withRacksAsSites(RunSpec spec) {
     const ClusterLinks links(given, static_cast<int>(spec.workers));
     const auto siteOf = [&](int rack) -> SiteSpec& {
         while (std::ssize(cluster.sites) <= rack)
-            cluster.sites.push_back(
-                {(hasSecondSwitch(given) ? "Switch " : "Rack ") + std::to_string(cluster.sites.size()),
-                 {},
-                 given.groups.gbitPerS,
-                 given.groups.latencyUs});
+            cluster.sites.push_back({"Rack " + std::to_string(cluster.sites.size()),
+                                     {},
+                                     given.groups.gbitPerS,
+                                     given.groups.latencyUs});
         return cluster.sites[static_cast<std::size_t>(rack)];
     };
     for (int worker = 0; worker < spec.workers; ++worker)

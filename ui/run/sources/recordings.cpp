@@ -12,7 +12,7 @@
 
 #include "engine/base/random.h"
 #include "engine/events/event_blocks.h"
-#include "engine/results/stored_epsilon.h"
+#include "engine/stored/runs/stored_epsilon.h"
 
 namespace rondo::ui {
 

@@ -16,8 +16,7 @@ class ClientLanes {
     void take(const Event& event);
     /// Call it after each batch.
     void flush();
-    /// Null until a task has come with the time of its download, which workers of earlier versions and
-    /// phones do not measure.
+    /// Null until a task has come with the time of its download, which phones do not measure.
     const RunStore* store() const { return isTimed_ ? &store_ : nullptr; }
     void interrupt() { store_.interrupt(); }
 

@@ -38,7 +38,7 @@ LinkCapacities::LinkCapacities(const RunSpec& spec, MeasuredClass measured)
         takesTurns_ = cluster_.link.sharing == LinkSharing::Fifo;
     } else if (measured_.hasLinks()) {
         cluster_ = simulatedClass(spec, measured_).cluster;
-        cluster_.groups.size = 0;  // racks only group its workers, but a second switch has their uplink
+        cluster_.groups.size = 0;  // racks only group its workers
         const auto isExact = [](const MeasuredMachine& machine) {
             return machine.mbitPerS() && !machine.atLeast;
         };

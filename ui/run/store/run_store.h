@@ -162,7 +162,7 @@ class RunStore final : public QObject {
     /// Backward passes of this run are split into the part for the input and the part for the weights.
     bool splitBackward() const { return run_.splitBackward; }
 
-    /// Synchronise spans include waiting, because an earlier version recorded them. Otherwise they are
+    /// Synchronise spans include waiting, as in some recordings. Otherwise they are
     /// transfers.
     bool transferIncludesWaiting() const { return run_.transferIncludesWaiting; }
 

@@ -22,7 +22,7 @@ class ClientBars final : public Themed<QWidget> {
   private:
     void paintEvent(QPaintEvent* event) override;
     bool event(QEvent* event) override;
-    /// Reports of earlier versions have baselines without these.
+    /// A stored report may have baselines without these.
     bool showsPersonalised() const;
     /// Returns the width that is left for the title.
     double paintKey(QPainter& painter) const;

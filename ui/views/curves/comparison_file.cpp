@@ -16,7 +16,6 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/base/text_file.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/stored_codecs.h"
 
 namespace rondo::ui {
 
@@ -76,7 +75,7 @@ struct RunFields {
         io.value(hasClients);
         for (const Metric metric : {Metric::ClientDownload, Metric::ClientUpload, Metric::ClientEnergy})
             if (hasClients) io.value(run.metrics[metric].emplace(run.metrics[metric].value_or(0)));
-        // Each group of fields from here on is missing in the files of some earlier version.
+        // A file may end before each group of fields from here on.
         if (hasEnded(io)) return;
         for (auto* some : {&run.serving, &run.predictedServing}) figures(io, *some);
         run.takeServing();
@@ -240,9 +239,8 @@ Result<KeptRuns::Entry> runFrom(std::span<const std::byte> bytes) {
     const JsonText json = readJson(settings);
     if (!json || !json.value.is_object()) return Problem{{}, "its settings are not valid JSON"};
     Problems problems;
-    readInto(run->spec, json.value.as_object(), problems);
+    readStored(run->spec, json.value.as_object(), problems);
     if (!problems.empty()) return problems;
-    run->spec = withStoredCodecs(std::move(run->spec), json.value);
     entry.run = std::move(run);
     return entry;
 }
@@ -262,7 +260,7 @@ std::vector<std::byte> comparisonBytes(const std::vector<KeptRuns::Entry>& runs)
         Bytes fields;
         {
             FieldWriter writer(fields);
-            writer.value(toText(entry.run->spec));
+            writer.value(prettyPrint(toStoredJson(entry.run->spec)));
             KeptRun copy = *entry.run;  // RunFields reads as well, so it takes no constant
             RunFields{entry, copy}.pass(writer);
         }

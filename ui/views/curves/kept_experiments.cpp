@@ -57,7 +57,7 @@ void KeptRuns::restore(std::vector<Entry> runs) {
     std::map<int, Experiment> experiments;
     for (Entry& entry : runs) {
         Experiment& experiment = experiments[entry.archive];
-        experiment.name = entry.archive == kUnassigned ? tr("Kept by an earlier version") : entry.experiment;
+        experiment.name = entry.archive == kUnassigned ? tr("Kept without an experiment") : entry.experiment;
         experiment.entries.push_back(std::move(entry));
     }
     for (auto& [archive, experiment] : experiments) {

@@ -130,7 +130,7 @@ QString localTrainingName(const RunStore& store) {
 }  // namespace
 
 QString TimelineScene::nameOf(Phase phase) const {
-    // Recordings of earlier versions divide a client's training into a forward and a backward span.
+    // A recording may divide a client's training into a forward and a backward span.
     const auto isBackward = [](const LaneSpan& span) { return span.phase == Phase::BackwardInput; };
     const auto hasBackward = [&](const SpanLane& lane) {
         return std::ranges::any_of(lane.spans().first(std::min<std::size_t>(4, lane.spans().size())),

@@ -9,6 +9,7 @@
 #include "engine/comm/collectives/collective_plan.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/model/bucket_plan.h"
+#include "engine/spec/sites.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/topology/link_load.h"
@@ -105,7 +106,7 @@ ExchangePlan ExchangePlan::of(const ResolvedRun& run, int workers) {
     }
     const auto rackSize = static_cast<int>(spec.cluster.groups.size);
     const bool hierarchical = plan.collective == Collective::Hierarchical;
-    if (hierarchical && !spec.cluster.sites.empty() && groupBySites(plan, spec.cluster)) return plan;
+    if (hierarchical && sitesGroupWorkers(spec.cluster) && groupBySites(plan, spec.cluster)) return plan;
     if (rackSize > 0 && rackSize < workers && (hierarchical || hasKnownBandwidth(spec)))
         plan.rackSize = rackSize;
     // Within one rack, the hierarchical all-reduce is a plain ring.

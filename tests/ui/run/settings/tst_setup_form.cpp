@@ -38,8 +38,6 @@ class TestSetupForm final : public QObject {
     }
 
     void everyRow_hasAnEditor_andGpusOnlyWithALargeModel() {
-        QVERIFY(!form_->editor("cluster.earlier_codecs"));  // only stored runs turn it on
-        document_->change("cluster.earlier_codecs", true, false);
         for (const FormRow& row : formRows(document_->validSpec()))
             QVERIFY2((form_->editor(row.path) || row.path == "cluster") != isWithin(row.path, "cluster.gpu"),
                      row.path.c_str());

@@ -30,7 +30,7 @@ struct LessonProgress {
     QString student;                ///< the name on the worksheet
     QMap<QString, Answer> answers;  ///< by the name of the question
     QMap<int, QString> sentences;   ///< by page
-    QMap<int, QString> settings;    ///< as Rondo 0.2.0 stored them, by the page that opened them
+    QMap<int, QString> settings;    ///< of a lesson of format 1, by the page that opened them
     QSet<int> done;                 ///< pages whose task is done or skipped
 
     QString text() const;

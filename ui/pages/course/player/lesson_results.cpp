@@ -19,7 +19,7 @@ LessonResults::LessonResults(const Lesson& lesson, const std::string& presets, Q
         Run& run = runs_.at(one.name);
         run.stored = !folder_.isEmpty();
         const auto report = run.stored ? storedReport(folder_.toStdString(), one.name) : std::nullopt;
-        // Rondo 0.2.0 let students change the settings of a lesson, and stored no recordings.
+        // Answers to a lesson of format 1 may have changed settings, and no recordings.
         const QString recording = QString::fromStdString(recordingFileOf(folder_.toStdString(), one.name));
         const bool recorded = run.stored && QFile::exists(recording);
         if (!report || ((recorded || lesson.format > 1) && !run.settings.made(*report, one.probe))) continue;

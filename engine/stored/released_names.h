@@ -13,7 +13,7 @@ namespace rondo {
 
 // Some settings were released under other names than the standard ones that `describe` gives them. Both
 // spellings are accepted wherever settings are read. Whatever is stored, reported or sent keeps the released
-// names, so that scripts and older versions can read it.
+// names, so that scripts can read it.
 //
 // The functions below accept either spelling, as people type it (sameName). A `stem` is the standard path
 // that precedes a name: "privacy." or "cluster.devices.0." for a key, "run_on=" for a value.

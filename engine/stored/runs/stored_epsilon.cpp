@@ -1,4 +1,4 @@
-#include "engine/results/stored_epsilon.h"
+#include "engine/stored/runs/stored_epsilon.h"
 
 #include <cmath>
 #include <utility>
@@ -18,7 +18,7 @@ std::optional<RunSpec> recordedPrivateSettings(const RunStarted& started) {
     if (!json.value.is_object()) return std::nullopt;
     RunSpec spec;
     Problems problems;
-    readInto(spec, json.value.get_object(), problems);
+    readStored(spec, json.value.get_object(), problems);
     if (!std::holds_alternative<DifferentialPrivacySpec>(spec.privacy)) return std::nullopt;
     return spec;
 }

@@ -1,11 +1,10 @@
-#include "engine/training/checkpoint/same_data.h"
+#include "engine/data/same_data.h"
 
 #include <algorithm>
 #include <cmath>
 
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/data/npy.h"
 #include "engine/data/row_reader.h"
 
 namespace rondo {
@@ -35,24 +34,6 @@ std::string statisticsChange(const auto& was, const auto& is) {
     if (std::max(std::abs(was.mean - is.mean), std::abs(was.std - is.std)) <= kTolerance * was.std) return {};
     return " has mean " + roundedNumber(is.mean) + " and standard deviation " + roundedNumber(is.std) +
            " instead of " + roundedNumber(was.mean) + " and " + roundedNumber(was.std);
-}
-
-/// Earlier releases took only rows of 784 numbers for images, and divided pixels above 1 by at least 255.
-void setReleasedArrayGuesses(NpyData& data) {
-    constexpr std::int64_t kFlatImage = 784;
-    data.keepValues = false;
-    const bool images = std::ranges::any_of(findArrays(data.path), [&](const NpyPlace& place) {
-        try {
-            const auto shape = readArrayHeader(place).dims;
-            return shape.size() > 2 || (shape.size() == 2 && shape[1] == kFlatImage);
-        } catch (const BadInput&) {
-            return false;  // an array that the data does not use
-        }
-    });
-    if (!images && data.readAs == ReadAs::Auto) data.readAs = ReadAs::Table;
-    if (!images || data.pixelMax) return;
-    const std::optional<ImageSchema> guessed = loadDataset(data, 1).schema.image;
-    if (guessed && guessed->black == 0 && guessed->white > 1 && guessed->white < 255) data.pixelMax = 255;
 }
 
 }  // namespace
@@ -145,11 +126,25 @@ std::string changesText(const std::vector<std::string>& changes) {
     return text;
 }
 
-DataSpec asReleased(DataSpec data) {
-    data = withTarget(std::move(data), TargetKind::Class);
-    if (auto* table = std::get_if<CsvData>(&data)) *table = withReleasedGuesses(*table);
-    if (auto* images = std::get_if<ImagesData>(&data); images && !images->pixelMax) images->pixelMax = 65535;
-    if (auto* arrays = std::get_if<NpyData>(&data)) setReleasedArrayGuesses(*arrays);
+DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {
+    if (auto* arrays = std::get_if<NpyData>(&data); arrays && !arrays->keepValues && !image.keepsValues)
+        arrays->keepValues = false;
+    return data;
+}
+
+DataSpec asRecorded(DataSpec data, const DataSchema& schema) {
+    DataUse use = useOf(data);
+    use.recorded = std::make_shared<const DataSchema>(schema);
+    setUse(data, use);
+    if (schema.testSet == TestSet::Files) return data;
+    std::visit(
+        [&](auto& kind) {
+            if constexpr (requires { kind.groupCopies; })
+                kind.groupCopies = schema.testSet == TestSet::CopiesTogether;
+            if constexpr (requires { kind.holdOut; })
+                kind.holdOut = schema.testSet == TestSet::Latest ? HoldOut::Latest : HoldOut::Random;
+        },
+        data);
     return data;
 }
 

@@ -1,4 +1,4 @@
-#include "engine/settings/released_names.h"
+#include "engine/stored/released_names.h"
 
 #include <algorithm>
 #include <array>

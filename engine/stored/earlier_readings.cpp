@@ -1,4 +1,4 @@
-#include "engine/data/released_guesses.h"
+#include "engine/stored/earlier_readings.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,9 @@
 #include "engine/base/typed_input.h"
 #include "engine/data/categories.h"
 #include "engine/data/column_guess.h"
+#include "engine/data/npy.h"
 #include "engine/data/pixel_guess.h"
+#include "engine/data/same_data.h"
 #include "engine/data/table_rows.h"
 
 namespace rondo {
@@ -45,8 +47,6 @@ TableFile openAsReleased(CsvData& data) {
     data.header = HeaderRow::Yes;
     return openTable("data.path", data.path, data.header, SIZE_MAX, {}, {}, true);
 }
-
-}  // namespace
 
 CsvData withReleasedGuesses(CsvData data) {
     data.ignore = data.numeric = data.categorical = {};
@@ -98,6 +98,55 @@ CsvData withReleasedGuesses(CsvData data) {
     return data;
 }
 
+/// Earlier releases took only rows of 784 numbers for images, and divided pixels above 1 by at least 255.
+void setReleasedArrayGuesses(NpyData& data) {
+    constexpr std::int64_t kFlatImage = 784;
+    data.keepValues = false;
+    const bool images = std::ranges::any_of(findArrays(data.path), [&](const NpyPlace& place) {
+        try {
+            const auto shape = readArrayHeader(place).dims;
+            return shape.size() > 2 || (shape.size() == 2 && shape[1] == kFlatImage);
+        } catch (const BadInput&) {
+            return false;  // an array that the data does not use
+        }
+    });
+    if (!images && data.readAs == ReadAs::Auto) data.readAs = ReadAs::Table;
+    if (!images || data.pixelMax) return;
+    const std::optional<ImageSchema> guessed = loadDataset(data, 1).schema.image;
+    if (guessed && guessed->black == 0 && guessed->white > 1 && guessed->white < 255) data.pixelMax = 255;
+}
+
+/// Earlier releases took some held-out files for clients, more rows of totals for samples, some titles for
+/// headers, some wrapping folders for classes, and derived tables for clients. This returns `data` once with
+/// each of these readings.
+std::vector<DataSpec> withEarlierLayouts(DataSpec data) {
+    data = withEarlierReading(std::move(data));
+    const DataSpec latest = data;
+    setEarlierNames(data, true);
+    if (const auto* images = std::get_if<ImagesData>(&data)) {
+        ImagesData shallow = *images;
+        shallow.shallowSearch = true;
+        return {latest, data, shallow};
+    }
+    const auto* table = std::get_if<CsvData>(&data);
+    if (!table) return {data};
+    CsvData withTotals = *table;
+    withTotals.keepTotals = true;
+    CsvData withTitle = withTotals;
+    withTitle.header = HeaderRow::Yes;
+    return {latest, data, withTotals, withTitle};
+}
+
+/// A record cannot express all of an earlier reading, so the next checkpoint is searched for again.
+DataSpec withoutRecord(DataSpec data) {
+    DataUse use = useOf(data);
+    use.recordsDecisions = false;
+    setUse(data, use);
+    return data;
+}
+
+}  // namespace
+
 DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
     auto* table = std::get_if<CsvData>(&data);
     if (!table) return data;
@@ -127,15 +176,6 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
     return data;
 }
 
-DataSpec withPooledRows(DataSpec data) {
-    if (auto* table = std::get_if<CsvData>(&data)) table->use.pooledRows = true;
-    return data;
-}
-
-bool usesEarlierReading(const DataSpec& data) {
-    return withEarlierReading(data, false) != data;
-}
-
 DataSpec withEarlierReading(DataSpec data, bool on) {
     std::visit(
         [on](auto& kind) {
@@ -145,28 +185,60 @@ DataSpec withEarlierReading(DataSpec data, bool on) {
     return data;
 }
 
-std::vector<DataSpec> withEarlierLayouts(DataSpec data) {
-    data = withEarlierReading(std::move(data));
-    const DataSpec latest = data;
-    setEarlierNames(data, true);
-    if (const auto* images = std::get_if<ImagesData>(&data)) {
-        ImagesData shallow = *images;
-        shallow.shallowSearch = true;
-        return {latest, data, shallow};
-    }
-    const auto* table = std::get_if<CsvData>(&data);
-    if (!table) return {data};
-    CsvData withTotals = *table;
-    withTotals.keepTotals = true;
-    CsvData withTitle = withTotals;
-    withTitle.header = HeaderRow::Yes;
-    return {latest, data, withTotals, withTitle};
+DataSpec withReadingOf(const DataSpec& saved, DataSpec data) {
+    // Earlier releases kept a row of totals without this setting. The fingerprint shows whether they did.
+    const auto* savedTable = std::get_if<CsvData>(&saved);
+    if (auto* table = std::get_if<CsvData>(&data); table && savedTable && !savedTable->keepTotals)
+        table->keepTotals = false;
+    setEarlierNames(data, readsEarlierNames(saved));
+    return withEarlierReading(std::move(data), usesEarlierReading(saved));
 }
 
-DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {
-    if (auto* arrays = std::get_if<NpyData>(&data); arrays && !arrays->keepValues && !image.keepsValues)
-        arrays->keepValues = false;
-    return data;
+DataSpec asReleased(DataSpec data) {
+    data = withTarget(std::move(data), TargetKind::Class);
+    if (auto* table = std::get_if<CsvData>(&data)) *table = withReleasedGuesses(*table);
+    if (auto* images = std::get_if<ImagesData>(&data); images && !images->pixelMax) images->pixelMax = 65535;
+    if (auto* arrays = std::get_if<NpyData>(&data)) setReleasedArrayGuesses(*arrays);
+    return withoutRecord(std::move(data));
+}
+
+std::optional<Dataset> readAsFirstEdition(const DataSpec& data, std::uint64_t seed) {
+    std::optional<Dataset> read;
+    if (const auto* images = std::get_if<IdxData>(&data)) read = readLabelsAsWritten(*images);
+    if (const auto* text = std::get_if<TextData>(&data)) read = readBytesOfText(*text, seed);
+    if (read) read->asFirstEdition = true;
+    return read;
+}
+
+std::shared_ptr<const Dataset> readAsTrained(
+    DataSpec data, const std::optional<DataSchema>& schema,
+    FunctionRef<std::shared_ptr<const Dataset>(const DataSpec&)> read) {
+    if (!schema) return read(asReleased(data));
+    data = withTarget(std::move(data), schema->targetKind());
+    if (schema->image) data = withScalingOf(*schema->image, std::move(data));
+    // Releases up to 0.3 shuffled the private rows of all clients together.
+    if (auto* table = std::get_if<CsvData>(&data); table && schema->poolsPrivateRows())
+        table->use.pooledRows = true;
+    const auto readIfSame = [&](const auto& settings) -> std::shared_ptr<const Dataset> {
+        try {
+            const auto found = read(settings());
+            return dataChanges(*schema, found->schema).empty() ? found : nullptr;
+        } catch (const BadInput&) {
+            return nullptr;  // the caller hears about the present reading instead
+        }
+    };
+    if (schema->testSet) {
+        const auto followed = readIfSame([&] { return asRecorded(data, *schema); });
+        return followed ? followed : read(data);
+    }
+    if (!isFromFiles(data)) return read(data);
+    if (auto present = readIfSame([&] { return data; })) return present;
+    if (auto earlier = readIfSame([&] { return asReleased(data); })) return earlier;
+    if (auto earlier = readIfSame([&] { return withoutRecord(withGuessesOf(*schema, data)); }))
+        return earlier;
+    for (const DataSpec& layout : withEarlierLayouts(data))
+        if (auto earlier = readIfSame([&] { return withoutRecord(layout); })) return earlier;
+    return read(data);
 }
 
 }  // namespace rondo
