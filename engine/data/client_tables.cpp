@@ -193,7 +193,7 @@ void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& ce
 
 TableFile openClientTables(const std::string& setting, const std::string& folder, HeaderRow header,
                            LayoutRules rules, const LoadWatch& watch) {
-    using enum DataFile::Role;
+    using enum FileRole;
     TableFile joined{setting, folder, Table(std::string())};
     const bool forTest = setting == "data.test_path";
     rules.needsTraining = !forTest;

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "engine/results/demo_file.h"
+#include "engine/settings/run_spec_json.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/chosen_seed.h"
 #include "tests/support/test_main.h"
@@ -18,6 +19,7 @@
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/run/settings/demo_edits.h"
 #include "ui/run/settings/site_edits.h"
+#include "ui/views/comparison/remedy_button.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace tst_saved_settings {
@@ -29,7 +31,7 @@ using namespace rondo::test;
 class TestSavedSettings final : public QObject {
     Q_OBJECT
     SettingsDocument& document() const { return window_->document(); }
-    QToolButton& remedyButton() const { return *window_->findChild<QToolButton*>("remedyButton"); }
+    RemedyButton& remedyButton() const { return *window_->findChild<RemedyButton*>(); }
     bool settles() const {
         QCoreApplication::processEvents();
         return QTest::qWaitFor(
@@ -63,7 +65,9 @@ class TestSavedSettings final : public QObject {
             all.removeIf([](const QAction* one) { return !one->text().contains("faster"); });
             return remedyButton().isEnabled() ? all : QList<QAction*>();
         };
-        if (!QTest::qWaitFor([&] { return !remedies().isEmpty(); }, 1000)) return false;
+        if (!QTest::qWaitFor([this] { return !remedyButton().isSearching(); }, 60'000) ||
+            remedies().isEmpty())
+            return false;
         remedies().at(static_cast<qsizetype>(random() % remedies().size()))->trigger();
         return settles();
     }
@@ -134,7 +138,10 @@ class TestSavedSettings final : public QObject {
         if (!reopened.example().problems.empty())
             return QString::fromStdString(textOf(reopened.example().problems));
         if (reopened.validSpec() != document().validSpec()) return "the settings differ";
-        return reopened.demo() == document().demo() ? "" : "the demo differs";
+        // As text, because 50.0 is written as 50.
+        const std::string demo = prettyPrint(reopened.demo());
+        return demo == prettyPrint(document().demo()) ? ""
+                                                      : "the demo differs: " + QString::fromStdString(demo);
     }
 
     /// Types a name into the dialog, and says No if it is asked whether to replace a file.

@@ -107,7 +107,7 @@ class GoodModels(CommandLineTest):
                 self.assertGreater(self.train(*resume, *strategy)["test_r2"], 0.9)
 
     def test_a_healthy_resume_replaces_its_checkpoint_also_if_it_is_stopped(self):
-        good = self.first("--checkpoint", "c.safetensors")
+        self.first("--checkpoint", "c.safetensors")
         self.interrupt(signal.SIGINT, "--resume", "out/c.safetensors", "--checkpoint", "out/c.safetensors")
         self.assertEqual(list(self.files()), ["c.safetensors"])
 

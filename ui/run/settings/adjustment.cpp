@@ -224,6 +224,14 @@ void giveClientsTheirProcesses(RunSpec& next, const std::string& path) {
         next.workers = std::clamp<std::int64_t>(processesForClients(next), 1, RunLimits::workers);
 }
 
+/// A class has real costs, so only a simulation needs these.
+void keepSimulatedCostsFromClass(const RunSpec& before, RunSpec& next) {
+    if (next.runOn == RunOn::Lab)
+        next.cluster.passOverheadMs = next.cluster.compressionCost = std::nullopt;
+    else if (before.runOn == RunOn::Lab && !next.cluster.compressionCost)
+        next.cluster.compressionCost = 1;
+}
+
 /// Without a cost, compression would look better in an example than in a new experiment.
 void chargeNewCompression(const RunSpec& before, RunSpec& next) {
     const bool isNew = before.compression == CompressionSpec{} && next.compression != CompressionSpec{};
@@ -250,6 +258,7 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     continueGraph(before, next);
     continuePipeline(old, next);
     if (path == "model.kind") switchModelSize(before, next);
+    keepSimulatedCostsFromClass(before, next);
     chargeNewCompression(before, next);
     if (path == "run_on") followPlaceWithThreads(before, next);
     tieTimesToSamples(before, next, path);

@@ -24,6 +24,7 @@ class RemedyButton final : public QToolButton {
     void setVerdict(VerdictKind kind);
     /// For a trace whose files are at hand.
     void offerWhatIfs(const OutsideReport& trace);
+    bool isSearching() const { return job_.pending(); }
 
   Q_SIGNALS:
     void simulationWanted();
