@@ -84,7 +84,7 @@ void checkSites(const RunSpec& spec, RuleCheck& check) {
     const std::string_view whyNot = whyShapingCannotShare(spec);
     check.require(whyNot.empty(), "cluster.shaped", whyNot, "; use run_on simulated, or turn shaping off");
     const ClientsSpec* clients = clientsOf(spec);
-    if (!clients || cluster.clientsOnWorkers) return;
+    if (!clients) return;
     const char* const why = " lets rounds overlap, which is not supported with cluster.sites; use ";
     check.require(traitsOf(spec).updateBuffer == 0, "algorithm.buffer", "a buffer", why, "0");
     check.require(clients->late == LateUpdates::Drop, "algorithm.late_updates", "accept", why, "drop");

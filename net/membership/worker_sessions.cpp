@@ -113,8 +113,9 @@ void WorkerSessions::receivedBinary(MemberId member, std::span<const std::byte> 
 }
 
 void WorkerSessions::readied(MemberId member, const Ready& ready) {
+    // Unlike a removed member, one that has left stays in the host's list with its reason.
     if (const std::string why = versionConflict(ready.software, options_.software); !why.empty())
-        return lose(member, MemberState::Removed, CloseCode::Removed, why);
+        return lose(member, MemberState::Left, CloseCode::Removed, why);
     change(member, [&](MemberInfo& info) {
         info.cores = ready.cores;
         info.processor = ready.processor;
@@ -143,7 +144,7 @@ void WorkerSessions::lose(MemberId member, MemberState state, CloseCode code, co
     const auto connection = session->second.connection;
     forget(member, state, why);
     connection->setHandlers({});
-    if (state == MemberState::Removed) connection->send(Outgoing(toText(Removed{why})));
+    if (code == CloseCode::Removed) connection->send(Outgoing(toText(Removed{why})));
     connection->close(code, why);
 }
 

@@ -75,8 +75,7 @@ class TestJoin : public QObject {
             }
             QVERIFY(ann.untilEnd() && !ann.end->mayRetry);
             QVERIFY2(QString::fromStdString(ann.end->why).contains(why), ann.end->why.c_str());
-            QVERIFY(
-                room.untilState(1, checked == options.software ? MemberState::Removed : MemberState::Left));
+            QVERIFY(room.untilState(1, MemberState::Left));
             QCOMPARE(room.latest(1).detail, ann.end->why);
         }
     }

@@ -64,11 +64,20 @@ class GoodModels(CommandLineTest):
     def test_a_healthy_run_replaces_its_model_whatever_its_seed_and_rate(self):
         for option, name, changes in (("--weights", "m.safetensors", ("--set", "seed=2")),
                                       ("--checkpoint", "c.safetensors", ("--set", "seed=2")),
-                                      *sample([("--weights", f"m.{kind}", ()) for kind in ("onnx", "pt", "c")], 3)):
+                                      *sample([("--weights", f"m.{kind}", ()) for kind in ("onnx", "pt")], 2)):
             good = self.first(option, name)
             self.train(option, f"out/{name}", "--set", "optimizer.learning_rate=0.03", *changes)
             self.assertEqual(list(self.files()), [name])
             self.assertNotEqual(self.files()[name], good)
+
+    def test_a_c_file_is_replaced_only_by_the_same_task(self):
+        classes = "--set", "data.label=price in 2 ranges"
+        self.first("--weights", "m.c", *classes)
+        self.train("--weights", "out/m.c", *classes, "--set", "optimizer.learning_rate=0.03")
+        good, = self.files().values()
+        self.train("--weights", "out/m.c", *classes, "--set", "model.hidden=[9]")
+        kept, = set(self.files()) - {"m.c"}
+        self.assertEqual(self.files()[kept], good)
 
     def test_another_model_or_other_data_keeps_the_earlier_file(self):
         outputs = [("--weights", "m.safetensors"), ("--checkpoint", "c.safetensors"), ("--weights", "m.onnx"), ("--weights", "m.pt")]
