@@ -372,8 +372,7 @@ class World {
                                  [this](std::size_t rank) { return nameOfWorker(rank); }};
     Nanoseconds pulsesReadAt_{0};  ///< by awake_
     int secondsSinceStop_ = 0;
-    bool hasFaults_ = !spec_.faults.empty();  ///< planned or injected
-    std::vector<Member> members_;             ///< by rank
+    std::vector<Member> members_;  ///< by rank
     std::vector<std::unique_ptr<RemoteWorker>> remote_;
     std::string why_;  ///< members lost or joined, in order
     /// Time since the world began, without suspensions of the host, so that those use up no timeout.

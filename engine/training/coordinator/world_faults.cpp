@@ -26,7 +26,6 @@ void World::takeCommands() {
 }
 
 void World::inject(const FaultSpec& byPlace) {
-    hasFaults_ = true;
     if (traits_.hasClients())
         return run_.pool.order(members_.back().id, ApplyFault{toLine(InjectFault{byPlace})});
     std::optional<FaultSpec> fault = run_.roster.withRanks(byPlace);
