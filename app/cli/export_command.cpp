@@ -20,6 +20,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/stored/runs/stored_epsilon.h"
+#include "engine/stored/runs/stored_events.h"
 
 namespace rondo::cli {
 
@@ -230,7 +231,7 @@ int exportCommand(const ExportOptions& options) {
     StoredEpsilonCheck epsilon;
     const auto ends = readEnds(options.file);
     EventNumbering numbering(ends ? ends->ended : std::nullopt);
-    const auto end = readEvents(options.file, [&](std::vector<Event>& some) {
+    const auto end = readStoredEvents(options.file, [&](std::vector<Event>& some) {
         for (Event& event : some) {
             // A class may have had several runs: the last one counts, as where a recording is replayed.
             if (std::holds_alternative<RunStarted>(event) && runs++ > 0) {

@@ -13,6 +13,7 @@
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/report/jobs_report.h"
 #include "engine/stored/runs/stored_epsilon.h"
+#include "engine/stored/runs/stored_events.h"
 
 namespace rondo::cli {
 
@@ -107,7 +108,7 @@ int replayCommand(const ReplayOptions& options) {
     Summary summary;
     std::optional<TerminalProgress> progress;
     if (!options.json) progress.emplace();
-    const auto end = readEvents(options.file, [&](std::vector<Event>& events) {
+    const auto end = readStoredEvents(options.file, [&](std::vector<Event>& events) {
         for (const Event& event : events) summary.take(event);
         summary.epsilon.annotate(events);
         if (progress) progress->publish(std::span<Event>(events));

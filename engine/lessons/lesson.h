@@ -14,8 +14,7 @@
 namespace rondo {
 
 // A lesson, in the format that resources/manual/writing-lessons.md describes. Texts are Markdown in UTF-8,
-// and may quote numbers and link terms (quoted_text.h). A file of format 1 is converted as it is read, so
-// nothing else has to ask for the format.
+// and may quote numbers and link terms (quoted_text.h).
 
 /// An experiment of the lesson.
 struct LessonRun {
@@ -73,6 +72,10 @@ struct Lesson {
     int minutes = 0;
     std::vector<LessonRun> runs;
     std::vector<LessonPage> pages;
+
+    /// True if engine/stored has converted its pages. They have no limits and quote no results, and their
+    /// expressions are checked only when they are used. Its stored answers may come from edited settings.
+    bool isConverted() const { return format == 1; }
 
     // These return null or kNone for an unknown name.
     const LessonRun* run(std::string_view name) const;

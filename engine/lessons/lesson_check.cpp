@@ -112,7 +112,7 @@ Problems checkStage(const Lesson& lesson, const std::string& file, const std::st
 }
 
 Problems uncheckedComparisons(const Lesson& lesson, const std::string& file) {
-    if (lesson.format == 1) return {};
+    if (lesson.isConverted()) return {};
     LineProblems problems;
     for (const LessonPage& page : lesson.pages)
         for (const PageText& text : textsOf(page))

@@ -5,8 +5,8 @@
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
 #include "engine/lessons/lesson_blocks.h"
-#include "engine/lessons/quoted_text.h"
 #include "engine/lessons/trimmed.h"
+#include "engine/stored/stored_lessons.h"
 
 namespace rondo {
 
@@ -24,19 +24,28 @@ LessonBlock::Line blockLine(int number, std::string_view text) {
 
 class LessonReader {
   public:
-    LessonReader(std::string_view text, LineProblems& problems) : rest_(text), problems_(problems) {}
+    LessonReader(std::string_view text, LineProblems& problems) : problems_(problems) {
+        for (int number = 1; !text.empty(); ++number) {
+            const std::string_view line = text.substr(0, text.find('\n'));
+            lines_.push_back({number, std::string(line)});
+            text.remove_prefix(std::min(line.size() + 1, text.size()));
+        }
+    }
 
     Lesson read() {
+        while (!isAtPage() && next()) {
+            readHead();
+            if (lesson_.format > kLessonFormat) return {};
+        }
+        if (lesson_.isConverted()) convertPages();
         while (next()) {
             if (now_.starts_with("## "))
                 beginPage();
-            else if (lesson_.pages.empty())
-                readHead();
             else if (now_.starts_with(kBlockFence))
                 readBlock();
             else
                 readText();
-            if (lesson_.format > kLessonFormat || !withinLimits()) return {};
+            if (!withinLimits()) return {};
         }
         requireHead();
         for (LessonPage& one : lesson_.pages) finish(one);
@@ -47,11 +56,18 @@ class LessonReader {
 
   private:
     bool next() {
-        if (rest_.empty()) return false;
-        now_ = rest_.substr(0, rest_.find('\n'));
-        rest_.remove_prefix(std::min(now_.size() + 1, rest_.size()));
-        ++line_;
+        if (taken_ == lines_.size()) return false;
+        now_ = lines_[taken_].text;
+        line_ = lines_[taken_++].number;
         return true;
+    }
+    bool isAtPage() const { return taken_ < lines_.size() && lines_[taken_].text.starts_with("## "); }
+    void convertPages() {
+        ConvertedPages pages = convertPagesOfFormat1(std::span(lines_).subspan(taken_), kPanelNames);
+        for (const int line : pages.newerBlocks)
+            problems_.add(line, "this block needs the line Format: 2 below the lesson's title");
+        lines_ = std::move(pages.lines);
+        taken_ = 0;
     }
     LessonPage& page() { return lesson_.pages.back(); }
     /// Reads the value after a key at the start of this line.
@@ -60,13 +76,8 @@ class LessonReader {
         value = trimmed(now_.substr(key.size()));
         return true;
     }
-    /// Format 1 has no quotes or links, so its brackets are ordinary text.
-    std::string marked(std::string_view text) const {
-        return lesson_.format == 1 ? withoutMarks(text) : std::string(text);
-    }
-    /// Format 1 was released without limits.
     bool withinLimits() {
-        if (lesson_.format == 1 ||
+        if (lesson_.isConverted() ||
             (lesson_.pages.size() <= kMaxLessonPages && lesson_.runs.size() <= kMaxLessonRuns &&
              (lesson_.pages.empty() || page().claims.size() <= kMaxPageClaims)))
             return true;
@@ -77,7 +88,7 @@ class LessonReader {
     }
 
     void beginPage() {
-        lesson_.pages.push_back({.line = line_, .title = marked(trimmed(now_.substr(3)))});
+        lesson_.pages.push_back({.line = line_, .title = std::string(trimmed(now_.substr(3)))});
         setups_.emplace_back();
     }
     void readHead() {
@@ -119,10 +130,10 @@ class LessonReader {
         if (takes("Show: ", setups_.back().show)) return;
         if (std::string value; takes("Outcome: ", value))
             page().outcomes = typedTexts(value);
-        else if (lesson_.format > 1 && takes("Paper: ", value))
+        else if (takes("Paper: ", value))
             page().papers.push_back(value);
         else if (!now_.empty() || !page().text.empty())
-            page().text += marked(now_) + '\n', page().textLines.push_back(line_);
+            page().text += std::string(now_) + '\n', page().textLines.push_back(line_);
     }
 
     void readBlock() {
@@ -145,10 +156,7 @@ class LessonReader {
     }
     void take(const LessonBlock& block) {
         const std::string& kind = block.kind;
-        const bool stageBlock = kind == "view" || kind == "control" || kind == "code" || kind == "takeaways";
-        if (stageBlock && lesson_.format == 1)
-            problems_.add(block.line, "this block needs the line Format: 2 below the lesson's title");
-        else if (kind == "open")
+        if (kind == "open")
             takeRun(block);
         else if (kind == "predict")
             setOnce(page().question, questionIn(block, problems_), block, "question");
@@ -172,13 +180,7 @@ class LessonReader {
     }
     void takeRun(const LessonBlock& block) {
         LessonRun run = runIn(block, lesson_.runs, problems_);
-        std::vector<std::size_t>& opens = setups_.back().opens;
-        if (lesson_.format == 1) {  // its runs have no names, and the last block of a page counts
-            run.name.clear();
-            if (!opens.empty()) lesson_.runs.pop_back();
-            opens.clear();
-        }
-        opens.push_back(lesson_.runs.size());
+        setups_.back().opens.push_back(lesson_.runs.size());
         lesson_.runs.push_back(std::move(run));
     }
     void takeClaims(const LessonBlock& block) {
@@ -191,12 +193,6 @@ class LessonReader {
     }
 
     void finish(LessonPage& one) {
-        if (one.task) one.task->ask = marked(one.task->ask);
-        if (one.question) {
-            one.question->ask = marked(one.question->ask);
-            for (std::string& option : one.question->options) option = marked(option);
-            for (LessonQuestion::Reply& reply : one.question->replies) reply.text = marked(reply.text);
-        }
         while (one.text.ends_with('\n')) one.text.pop_back();
         if (one.text.empty() && !one.question && !one.task && one.takeaways.empty())
             problems_.add(one.line, "this page is empty; add text, a question or a task");
@@ -206,7 +202,9 @@ class LessonReader {
                           "a page can have at most " + counted(kMaxControls, "control"));
     }
 
-    std::string_view rest_, now_;
+    std::vector<LessonLine> lines_;
+    std::size_t taken_ = 0;
+    std::string_view now_;
     int line_ = 0;
     LineProblems& problems_;
     Lesson lesson_;

@@ -21,7 +21,7 @@ class PageChecker {
 
     void check() const {
         checkQuestions();
-        if (lesson_.format == 1) return;  // its expressions were never checked before they were used
+        if (lesson_.isConverted()) return;
         const std::vector<PageText> texts = textsOf(page_);
         for (const PageText& text : texts) checkText(text);
         for (const Claim& claim : page_.claims) checkClaim(claim, texts);

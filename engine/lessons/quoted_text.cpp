@@ -110,14 +110,4 @@ bool canQuote(std::string_view text, const RunReports& reports) {
            });
 }
 
-std::string withoutMarks(std::string_view text) {
-    std::string escaped;
-    while (!text.empty()) {
-        const std::size_t size = startsMark(text) ? 2 : 1;
-        escaped += (size == 2 ? "\\" : "") + std::string(text.substr(0, size));
-        text.remove_prefix(size);
-    }
-    return escaped;
-}
-
 }  // namespace rondo

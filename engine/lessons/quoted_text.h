@@ -39,7 +39,5 @@ std::string quotedText(std::string_view text, const RunReports& reports);
 bool canQuote(std::string_view text, const RunReports& reports);
 /// Without the quotes, and with terms as ordinary words.
 std::string withoutQuotes(std::string_view text);
-/// Text that the functions above return as it is.
-std::string withoutMarks(std::string_view text);
 
 }  // namespace rondo

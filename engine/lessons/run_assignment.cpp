@@ -117,7 +117,7 @@ LessonView panelView(int line, const std::string& show) {
     const bool isPanel = std::ranges::find(kPanelNames, show) != std::end(kPanelNames);
     LessonView view{
         .line = line, .kind = "panel", .options = {{line, "name", {}, isPanel ? show : "topology"}}};
-    if (!isPanel && !show.empty()) view.options.push_back({line, "setting", {}, show});
+    if (!isPanel) view.options.push_back({line, "setting", {}, show});
     return view;
 }
 
@@ -135,7 +135,6 @@ void fillInRuns(LessonPage& page) {
 void assignRuns(Lesson& lesson, const std::vector<PageSetup>& setups, LineProblems& problems) {
     checkRunNames(lesson, problems);
     const RunAssigner assigner(lesson, setups);
-    std::string shown;  // a page of format 1 keeps the panel that was shown before it
     for (std::size_t i = 0; i < lesson.pages.size(); ++i) {
         LessonPage& page = lesson.pages[i];
         page.run = assigner.runOf(i);
@@ -143,16 +142,13 @@ void assignRuns(Lesson& lesson, const std::vector<PageSetup>& setups, LineProble
             page.question->run = assigner.runThatAnswers(i);
             page.question->awaitsRun = lesson.run(page.question->run)->page >= static_cast<int>(i);
         }
-        if (!setups[i].show.empty() || !setups[i].opens.empty()) shown = setups[i].show;
-        if (!page.view && !page.code && (lesson.format == 1 || !setups[i].show.empty())) {
-            page.view = panelView(page.line, shown);
-            if (page.view->options.size() > 1) shown.clear();
-        }
+        if (!page.view && !page.code && !setups[i].show.empty())
+            page.view = panelView(page.line, setups[i].show);
         fillInRuns(page);
-        // Format 1 cannot quote numbers, so its pages depend only on the run that they show.
+        // A page that cannot quote numbers depends only on the run that it shows.
         for (const LessonRun& run : lesson.runs)
             if (run.page != kNone && run.page <= static_cast<int>(i) &&
-                (lesson.format > 1 || run.name == page.run))
+                (!lesson.isConverted() || run.name == page.run))
                 page.needs.push_back(run.name);
     }
 }

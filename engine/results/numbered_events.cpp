@@ -23,7 +23,6 @@ void EventNumbering::begin(const RunStarted& started) {
     places_ = spec ? RankPlaces(started.workers, serversOf(*spec), clientsOf(*spec) != nullptr)
                    : RankPlaces(started.workers, 0);
     hostsClients_ = spec && clientsOf(*spec) && spec->runOn != RunOn::Virtual;
-    kills_.clear();
 }
 
 Rank EventNumbering::numberAt(Rank place) const {
@@ -41,11 +40,9 @@ bool EventNumbering::translate(Event& event) {
         [this]<class Kind>(Kind& one) {
             if constexpr (std::is_same_v<Kind, RunStarted>) begin(one);
             if constexpr (std::is_same_v<Kind, WorkersPlaced>) places_.take(one);
-            if constexpr (std::is_same_v<Kind, WorldChanged>) places_.take(one, kills_);
+            if constexpr (std::is_same_v<Kind, WorldChanged>) places_.take(one);
             if constexpr (RankPlaces::kHasRanks<Kind>) {
                 one = places_.placed(std::move(one));
-                if constexpr (std::is_same_v<Kind, FaultHappened>)
-                    if (one.kind == FaultKind::Kill) kills_.push_back(one);
                 places_.replaceRanks(one, [this](Rank place) { return numberAt(place); });
             }
         },

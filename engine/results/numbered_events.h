@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <vector>
 
 #include "engine/results/rank_places.h"
 
@@ -26,7 +25,6 @@ class EventNumbering {
     std::optional<int> reportedWorkers_;
     bool hostsClients_ = false;
     RankPlaces places_;
-    std::vector<FaultHappened> kills_;
 };
 
 }  // namespace rondo

@@ -1,9 +1,6 @@
 #pragma once
 
 #include <algorithm>
-#include <map>
-#include <span>
-#include <string>
 #include <vector>
 
 #include "engine/events/event.h"
@@ -15,10 +12,12 @@ namespace rondo {
 /// when worker 1 of four is lost, workers 2 and 3 continue as ranks 1 and 2. The first workers have their
 /// first ranks as places, the servers follow them, and then come the workers that joined later.
 ///
-/// WorkersPlaced says who holds each rank. In a recording without it, that is inferred from
-/// the kills and from the names of the machines.
+/// WorkersPlaced says who holds each rank. Without it, each rank is its own place.
 class RankPlaces {
   public:
+    /// No real run comes near it. Beyond it the stream is taken to be damaged.
+    static constexpr int kMaxNumberedWorkers = 1024;
+
     RankPlaces() = default;
     /// Counts at the beginning of the run. The faults of a run with clients name those instead of ranks.
     RankPlaces(int workers, int servers, bool hasClients = false)
@@ -26,10 +25,7 @@ class RankPlaces {
         generations_.front().workers = generations_.front().numbered = workers_;
     }
     void take(const WorkersPlaced& placed);
-    /// `faults` are those of the run so far, with places.
-    void take(const WorldChanged& world, std::span<const FaultHappened> faults);
-    /// Notes which machine holds a rank of the latest generation, unless WorkersPlaced has said so.
-    void identify(Rank rank, const std::string& machine);
+    void take(const WorldChanged& world);
 
     int workers() const { return workers_; }                                ///< at the beginning
     int servers() const { return servers_; }                                ///< constant during a run
@@ -48,7 +44,7 @@ class RankPlaces {
     Rank rankAt(int place, double seconds) const;
     /// The id of a worker's process on the host; 0 if it is unknown.
     int processAt(int place, double seconds) const;
-    /// True if WorkersPlaced has said who the latest workers are.
+    /// True if WorkersPlaced has said which members the latest workers are.
     bool isAnnounced() const { return !generations_.back().members.empty(); }
     /// In the latest generation; kNone if it does not train.
     Rank placeOfMember(const MemberChanged& member) const;
@@ -99,20 +95,16 @@ class RankPlaces {
         std::vector<std::int32_t> processes = {};
 
         int numberOf(Rank rank) const { return numbers.empty() ? rank.value : numbers[rank.index()]; }
-        std::vector<std::int32_t> allNumbers() const;
     };
     const Generation& at(double seconds) const;
     Rank placeOfIndex(int index) const;
     FaultHappened inLatestGeneration(FaultHappened fault) const;
-    std::vector<std::int32_t> inferNumbers(int workers, std::span<const FaultHappened> faults) const;
-    void numberLatest(std::vector<std::int32_t> numbers);
 
     int workers_ = 0, servers_ = 0;
     bool hasClients_ = false;
     WorkerNumbers numbers_;
     std::vector<Generation> generations_ = std::vector<Generation>(1);  ///< the settings', then the events'
     WorkersPlaced announced_;
-    std::map<std::string, std::int32_t> machines_;  ///< their numbers, where those are inferred
 };
 
 }  // namespace rondo

@@ -83,7 +83,6 @@ class Connection {
     virtual std::span<const std::uint8_t> fingerprint() const = 0;
     virtual const std::string& remoteAddress() const = 0;  ///< without the port
     virtual const std::string& localAddress() const = 0;
-    virtual const std::string& userAgent() const = 0;  ///< of the side that has dialled; may be empty
     virtual std::string_view endpoint() const = 0;  ///< the path of an accepted connection, once it is open
 
     virtual std::size_t waitingBytes() const = 0;  ///< in the outbox; any thread
@@ -95,7 +94,6 @@ struct DialOptions {
     Url url;
     ExpectedCertificate certificate;  ///< must be known if the URL is wss
     std::chrono::steady_clock::duration within = std::chrono::seconds(10);  ///< until `opened`
-    std::string userAgent;
 };
 
 /// Begins to connect, on the io thread. Then `opened` is called, or `closed` with the reason. Nothing is sent

@@ -103,7 +103,6 @@ void WsConnection::accept(TlsContext tls, HttpRouter router) {
 }
 
 void WsConnection::dial(const DialOptions& options) {
-    ws_.userAgent = options.userAgent;
     setDeadline(options.within, CloseCode::TooSlow, "no response from " + textOf(options.url));
     spawn(io_.context(), [self = shared_from_this(), options] { return self->openAsClient(options); });
 }

@@ -55,7 +55,6 @@ class WsConnection final : public Connection, public std::enable_shared_from_thi
     std::span<const std::uint8_t> fingerprint() const override;
     const std::string& remoteAddress() const override { return remote_; }
     const std::string& localAddress() const override { return local_; }
-    const std::string& userAgent() const override { return ws_.userAgent; }
     std::string_view endpoint() const override { return ws_.endpoint; }
     std::size_t waitingBytes() const override { return outbox_.bytes(); }
     std::int64_t binaryBytes() const override { return binaryBytes_; }

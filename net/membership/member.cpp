@@ -55,7 +55,7 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
             self->connection->setDeadline(self->options.joinWithin, CloseCode::TooSlow,
                                           "no response from the host");
         };
-        where = {options.url, std::move(certificate), options.joinWithin, options.software};
+        where = {options.url, std::move(certificate), options.joinWithin};
         auto made = dial(io, where, std::move(own), {kMostTextBytesBefore, 0, options.outbox});
         const std::lock_guard lock(mutex);
         connection = std::move(made);

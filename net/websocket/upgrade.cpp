@@ -25,7 +25,6 @@ namespace {
 
 constexpr std::uint32_t kMostHeadBytes = 8 * 1024;  ///< of request line and headers
 constexpr std::string_view kVersion = "13";         ///< of WebSocket
-constexpr std::size_t kMaxUserAgentBytes = 1000;
 
 using Request = http::request<http::empty_body>;
 using Response = http::response<http::empty_body>;
@@ -164,9 +163,7 @@ asio::awaitable<void> upgrade(WebSocket& connection, std::string host, std::stri
     std::string request = "GET " + std::string(target) + " HTTP/1.1\r\nHost: " + host +
                           "\r\nUpgrade: websocket\r\nConnection: upgrade\r\nSec-WebSocket-Key: " + key +
                           "\r\nSec-WebSocket-Version: " + std::string(kVersion) +
-                          "\r\nSec-WebSocket-Protocol: " + std::string(kSubprotocol) + "\r\n";
-    if (!connection.userAgent.empty()) request += "User-Agent: " + connection.userAgent + "\r\n";
-    request += "\r\n";
+                          "\r\nSec-WebSocket-Protocol: " + std::string(kSubprotocol) + "\r\n\r\n";
     co_await writeHead(connection, std::move(request));
     http::response_parser<http::empty_body> parser;
     co_await readHead(connection, parser);
@@ -199,7 +196,6 @@ asio::awaitable<bool> awaitRequest(WebSocket& connection, const HttpRouter& rout
         co_await writeHead(connection, std::move(answer));
         throw HandshakeFailed(refusal->why);
     }
-    connection.userAgent = plainly(request[http::field::user_agent], kMaxUserAgentBytes);
     const auto key = request[http::field::sec_websocket_key];
     std::string answer =
         "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: "

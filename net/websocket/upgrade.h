@@ -17,8 +17,7 @@ inline constexpr std::string_view kEndpoint = "/rondo/1";                 ///< o
 inline constexpr std::string_view kBrowserEndpoint = "/rondo/1/browser";  ///< for the host's own page
 inline constexpr std::string_view kSubprotocol = "rondo.1";
 
-/// The side that has dialled. `host`: the value of HTTP's field Host (see hostField). It sends
-/// the connection's `userAgent`, unless that is empty.
+/// The side that has dialled. `host`: the value of HTTP's field Host (see hostField).
 boost::asio::awaitable<void> upgrade(WebSocket& connection, std::string host, std::string_view target);
 
 /// What to do with frames that follow the request before it was answered.

@@ -36,7 +36,6 @@ struct WebSocket {
     ReadAhead ahead;
     FrameReader reader;
     FrameWriter writer;
-    std::string userAgent;      ///< HTTP's User-Agent field of the side that has dialled
     std::string_view endpoint;  ///< the path that it has asked for, on the side that was dialled
 
     /// The HTTP upgrade is over: from now on the connection carries frames.

@@ -6,6 +6,7 @@
 #include <QTest>
 
 #include "engine/lessons/lesson_check.h"
+#include "engine/stored/stored_lessons.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/lesson_student.h"

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/typed_input.h"
+#include "engine/stored/stored_lessons.h"
 #include "ui/pages/course/lesson_column.h"
 #include "ui/pages/course/lesson_header.h"
 #include "ui/pages/course/lesson_panel.h"
@@ -86,7 +87,7 @@ bool LessonGuide::read(const QString& file) {
         blankAnswers(*lesson, isBuiltInLesson(file.toStdString(), parts_.resources.toStdString()));
     // Other people's files can have the same name as each other, or as a lesson of the course.
     if (const QFileInfo info(file);
-        lesson->format > 1 && info.dir() != QDir(parts_.resources + QStringLiteral("/lessons")))
+        !lesson->isConverted() && info.dir() != QDir(parts_.resources + QStringLiteral("/lessons")))
         lesson.value().name +=
             "-" + QCryptographicHash::hash(info.canonicalFilePath().toUtf8(), QCryptographicHash::Sha256)
                       .toHex()
@@ -101,7 +102,7 @@ bool LessonGuide::read(const QString& file) {
 
 QString LessonGuide::runsFolder(const Lesson& lesson) const {
     if (!parts_.session.keeps()) return {};
-    return QDir(parts_.folder).filePath(runsFolderNameOf(lesson.name, lesson.format));
+    return QDir(parts_.folder).filePath(QString::fromStdString(runsFolderNameOf(lesson.name, lesson.format)));
 }
 
 void LessonGuide::makePlayer(Lesson lesson, LessonProgress progress) {

@@ -8,6 +8,7 @@
 #include <cmath>
 
 #include "engine/lessons/answers/lesson_grade.h"
+#include "engine/stored/stored_lessons.h"
 #include "ui/kit/save_file.h"
 #include "ui/pages/course/player/lesson_list.h"
 #include "ui/pages/course/player/lesson_outcome.h"
@@ -23,7 +24,8 @@ namespace {
 constexpr const char* kStudentNameKey = "worksheet/name";
 
 LessonProgress earlierProgress(const Session& session, const LessonEntry& lesson) {
-    return LessonProgress::from(session.text(progressKeyOf(lesson.name.toStdString(), 1).c_str()));
+    return LessonProgress::from(
+        session.text(progressKeyOf(lesson.name.toStdString(), lesson.format).c_str()));
 }
 
 void saveEarlierWorksheet(const WorksheetSaver& saver, const LessonEntry& entry, const QString& resources,
@@ -34,7 +36,8 @@ void saveEarlierWorksheet(const WorksheetSaver& saver, const LessonEntry& entry,
     const LessonProgress progress = earlierProgress(saver.session, entry);
     // The progress has the measured values, and the folder has the pictures.
     LessonResults results(*lesson, presets, {});
-    saver.save({*lesson, progress, results, recordings + u'/' + runsFolderNameOf(lesson->name, 1)});
+    saver.save({*lesson, progress, results,
+                recordings + u'/' + QString::fromStdString(runsFolderNameOf(lesson->name, lesson->format))});
 }
 
 std::optional<QString> askForStudent(const WorksheetSaver& saver, const LessonProgress& progress,

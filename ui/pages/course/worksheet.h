@@ -40,7 +40,8 @@ struct WorksheetSource {
     const Lesson& lesson;
     const LessonProgress& progress;
     LessonResults& results;
-    /// The folder of the lesson's runs, which for format 1 may have pictures of them. It may be empty.
+    /// The folder of the lesson's runs, which for a converted lesson may have pictures of them. It may be
+    /// empty.
     QString folder = {};
     /// Makes the views that makeStageView() doesn't know. It may be empty, or return null.
     std::function<StageView*(const LessonView&)> makeView = {};

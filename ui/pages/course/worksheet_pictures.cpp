@@ -34,7 +34,8 @@ QImage worksheetPictureOf(QWidget& view, QSize size) {
 
 bool hasAllRuns(const WorksheetSource& source, const LessonView& view) {
     return std::ranges::all_of(view.runs, [&](const std::string& run) {
-        if (source.lesson.run(run)->page == kNone) return source.lesson.format > 1;  // its settings are drawn
+        if (source.lesson.run(run)->page == kNone)
+            return !source.lesson.isConverted();  // its settings are drawn
         return source.results.finished(run) && !source.results.lacksRecording(run) &&
                isRunRevealed(source, run);
     });

@@ -8,6 +8,7 @@
 #include "engine/base/version.h"
 #include "engine/events/recording_ends.h"
 #include "engine/settings/run_inputs.h"
+#include "engine/stored/runs/stored_events.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/session.h"
 #include "ui/run/settings/settings_document.h"
@@ -54,7 +55,7 @@ std::vector<Event> eventsOfCurves(const QString& file, const std::stop_token& st
                (!keepsMessages && std::holds_alternative<Message>(event));
     };
     std::vector<Event> events;
-    const auto end = readEvents(file.toStdString(), [&](std::vector<Event>& batch) {
+    const auto end = readStoredEvents(file.toStdString(), [&](std::vector<Event>& batch) {
         for (Event& event : batch)
             if (!isLeftOut(event)) events.push_back(std::move(event));
         while (keepsMessages && events.size() > kMaxDetailedEvents) {

@@ -13,6 +13,7 @@
 #include "engine/base/random.h"
 #include "engine/events/event_blocks.h"
 #include "engine/stored/runs/stored_epsilon.h"
+#include "engine/stored/runs/stored_events.h"
 
 namespace rondo::ui {
 
@@ -231,7 +232,7 @@ LoadedRecording loadInTimeOrder(const QString& file, std::size_t mostEvents, con
     Gathered gathered(all, mostEvents);
     bool full = false;
     StoredEpsilonCheck epsilon;
-    const auto end = readEvents(file.toStdString(), [&](std::vector<Event>& some) {
+    const auto end = readStoredEvents(file.toStdString(), [&](std::vector<Event>& some) {
         epsilon.annotate(some);
         full = !gathered.take(some);
         return !full && !stop.stop_requested();

@@ -129,9 +129,6 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
 }
 
 void RunStore::take(const MemberChanged& event, Changes&) {
-    // A pipeline's places are its stages, whichever machine holds them.
-    if (event.state == MemberChanged::State::Training && !cutsModel(spec()))
-        run_.places.identify(event.rank, event.name);
     logMachine(listOf<MemberChanged>(), event, run_.places.placeOfMember(event), run_.duration);
 }
 
@@ -218,7 +215,7 @@ void RunStore::take(const WorldChanged& event, Changes&) {
     if (event.workers > kMostRanks) return;
     if (worlds().size() >= most_.notices) return;
     listOf<WorldChanged>().push_back(event);
-    run_.places.take(event, faults());
+    run_.places.take(event);
     nameWorkers();
     // A viewer that joins late hears of the machines first, with the ranks that they have by then.
     for (MemberChanged& entry : listOf<MemberChanged>())
@@ -245,8 +242,6 @@ void RunStore::take(const ClassMeasured& event, Changes&) {
     MeasuredClass measured = readClassEvent(event, prediction);
     const bool ofClass = !measured.machines.empty();
     const std::vector<MeasuredMachine> byRank = std::move(measured.machines);
-    for (Rank rank{0}; rank.index() < byRank.size() && !cutsModel(spec()); ++rank.value)
-        run_.places.identify(rank, byRank[rank.index()].name);
     // The machines are listed by their workers' numbers, and those that have left keep their entries.
     const RankPlaces& places = run_.places;
     measured.machines = places.isRegroupedAt(duration()) ? capacities().measured().machines : byRank;

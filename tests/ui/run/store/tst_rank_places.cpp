@@ -3,6 +3,7 @@
 
 #include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/runs/stored_events.h"
 #include "tests/support/test_main.h"
 #include "ui/kit/rank_words.h"
 #include "ui/run/store/run_store.h"
@@ -51,6 +52,15 @@ MemberChanged trains(std::uint32_t member, const char* name, int rank) {
     return {.state = MemberChanged::State::Training, .member = member, .name = name, .rank = Rank{rank}};
 }
 
+/// As they are read from a recording, one at a time.
+std::vector<Event> repaired(const std::vector<Event>& stored) {
+    PlacesRepair repair;
+    std::vector<Event> events;
+    for (const Event& event : stored) std::ranges::move(repair.take({event}), std::back_inserter(events));
+    std::ranges::move(repair.finish(), std::back_inserter(events));
+    return events;
+}
+
 Places placesAt(const RunStore& store, double seconds) {
     Places places;
     for (Rank rank{0}; rank.value < store.places().workersAt(seconds) + store.places().servers();
@@ -86,8 +96,8 @@ class TestRankPlaces : public QObject {
         const auto kill = [](int second, int rank) {
             return FaultHappened{at(second, rank), FaultKind::Kill};
         };
-        store.apply(std::vector<Event>{startOf(RunOn::Processes), world(0, 4), kill(1, 1), world(2, 3),
-                                       kill(3, 1), world(4, 2)});
+        store.apply(repaired(
+            {startOf(RunOn::Processes), world(0, 4), kill(1, 1), world(2, 3), kill(3, 1), world(4, 2)}));
         QCOMPARE(placesAt(store, 3), Places({0, 2, 3}));
         QCOMPARE(placesAt(store, 5), Places({0, 3}));
         QCOMPARE(store.faults().back().stamp.rank.value, 2);
@@ -95,10 +105,9 @@ class TestRankPlaces : public QObject {
 
     void earlierRecordingOfAClass_isReadFromItsMachines() {
         RunStore store;
-        store.apply(std::vector<Event>{startOf(RunOn::Lab), world(0, 4), machines({"a", "b", "c", "d"}),
-                                       world(2, 3), machines({"a", "c", "d"}), world(4, 4),
-                                       machines({"a", "c", "d", "new"}), world(6, 5),
-                                       machines({"a", "c", "d", "new", "b"})});
+        store.apply(repaired({startOf(RunOn::Lab), world(0, 4), machines({"a", "b", "c", "d"}), world(2, 3),
+                              machines({"a", "c", "d"}), world(4, 4), machines({"a", "c", "d", "new"}),
+                              world(6, 5), machines({"a", "c", "d", "new", "b"})}));
         QCOMPARE(placesAt(store, 3), Places({0, 2, 3}));
         QCOMPARE(placesAt(store, 5), Places({0, 2, 3, 4}));
         QCOMPARE(placesAt(store, 7), Places({0, 2, 3, 4, 1}));

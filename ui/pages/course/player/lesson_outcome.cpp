@@ -37,9 +37,8 @@ Question offeredQuestion(const Lesson& lesson, const LessonQuestion& question, c
 
 void recordResult(const Lesson& lesson, const LessonQuestion& question, LessonResults& results,
                   LessonProgress::Answer& answer) {
-    // Only in format 1 could students change a run's settings. Otherwise the result follows from the run,
-    // which is made again if the lesson was edited.
-    if (lesson.format > 1) {
+    // The result follows from the run, which is made again if the lesson was edited.
+    if (!lesson.isConverted()) {
         answer.outcome = answer.theory = std::nullopt;
         if (!isAnswered(question, results)) answer.curve.clear();
     }

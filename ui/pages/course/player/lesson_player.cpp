@@ -78,7 +78,7 @@ LessonPlayer::Step LessonPlayer::step() const {
     // The question may quote earlier runs, so those come first.
     const auto earlier = [this](const std::string& run) { return lesson_.run(run)->page < progress_.page; };
     const std::vector<std::string> missing = missingRuns();
-    if (lesson_.format > 1 && std::ranges::any_of(missing, earlier)) return Step::Run;
+    if (!lesson_.isConverted() && std::ranges::any_of(missing, earlier)) return Step::Run;
     if (awaitsAnswer()) return answerTo(*page().question).asked ? Step::Vote : Step::Predict;
     if (awaits(LessonTask::Kind::Setting)) return Step::Apply;
     if (!missing.empty()) return Step::Run;

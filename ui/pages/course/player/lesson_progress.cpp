@@ -45,14 +45,6 @@ std::optional<double> numberIn(const QJsonValue& value) {
 
 }  // namespace
 
-std::string progressKeyOf(const std::string& lesson, int format) {
-    return (format == 1 ? "lessons/" : "course/") + lesson;
-}
-
-QString runsFolderNameOf(const std::string& lesson, int format) {
-    return QString::fromStdString((format == 1 ? "lesson-" : "course-") + lesson);
-}
-
 // An order is stored with the options' positions in the lesson's file, and not as they are offered.
 
 AnswerValues LessonProgress::Answer::values(const LessonQuestion& question) const {

@@ -30,17 +30,12 @@ struct LessonProgress {
     QString student;                ///< the name on the worksheet
     QMap<QString, Answer> answers;  ///< by the name of the question
     QMap<int, QString> sentences;   ///< by page
-    QMap<int, QString> settings;    ///< of a lesson of format 1, by the page that opened them
+    QMap<int, QString> settings;    ///< of a converted lesson, by the page that opened them
     QSet<int> done;                 ///< pages whose task is done or skipped
 
     QString text() const;
     /// Empty for a text that can't be read.
     static LessonProgress from(const QString& text);
 };
-
-/// The session key of a lesson's progress, and the name of the folder with its runs. A lesson that was
-/// rewritten in format 2 has other pages, so it starts afresh and leaves the earlier answers as they are.
-std::string progressKeyOf(const std::string& lesson, int format);
-QString runsFolderNameOf(const std::string& lesson, int format);
 
 }  // namespace rondo::ui

@@ -19,10 +19,11 @@ LessonResults::LessonResults(const Lesson& lesson, const std::string& presets, Q
         Run& run = runs_.at(one.name);
         run.stored = !folder_.isEmpty();
         const auto report = run.stored ? storedReport(folder_.toStdString(), one.name) : std::nullopt;
-        // Answers to a lesson of format 1 may have changed settings, and no recordings.
+        // Answers to a converted lesson may have changed settings, and no recordings.
         const QString recording = QString::fromStdString(recordingFileOf(folder_.toStdString(), one.name));
         const bool recorded = run.stored && QFile::exists(recording);
-        if (!report || ((recorded || lesson.format > 1) && !run.settings.made(*report, one.probe))) continue;
+        if (!report || ((recorded || !lesson.isConverted()) && !run.settings.made(*report, one.probe)))
+            continue;
         run.finished = true;
         run.recording = recorded ? recording : QString();
         reports_.set(one.name, run.settings.metrics(*report));
