@@ -37,7 +37,6 @@ RunSpec uncompressedRun(std::int64_t batch) {
 RunSpec simulationOf(RunSpec spec) {
     spec.runOn = RunOn::Virtual;
     spec.cluster.link = {.latencyUs = 0, .gbitPerS = 1e6};
-    spec.cluster.compressionCost = 1;
     return spec;
 }
 

@@ -44,7 +44,6 @@ RunSpec pacedSites(const AlgorithmSpec& algorithm, bool dealtInTurn, const char*
     RunSpec spec = pacedRun(algorithm);
     spec.workers = 6;
     spec.cluster.deviceGflops = 1;
-    spec.cluster.link.setSharing(LinkSharing::Fair);
     spec.cluster.sites = {{"north", {0, 1}, 0.02}, {"east", {2, 3}, 0.01}, {"south", {4, 5}, 0.005}};
     for (std::int64_t first = 0; SiteSpec & site : spec.cluster.sites) {
         if (dealtInTurn) site.workers = {first, first + 3};

@@ -92,7 +92,7 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     plan.now = std::move(now);
     plan.seed = static_cast<std::uint64_t>(spec->seed);
     if (spec->cluster.shaped) plan.shaped = shapedClusterOf(*spec);
-    if (plan.shaped && plan.shaped->link.sharing == LinkSharing::Fair && sharesLinksBetweenRanks(*spec))
+    if (plan.shaped && sharesFairly(*plan.shaped) && sharesLinksBetweenRanks(*spec))
         plan.linkTable = nameOnThisComputer(world, place.listener.port());
     plan.slowMotion = slowMotionOf(*spec);
     plan.stop = std::move(stop);

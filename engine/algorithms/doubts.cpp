@@ -5,6 +5,7 @@
 #include "engine/base/phrases.h"
 #include "engine/base/text.h"
 #include "engine/serving/queue_theory.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -64,11 +65,10 @@ Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
     else if (std::string overload = predictServing(spec, model).overload; !overload.empty())
         doubts.push_back({"requests.per_second", std::move(overload)});
     if (traitsOf(spec).trains) addOptimizerDoubts(spec, model, doubts);
-    if (traitsOf(spec).trains && hasModelledCompute(spec) && !spec.cluster.compressionCost &&
-        !std::holds_alternative<NoCompression>(spec.compression))
-        doubts.push_back({"cluster.compression_cost",
-                          "Encoding and decoding take no time in this simulation, which favours compression. "
-                          "Set cluster.compression_cost to 1 to include them."});
+    if (const std::string_view why = whyShapingCannotShare(spec); !why.empty() && sharesFairly(spec.cluster))
+        doubts.push_back({"cluster.shaped", capitalised(std::string(why)) +
+                                                ". Each worker therefore has its rack's whole uplink, and a "
+                                                "link carries one message at a time."});
     addSiteDoubts(spec, doubts);
     for (Problem& unused : unusedSettings(spec)) doubts.push_back(std::move(unused));
     return doubts;

@@ -4,6 +4,9 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/comm/cluster_links.h"
+#include "engine/spec/link_sharing.h"
+
 namespace rondo {
 
 namespace {
@@ -19,9 +22,9 @@ std::int64_t floatsOfMessage(const PassCost& pass) {
 }  // namespace
 
 ClusterSpec simulatedClusterOf(const RunSpec& spec) {
-    if (!traitsOf(spec).represented) return spec.cluster;
-    ClusterSpec cluster;
-    cluster.times.messageMs = 0;
+    if (traitsOf(spec).represented) return {.times = {.messageMs = 0}};
+    ClusterSpec cluster = linksInEffect(spec);
+    if (sharesNoLink(spec)) cluster.link.sharing = LinkSharing::Fifo;  // the same times, for less work
     return cluster;
 }
 

@@ -12,7 +12,7 @@
 namespace rondo {
 
 /// The cluster whose network a simulated run uses. A large model charges its transfers itself, so there its
-/// messages take no time.
+/// messages take no time. A ring that shares no link gets the cheaper fifo model.
 ClusterSpec simulatedClusterOf(const RunSpec& spec);
 
 /// The number of consecutive passes of a stage that are recorded as one (pass_recorder.h); usually 1.

@@ -97,14 +97,13 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
                " unless processes are slowed down by both cluster.paced and cluster.shaped");
     const TimesSpec& times = cluster.times;
     const AlgorithmTraits traits = traitsOf(spec);
-    const bool givesPasses = times.ofStages() || !times.layers.empty();
+    const bool givesPasses = times.givesPasses();
     unused.add((givesPasses || (times.updateMs && traits.trains)) && !chargesCompression(spec),
                {"cluster.device_gflops"}, ", because cluster.times sets the compute times");
     unused.add(!givesPasses, {"cluster.times.samples"}, " unless cluster.times gives the time of a pass");
     unused.addQuietly(!times.ofStages() || !traits.trains, "cluster.times.stages",
                       " unless a training run has cluster.times.forward_ms or the backward times");
-    unused.add(!cluster.devices.empty() && traits.hasClients(),
-               {"cluster.device_gflops", limitsFederatedServer(cluster) ? "" : "cluster.link.*"},
+    unused.add(!cluster.devices.empty() && traits.hasClients(), {"cluster.device_gflops"},
                ", because cluster.devices sets the clients' speeds and links");
     unused.add(
         !cluster.devices.empty() && traits.hasClients(),
@@ -119,6 +118,8 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
 void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     const ClusterSpec& cluster = spec.cluster;
     const Scope scope = usesCollective(spec, Collective::Auto) ? Scope::ThisValue : Scope::AnyValue;
+    unused.addQuietly(!hasModelledLinks(spec) || cluster.times.messageMs || serves(spec),
+                      "cluster.link.sharing", " unless a training run has simulated or shaped links");
     const auto network = [&](bool condition, const std::string& reason) {
         unused.add(condition,
                    {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
@@ -150,10 +151,13 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     unused.add(cluster.groups.size >= ranks && !usesCollective(spec, Collective::Hierarchical),
                {"cluster.groups.*"}, ", because all ranks are in the same rack", Scope::ThisValue);
 
-    // A simulated class keeps its host's link under every strategy, and a fast link serves several peers at
-    // once.
-    if (cluster.link.sharing == LinkSharing::Fair) return;
-    unused.add(traits.servers == 0, {"cluster.server_link.*"}, ", because this strategy has no server");
+    unused.add(!traits.trains, {"cluster.medium_gbit_per_s", "cluster.overrides.*.relayed"},
+               " in inference serving");
+    // A simulated class keeps its host's link under every strategy, and relayed messages use it too.
+    const bool keepsServerLink = describesClass(cluster) || needsFairSharing(cluster);
+    unused.add(traits.servers == 0 && !keepsServerLink, {"cluster.server_link.*"},
+               ", because this strategy has no server");
+    if (sharesFairly(linksInEffect(spec))) return;  // a fast link serves several peers at once
 
     // A message is as slow as the slowest NIC or rack link on its way, so an advantage needs a partner.
     const ClusterLinks links = ClusterLinks::of(spec);
@@ -277,12 +281,7 @@ UnusedList findUnused(const RunSpec& spec, std::vector<ChangedSetting> settings)
 }
 
 UnusedList findUnused(const RunSpec& spec) {
-    std::vector<ChangedSetting> changed = changedSettings(spec);
-    // auto suits every run, also one without simulated links.
-    std::erase_if(changed, [&](const ChangedSetting& setting) {
-        return setting.path == "cluster.link.sharing" && spec.cluster.link.autoSharing;
-    });
-    return findUnused(spec, std::move(changed));
+    return findUnused(spec, changedSettings(spec));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/comm/slow_start.h"
 #include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
@@ -39,6 +40,10 @@ ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer, bool sit
     readSites(cluster);
 }
 
+ClusterLinks ClusterLinks::of(const RunSpec& spec) {
+    return ClusterLinks(linksInEffect(spec), static_cast<int>(spec.workers));
+}
+
 ClusterLinks ClusterLinks::ofTraffic(const RunSpec& spec) {
     const ClientsSpec* clients = clientsOf(spec);
     if (!clients) return of(spec);
@@ -47,14 +52,16 @@ ClusterLinks ClusterLinks::ofTraffic(const RunSpec& spec) {
 }
 
 void ClusterLinks::readSites(const ClusterSpec& cluster) {
-    rack_.uplink = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);
+    rack_.out = rack_.in = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);
     if (hasUplinks(cluster)) rackSize_ = static_cast<int>(cluster.groups.size);
-    if (!sharesUplinks_) return;  // resolveSharing() leaves fifo to the runs on which sites have no effect
+    if (!sharesUplinks_) return;  // only a run on which sites have no effect can have them with fifo
     serverSite_ = siteOfServers(cluster);
     for (const SiteSpec& given : cluster.sites) {
         for (const std::int64_t worker : given.workers)
             ownMachine(worker).site = static_cast<int>(sites_.size());
-        sites_.push_back({termsOf(given.latencyUs.value_or(cluster.link.latencyUs), given.gbitPerS)});
+        const double latencyUs = given.latencyUs.value_or(cluster.link.latencyUs);
+        sites_.push_back({termsOf(latencyUs, given.gbitPerS),
+                          termsOf(latencyUs, given.downGbitPerS.value_or(given.gbitPerS))});
         if (given.mediumGbitPerS) sites_.back().medium = termsOf(0, *given.mediumGbitPerS);
     }
 }
@@ -78,22 +85,29 @@ LinkTerms ClusterLinks::terms(LinkDirection direction) const {
     const auto [kind, index] = direction.link;
     if (kind == NetworkLink::Kind::Machine)
         return direction.outgoing ? machine(index).out : machine(index).in;
-    if (kind == NetworkLink::Kind::Uplink) return site(index).uplink;
+    if (kind == NetworkLink::Kind::Uplink) return direction.outgoing ? site(index).out : site(index).in;
     return (index == 0 ? medium_ : site(index - 1).medium).value_or(LinkTerms{});
 }
 
 LinkTerms ClusterLinks::between(int from, int to) const {
-    LinkTerms slowest;
+    LinkTerms slowest{uplinkLatency(from, to)};
     for (const LinkDirection direction : path(from, to))
         slowest = LinkTerms::slower(slowest, terms(direction));
     return slowest;
+}
+
+double ClusterLinks::uplinkLatency(int from, int to) const {
+    const int here = siteOf(from), there = siteOf(to);
+    if (here == there) return 0;
+    if (rackSize_ > 0) return rack_.out.latency;
+    return (here == kNone ? 0 : site(here).out.latency) + (there == kNone ? 0 : site(there).in.latency);
 }
 
 int ClusterLinks::slowerSite(int from, int to) const {
     const int here = siteOf(from), there = siteOf(to);
     if (here == there) return kNone;
     if (here == kNone || there == kNone) return std::max(here, there);
-    return site(there).uplink.bytesPerSecond < site(here).uplink.bytesPerSecond ? there : here;
+    return site(there).in.bytesPerSecond < site(here).out.bytesPerSecond ? there : here;
 }
 
 NetworkLink ClusterLinks::narrowest(int from, int to) const {
@@ -132,17 +146,24 @@ bool hasUnequalNics(const ClusterSpec& cluster) {
            (differs(cluster.serverLink) || std::ranges::any_of(cluster.overrides, differs));
 }
 
-bool limitsFederatedServer(const ClusterSpec& cluster) {
-    return cluster.serverLink.given() || cluster.link.sharing == LinkSharing::Fair ||
-           cluster.clientsOnWorkers;
+bool hasOneRing(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
+    // ZeRO sums the norm for clipping along a tree.
+    const bool rings = traits.sharding ? traits.sharding->ranks == spec.workers && !spec.clipNorm
+                                       : traits.collective == Collective::Ring;
+    return rings && std::holds_alternative<NoCompression>(spec.compression);
+}
+
+// A ring enters and leaves each rack once.
+bool sharesNoLink(const RunSpec& spec) {
+    const ClusterSpec& cluster = spec.cluster;
+    return hasOneRing(spec) && cluster.sites.empty() && !needsFairSharing(cluster) && !hasLongPaths(cluster);
 }
 
 ClusterSpec shapedClusterOf(const RunSpec& spec) {
-    constexpr double kUnlimitedGbitPerS = 1e6;
-    if (!clientsOf(spec)) return spec.cluster;
+    if (!clientsOf(spec)) return linksInEffect(spec);
     ClusterSpec cluster = clusterOfClients(spec);
     if (!clientsAreProcesses(spec)) cluster.overrides.clear();
-    if (cluster.link.sharing != LinkSharing::Fair) cluster.serverLink = {0, kUnlimitedGbitPerS};
     return cluster;
 }
 

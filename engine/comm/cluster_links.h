@@ -33,7 +33,7 @@ struct LinkDirection {
 
 /// The capacities that a cluster's settings describe. The simulator, the predictions and the pictures all
 /// take them from here. Each machine is on the common switch or in a site, which has an uplink to that switch
-/// and may have a medium. Racks are sites of consecutive ranks, and two switches are two sites.
+/// and may have a medium. Racks are sites of consecutive ranks.
 class ClusterLinks {
   public:
     using Path = boost::container::static_vector<LinkDirection, 7>;
@@ -43,9 +43,7 @@ class ClusterLinks {
     explicit ClusterLinks(const ClusterSpec& cluster, int firstServer = std::numeric_limits<int>::max(),
                           bool sitesAggregate = false);
     /// For a run whose servers follow its workers.
-    static ClusterLinks of(const RunSpec& spec) {
-        return ClusterLinks(spec.cluster, static_cast<int>(spec.workers));
-    }
+    static ClusterLinks of(const RunSpec& spec);
 
     /// For the ranks that a run's traffic is counted by, which in a federated run are its clients.
     static ClusterLinks ofTraffic(const RunSpec& spec);
@@ -53,8 +51,11 @@ class ClusterLinks {
     /// The outgoing direction of a rank's link; for kNone, the default link.
     LinkTerms nic(int rank) const { return machine(rank).out; }
     LinkTerms terms(LinkDirection direction) const;
-    /// The lowest bandwidth and the highest latency on the direct way from one rank to another.
+    /// The lowest bandwidth on the direct way from one rank to another. Its latency is that of the uplinks,
+    /// or of either rank's link if that is higher.
     LinkTerms between(int from, int to) const;
+    /// The latencies of two sites add up, whereas that of a rack's uplink holds from rack to rack.
+    double uplinkLatency(int from, int to) const;
     /// The link with that bandwidth. Of equal ones, a worker's comes first, and then the sender's.
     NetworkLink narrowest(int from, int to) const;
     /// The capacities that a direct transfer competes for. Without fair sharing, each rank has an uplink
@@ -87,7 +88,7 @@ class ClusterLinks {
         int site = kNone;
     };
     struct Site {
-        LinkTerms uplink;
+        LinkTerms out, in;
         std::optional<LinkTerms> medium = {};
     };
     void readSites(const ClusterSpec& cluster);
@@ -107,10 +108,12 @@ class ClusterLinks {
 
 /// True if a worker or server has another latency or bandwidth than `cluster.link`.
 bool hasUnequalNics(const ClusterSpec& cluster);
-/// True if federated clients compete for their server's link. Otherwise it is unlimited.
-bool limitsFederatedServer(const ClusterSpec& cluster);
-/// The cluster that real links are slowed down to. As in a simulation, a federated server's link is
-/// unlimited with fifo.
+/// True if the run's only traffic goes round one ring of all workers, without compression.
+bool hasOneRing(const RunSpec& spec);
+/// True if such a ring has each link to itself and needs no slow start, so that fair and fifo give it the
+/// same times.
+bool sharesNoLink(const RunSpec& spec);
+/// The cluster that real links are slowed down to.
 ClusterSpec shapedClusterOf(const RunSpec& spec);
 
 }  // namespace rondo

@@ -7,6 +7,7 @@
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/representative.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/comm/control/fault_plan.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
@@ -67,8 +68,8 @@ class RunReplay {
         if (clientsOf(given)) return secondsOfRounds(given);
         RunSpec spec = withoutAttackAndDefence(given);
         FaultPlan plan(spec.faults);
-        if (!plan.damaged() && spec.cluster.sites.empty() && isRingWithFixedShares(spec))
-            spec.cluster.link.setSharing(LinkSharing::Fifo);
+        spec.cluster =
+            plan.damaged() || !spec.cluster.sites.empty() ? simulatedClusterOf(spec) : dryClusterOf(spec);
         const int workers = static_cast<int>(spec.workers), servers = serversOf(spec);
         RunControl control(workers, true);
         const auto runtime =
@@ -92,12 +93,11 @@ class RunReplay {
         steps.first = finished_.firstStep;
         steps.host = &devices;
         steps.byLayer = std::ranges::count(spec.faults, FaultKind::Slow, &FaultSpec::kind) > 0;
-        // Each fault makes a step dearer. Only on shared links do a ring's messages meet the faults of links.
+        steps.sendsRings = plan.damaged();
+        // Each fault makes a step dearer.
         const std::int64_t work = workPerMessage(spec) * (1 + std::ssize(spec.faults) / 32);
         const Algorithm algorithm = makeAlgorithm(spec, model);
-        RunSpec ofRanks = spec;
-        if (plan.damaged()) ofRanks.cluster.link.setSharing(LinkSharing::Fair);
-        DryRanks ranks(ofRanks, model, algorithm, steps, *runtime, budget_ / work);
+        DryRanks ranks(spec, model, algorithm, steps, *runtime, budget_ / work);
         runtime->run([&](Rank rank) { ranks.run(rank); });
         const DryTimes times = ranks.finish();
         budget_ -= work * times.cost;
@@ -218,14 +218,13 @@ RunSpec withoutSuspects(RunSpec spec, const std::vector<SlowPart>& all, const Pa
             std::erase_if(spec.faults, [&](const FaultSpec& one) { return isSameFault(one, *fault); });
         else
             all[i].repair(spec.cluster);
-    // `auto` chose fair sharing for links that may be equal now. For clients, any override counts.
+    // For clients, any override counts.
     std::erase_if(spec.cluster.overrides, [&, &link = spec.cluster.link](WorkerOverride own) {
         if (std::ranges::count(before, own) > 0) return false;
         if (own.gbitPerS == link.gbitPerS) own.gbitPerS.reset();
         if (own.latencyUs == link.latencyUs) own.latencyUs.reset();
         return own == WorkerOverride{own.worker};
     });
-    if (spec.cluster.link.sharing == LinkSharing::Fair) resolveSharing(spec);
     return spec;
 }
 

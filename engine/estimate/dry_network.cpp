@@ -7,7 +7,9 @@
 
 #include "engine/comm/link_loads.h"
 #include "engine/comm/ring_shortcut.h"
+#include "engine/comm/slow_start.h"
 #include "engine/comm/transfer_log.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -43,7 +45,7 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
         return *log_;
     }
 
-    bool offersShortcut() const override { return !network_.sharesLinks_; }
+    bool offersShortcut() const override { return !network_.sendsRings_; }
     /// No member can finish before all have entered. So the last one to enter computes when each finishes,
     /// and tells them in control messages, which take no time.
     void passAround(std::span<const Rank> members, double bytes) override {
@@ -91,6 +93,13 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
 
 namespace {
 
+/// True if the messages of rings may share a link or start slowly, which the recurrence does not know.
+bool ringsMayCompete(const ClusterSpec& cluster) {
+    return sharesFairly(cluster) &&
+           (hasUplinks(cluster) || !cluster.sites.empty() || needsFairSharing(cluster) ||
+            hasUnequalNics(cluster) || hasLongPaths(cluster));
+}
+
 /// The N−1 steps of a ring in linear time: t'[i] = (N−1)·S/β + the maximum over k < N of t[i−k] + kα.
 void advanceOverEqualLinks(std::vector<double>& clocks, double sending, double latency) {
     constexpr double kNoRank = -std::numeric_limits<double>::infinity();
@@ -108,10 +117,10 @@ void advanceOverEqualLinks(std::vector<double>& clocks, double sending, double l
 
 }  // namespace
 
-DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost)
+DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost, bool sendsRings)
     : runtime_(runtime),
       links_(cluster),
-      sharesLinks_(cluster.link.sharing == LinkSharing::Fair),
+      sendsRings_(sendsRings || ringsMayCompete(cluster)),
       jitter_(cluster.times.messageMs ? 0 : cluster.link.jitterUs * 1e-6),
       maxCost_(maxCost) {
     for (int rank = 0; rank < runtime.worldSize(); ++rank) {
@@ -119,9 +128,9 @@ DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_
         for (const Lane lane : {Lane::Compute, Lane::Communication})
             endpoints_.push_back(std::make_unique<Endpoint>(*this, Rank{rank}, lane));
     }
-    if (sharesLinks_ || cluster.sites.empty()) return;
+    if (sendsRings_ || cluster.sites.empty()) return;
     ClusterSpec shared = cluster;
-    shared.link.setSharing(LinkSharing::Fair);
+    shared.link.sharing = LinkSharing::Fair;
     sharesOfRing_ = sharesOfRing(ClusterLinks(shared), runtime.worldSize());
 }
 

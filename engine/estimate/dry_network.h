@@ -17,8 +17,8 @@ namespace rondo {
 /// of a large ring by a recurrence, which is much cheaper than sending its messages (ring_shortcut.h).
 class DryNetwork {
   public:
-    /// `runtime` runs in simulated time and must outlive the network.
-    DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost);
+    /// `runtime` runs in simulated time and must outlive the network. With `sendsRings`, no ring is computed.
+    DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost, bool sendsRings);
     ~DryNetwork();
 
     Communicator& communicator(Rank rank, Lane lane);
@@ -42,7 +42,7 @@ class DryNetwork {
 
     Runtime& runtime_;
     const ClusterLinks links_;
-    const bool sharesLinks_;
+    const bool sendsRings_;
     const double jitter_;  ///< seconds
     Random random_{0};
     const std::int64_t maxCost_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/algorithms/compression/compressor.h"
+#include "engine/algorithms/representative.h"
 #include "engine/algorithms/shard_label.h"
 #include "engine/algorithms/shard_times.h"
 #include "engine/comm/collectives/collectives.h"
@@ -393,7 +394,7 @@ struct DryRanks::Parts {
     Parts(const RunSpec& spec, const ModelPlan& model, const Algorithm& code, const DrySteps& steps,
           Runtime& runtime, std::int64_t maxCost)
         : algorithm(code),
-          network(runtime, spec.cluster, maxCost),
+          network(runtime, spec.cluster, maxCost, steps.sendsRings),
           world{.spec = spec,
                 .model = model,
                 .steps = steps,
@@ -444,34 +445,33 @@ DryTimes DryRanks::finish() {
     return std::move(world.times);
 }
 
-bool isRingWithFixedShares(const RunSpec& spec) {
-    const ClusterSpec& cluster = spec.cluster;
+ClusterSpec dryClusterOf(const RunSpec& spec) {
+    constexpr std::int64_t kLargeRing = 64;
+    ClusterSpec cluster = simulatedClusterOf(spec);
     const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
     const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
     const bool isOneRing =
         (allReduce && allReduce->collective == Collective::Ring) || (zero && zero->shardGroup == 0);
     const bool sendsMore =
         !std::holds_alternative<NoCompression>(spec.compression) || (zero && spec.clipNorm);
-    if (sendsMore && !cluster.sites.empty()) return false;
-    return cluster.link.sharing == LinkSharing::Fair && isOneRing && !needsFairSharing(cluster);
+    const bool hasFixedShares =
+        isOneRing && !needsFairSharing(cluster) && (!sendsMore || cluster.sites.empty());
+    if (spec.workers > kLargeRing && hasFixedShares) cluster.link.sharing = LinkSharing::Fifo;
+    return cluster;
 }
 
 std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
                                     const DrySteps& steps, std::int64_t maxCost) {
     if (traitsOf(spec).represented)
         return runDryRepresentatives(spec, std::get<ModelParallel>(algorithm), steps, maxCost);
-    constexpr std::int64_t kLargeRing = 64;
-    if (spec.workers > kLargeRing && isRingWithFixedShares(spec)) {
-        RunSpec unshared = spec;
-        unshared.cluster.link.setSharing(LinkSharing::Fifo);
-        return runDryRanks(unshared, model, algorithm, steps, maxCost);
-    }
+    RunSpec dry = spec;
+    dry.cluster = dryClusterOf(spec);
     const int workers = static_cast<int>(spec.workers);
     RunControl control(workers, true);
-    const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, spec.cluster,
+    const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, dry.cluster,
                                             static_cast<std::uint64_t>(spec.seed), control, nullptr,
                                             {.servers = traitsOf(spec).servers});
-    DryRanks ranks(spec, model, algorithm, steps, *runtime, maxCost);
+    DryRanks ranks(dry, model, algorithm, steps, *runtime, maxCost);
     try {
         runtime->run([&](Rank rank) { ranks.run(rank); });
     } catch (const std::runtime_error&) {

@@ -35,6 +35,7 @@ struct DrySteps {
     EventSink* trace = nullptr;  ///< gets the ranks' spans and messages, if it is set
     DryHost* host = nullptr;     ///< null if the ranks have their devices to themselves
     bool byLayer = false;        ///< each layer's backward passes are charged singly, as a slowdown needs
+    bool sendsRings = false;     ///< no ring is computed, because its messages may meet faults or other runs
 };
 
 struct DryTimes {
@@ -65,12 +66,12 @@ class DryRanks {
     const std::unique_ptr<Parts> parts_;
 };
 
-/// DryNetwork can compute one ring of all workers without its N² messages. No two of them use the same
-/// direction of a NIC or of a rack's uplink, so it takes as long with fair sharing as without. Between sites,
-/// each link of the ring gets a fixed share, which holds only if there are no other messages.
-bool isRingWithFixedShares(const RunSpec& spec);
+/// The cluster on which a run without faults is predicted. DryNetwork can compute one ring of all workers
+/// without its N² messages, and then needs no fair sharing. That is exact on racks. A ring of more than 64
+/// workers also gets a fixed share of each link between sites, and no slow start.
+ClusterSpec dryClusterOf(const RunSpec& spec);
 
-/// Runs such ranks on `spec.cluster`. Empty if the run deadlocks, exceeds the longest simulated time, or
+/// Runs such ranks on that cluster. Empty if the run deadlocks, exceeds the longest simulated time, or
 /// costs more than `maxCost`.
 std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
                                     const DrySteps& steps, std::int64_t maxCost);

@@ -7,6 +7,7 @@
 #include "engine/algorithms/local_sgd.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/base/scope_exit.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -22,7 +23,7 @@ constexpr std::int64_t kMaxSortedSamples = 200'000;
 
 std::int64_t workPerMessage(const RunSpec& spec) {
     constexpr std::int64_t kCheapWorkers = 64, kWorkersPerUnit = 16;
-    const bool sharesServer = spec.cluster.link.sharing == LinkSharing::Fair && serversOf(spec) > 0;
+    const bool sharesServer = sharesFairly(spec.cluster) && serversOf(spec) > 0;
     return sharesServer && spec.workers > kCheapWorkers ? spec.workers / kWorkersPerUnit : 1;
 }
 

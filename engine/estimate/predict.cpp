@@ -16,6 +16,7 @@
 #include "engine/base/functions.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/comm/cluster_links.h"
+#include "engine/comm/slow_start.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/dry_run.h"
@@ -167,12 +168,13 @@ bool closedFormIsExact(const RunSpec& spec, std::span<const std::int64_t> amount
     const ClusterSpec& cluster = spec.cluster;
     return traits.layout == RankLayout::Alone ||
            (ring && amounts.empty() && cluster.overrides.empty() && cluster.groups.size == 0 &&
-            !sitesHaveEffect(spec) && cluster.link.jitterUs == 0 && !cluster.mediumGbitPerS);
+            !sitesHaveEffect(spec) && cluster.link.jitterUs == 0 && !cluster.mediumGbitPerS &&
+            !hasLongPaths(cluster));
 }
 
-/// The closed forms are not even an estimate if NICs differ, or if transfers divide a link's bandwidth.
-bool needsDryRun(const ClusterSpec& cluster) {
-    return hasUnequalNics(cluster) || cluster.link.sharing == LinkSharing::Fair;
+/// The closed forms are not even an estimate if NICs differ, or if they leave out the sharing of a link.
+bool needsDryRun(const RunSpec& spec) {
+    return hasUnequalNics(spec.cluster) || !closedFormsAllowForSharing(spec);
 }
 
 /// Replaces the closed-form seconds, which assume that every NIC is as slow as the slowest one.
@@ -185,13 +187,13 @@ void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
         p.stepSeconds = estimate->stepSeconds;
         if (p.steps) p.seconds = *p.steps > 0 ? estimate->seconds : 0;
     }
-    if (!needsDryRun(spec.cluster)) return;
+    if (!needsDryRun(spec)) return;
     if (!estimate) {
         p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
     } else if (p.collectiveSeconds) {
         ClusterSpec withoutComputation = spec.cluster;
         withoutComputation.times = {.forwardMs = 0};
-        withoutComputation.compressionCost.reset();
+        withoutComputation.compressionCost = 0;
         const auto exchange = dryRun.on(withoutComputation);
         p.collectiveSeconds = exchange ? std::optional(exchange->stepSeconds) : std::nullopt;
     }
@@ -199,7 +201,7 @@ void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
 
 /// The same from steps that the caller has simulated.
 void extrapolate(Prediction& p, const RunSpec& spec, const std::optional<StepSeconds>& steps) {
-    if (needsDryRun(spec.cluster)) p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
+    if (needsDryRun(spec)) p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
     if (!steps) return;
     p.stepSeconds = steps->later;
     if (p.steps)

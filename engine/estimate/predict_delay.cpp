@@ -9,12 +9,14 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/shared_budget.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/joint_delay.h"
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/estimate/site_delay.h"
+#include "engine/model/cost_model.h"
 #include "engine/spec/link_sharing.h"
 
 namespace rondo {
@@ -79,6 +81,7 @@ ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
     cluster.mediumGbitPerS.reset();
     for (SiteSpec& site : cluster.sites) {
         site.gbitPerS = kUnlimitedRate;
+        site.downGbitPerS.reset();
         site.mediumGbitPerS.reset();
     }
     return cluster;
@@ -313,8 +316,7 @@ class WhatIf : ClusterParts {
     /// Where transfers overlap, the others run while the one on a slow link does, so speeding them up gains
     /// little.
     double gainDespiteSlowLinks(ClusterSpec improved) {
-        if (spec_.cluster.link.sharing != LinkSharing::Fair || !bandwidth_.hasOutliers())
-            return perStep(actualSeconds_);
+        if (!sharesFairly(spec_.cluster) || !bandwidth_.hasOutliers()) return perStep(actualSeconds_);
         for (const WorkerOverride& own : spec_.cluster.overrides) {
             if (bandwidth_.of(own.worker) >= bandwidth_.typical()) continue;
             WorkerOverride& slow = improved.overrides[static_cast<std::size_t>(own.worker)];
@@ -452,12 +454,12 @@ class WhatIf : ClusterParts {
     void considerFixedCosts(LongestDelay& longest) {
         if (chargesCompression(spec_)) {
             ClusterSpec cluster = repairedExcept(nullptr);
-            cluster.compressionCost.reset();
+            cluster.compressionCost = 0;
             longest.consider(delayBy({Suspected::Compression}, saving(cluster)));
         }
-        if (stagesOf(spec_) && spec_.cluster.passOverheadMs > 0) {
+        if (passOverheadMsOf(spec_) > 0) {
             ClusterSpec cluster = repairedExcept(nullptr);
-            cluster.passOverheadMs.reset();
+            cluster.passOverheadMs = 0;
             longest.consider(delayBy({Suspected::PassOverhead}, saving(cluster)));
         }
     }
@@ -528,14 +530,14 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
     RunSpec simulated = spec;
     if (!hasModelledCompute(spec)) {
         simulated.cluster.deviceGflops = kUnlimitedRate;
-        simulated.cluster.passOverheadMs.reset();
+        simulated.cluster.passOverheadMs = 0;
         for (WorkerOverride& own : simulated.cluster.overrides) own.speed = 1;
     }
     if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
     const auto makeDryRun = [&](const RunSpec& variant) {
         // On a large cluster, fair sharing makes every step costly, and one shows the same causes as eight.
         constexpr std::int64_t kLargeCluster = 128;
-        const bool isCostly = spec.cluster.link.sharing == LinkSharing::Fair &&
+        const bool isCostly = sharesFairly(spec.cluster) && !sharesNoLink(spec) &&
                               spec.workers > kLargeCluster && traitsOf(spec).lockStep() &&
                               meshOf(spec).pipeline == 1;
         return DryRun(variant, model, trainSamples, amounts, steps, isCostly ? 1 : kSimulatedSteps);

@@ -22,7 +22,9 @@ namespace {
 /// of the round's median client is charged to the last one, and the rest is split as the median client's.
 class RoundDelays {
   public:
-    explicit RoundDelays(const RunSpec& spec) : devices_(profilesOfClients(spec)) {}
+    /// `loads` are those of a ClientTimeline, and must outlive this object.
+    RoundDelays(const RunSpec& spec, std::span<const ClientLoad> loads)
+        : devices_(profilesOfClients(spec)), loads_(loads) {}
 
     void add(const RoundPlan& plan, double seconds, bool waitsForAll) {
         std::vector<Times> tasks;
@@ -79,11 +81,16 @@ class RoundDelays {
         const double computing =
             secondsOf(std::min(task.trained, task.returned) - std::min(task.received, task.returned));
         const double network = secondsOf(task.returned - task.begin) - computing;
-        const double latency = std::min(network, 2 * device.latency);
+        const ClientLoad& load = loads_[loads_.size() == 1 ? 0 : static_cast<std::size_t>(task.client)];
+        const double onWire = load.bytesDown / device.downPerSecond + load.bytesUp / device.upPerSecond;
+        // Without contention, the time beyond that of the bytes is round trips, including those of slow
+        // start.
+        const double latency = std::min(network, std::max(2 * device.latency, network - onWire));
         return {task.client, computing, latency, network - latency};
     }
 
     const std::vector<DeviceProfile> devices_;
+    const std::span<const ClientLoad> loads_;
     std::map<std::int64_t, double> slowDevices_, slowLinks_;  ///< seconds lost, by client
     double latency_ = 0, transfer_ = 0;
 };
@@ -114,11 +121,12 @@ struct RoundPlayer {
     const std::optional<std::int64_t> plannedRounds;
     const std::span<const std::string> titles;
 
-    std::optional<RoundsEstimate> on(const ClusterSpec& cluster) const {
+    std::optional<RoundsEstimate> on(const ClusterSpec& cluster, bool contends = true) const {
         RunSpec changed = spec;
         changed.cluster = cluster;
         ClientTimeline timeline(changed, loads);
-        RoundDelays delays(changed);
+        if (!contends) timeline.removeContention();
+        RoundDelays delays(changed, loads);
         Picoseconds end{0}, ofSites{0};
         try {
             for (std::int64_t round = 0; round < rounds; ++round) {
@@ -156,8 +164,7 @@ std::optional<Delay> delayWithContention(const RoundPlayer& player, double secon
     const RunSpec& spec = player.spec;
     ClusterSpec unshared = spec.cluster;
     unshared.serverLink = {};
-    unshared.link.setSharing(LinkSharing::Fifo);
-    const auto alone = player.on(unshared);
+    const auto alone = player.on(unshared, false);
     if (!alone) return std::nullopt;
     LongestDelay longest(seconds);
     longest.consider(alone->delay);
@@ -222,21 +229,19 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
     // The timeline looks at every client once a round, and with a buffer once for each update.
     constexpr std::int64_t kMaxClientVisits = 1'000'000, kRoundsIfUnknown = 100;
     const std::int64_t buffer = traitsOf(spec).updateBuffer;
-    const bool shares = limitsFederatedServer(spec.cluster);
     const std::size_t maxFlows =
         ClientNetwork::kMaxFlows + spec.cluster.sites.size() + spec.cluster.overrides.size();
     const std::int64_t cohort = chosenPerRound(clients),
                        flows = std::min(cohort, static_cast<std::int64_t>(maxFlows));
-    const std::int64_t rateChanges = spec.cluster.clientsOnWorkers ? cohort * spec.workers
-                                     : shares                      ? 4 * flows * flows
-                                                                   : 0;
+    const std::int64_t rateChanges =
+        spec.cluster.clientsOnWorkers ? cohort * spec.workers : 4 * flows * flows;
     const std::int64_t visits = (clients.clients + 50) * std::max<std::int64_t>(1, buffer) + rateChanges;
     if (visits > 10 * kMaxClientVisits) return std::nullopt;
     const std::int64_t simulated =
         std::max<std::int64_t>(1, std::min(rounds.value_or(kRoundsIfUnknown), kMaxClientVisits / visits));
     const RoundPlayer player{spec, clientLoads(spec, model, samples), simulated, rounds, titles};
     auto estimate = player.on(spec.cluster);
-    if (estimate && shares && !spec.cluster.clientsOnWorkers)
+    if (estimate && !spec.cluster.clientsOnWorkers)
         estimate->delay = delayWithContention(player, estimate->roundSeconds).value_or(estimate->delay);
     return estimate;
 }

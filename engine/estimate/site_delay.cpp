@@ -51,8 +51,10 @@ std::vector<SiteLink> busiestSiteLinks(const RunSpec& spec) {
     for (std::int32_t index = 0; const SiteSpec& site : spec.cluster.sites) {
         const NetworkLink uplink{NetworkLink::Kind::Uplink, index},
             medium{NetworkLink::Kind::Medium, index + 1};
-        all.push_back({{.what = CausePart::What::Uplink, .value = site.gbitPerS, .site = index},
-                       std::max(loads.secondsOn({uplink, true}), loads.secondsOn({uplink, false}))});
+        const double out = loads.secondsOn({uplink, true}), in = loads.secondsOn({uplink, false});
+        const double gbitPerS = in > out ? site.downGbitPerS.value_or(site.gbitPerS) : site.gbitPerS;
+        all.push_back(
+            {{.what = CausePart::What::Uplink, .value = gbitPerS, .site = index}, std::max(out, in)});
         if (site.mediumGbitPerS)
             all.push_back({{.what = CausePart::What::Medium, .value = *site.mediumGbitPerS, .site = index},
                            loads.secondsOn({medium})});
@@ -81,10 +83,12 @@ std::vector<CausePart> partsOfSiteLinks(std::span<const SiteLink> links) {
 ClusterSpec withFasterSiteLinks(ClusterSpec cluster, std::span<const SiteLink> links, double factor) {
     for (const SiteLink& link : links) {
         SiteSpec& site = cluster.sites.at(static_cast<std::size_t>(link.part.site.value_or(kNone)));
-        if (link.part.what == CausePart::What::Uplink)
+        if (link.part.what == CausePart::What::Uplink) {
             site.gbitPerS *= factor;
-        else if (site.mediumGbitPerS)
+            if (site.downGbitPerS) *site.downGbitPerS *= factor;
+        } else if (site.mediumGbitPerS) {
             *site.mediumGbitPerS *= factor;
+        }
     }
     return cluster;
 }

@@ -1,6 +1,7 @@
 #include "engine/estimate/step_cost.h"
 
 #include <algorithm>
+#include <bit>
 #include <numeric>
 
 #include "engine/algorithms/compression/compression_cost.h"
@@ -13,7 +14,9 @@
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/collectives/collective_plan.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/comm/slow_start.h"
 #include "engine/estimate/zero_cost.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -66,7 +69,8 @@ struct StepCostBuilder {
         return cost;
     }
 
-    /// A server sends its replies one after another, which takes N·S/(Kβ). That staggers the workers, so
+    /// With fair sharing, all pushes and then all replies share the servers' links. With fifo, a server sends
+    /// its replies one after another, which takes N·S/(Kβ). That staggers the workers, so
     /// their next pushes do not collide and the last one takes c/β. Only in the first step do all workers
     /// push at once. Asynchronous workers are always staggered, so each has the links to itself.
     StepCost operator()(const ParameterServerAlgorithm& algorithm) const {
@@ -89,6 +93,12 @@ struct StepCostBuilder {
         const double replied = together * (1.0 / servers) * bytes;
         cost.seconds = {2 * link.latency + (replied + static_cast<double>(pushed)) / link.bytesPerSecond};
         cost.firstStepSeconds = (together - 1) * static_cast<double>(pushes.front()) / link.bytesPerSecond;
+        if (!async && sharesFairly(spec.cluster)) {
+            const double perServer = std::max(1.0, static_cast<double>(n) / servers);
+            cost.seconds = {2 * link.latency +
+                            perServer * (bytes + static_cast<double>(pushed)) / link.bytesPerSecond};
+            cost.firstStepSeconds = 0;
+        }
         cost.codecFlops = messageFlops(spec, elements).total();
         if (async) cost.replySeconds = replied / link.bytesPerSecond;
         return cost;
@@ -125,9 +135,11 @@ struct StepCostBuilder {
             cost.bytesSent.push_back(tree ? bytesSent(Collective::Tree, elements, Rank{rank}, n, 0)
                                           : elements * 4 * (rank == 0 ? n - 1 : 1));
         const LinkTerms link = network.slowest();
-        cost.seconds = {tree     ? secondsOf(Collective::Tree, bytes, network)
-                        : n == 1 ? 0
-                                 : 2 * link.latency + network.busyToAll(bytes) + bytes / link.bytesPerSecond};
+        // With fifo, the first results return while the last weights still leave.
+        const double gathering =
+            sharesFairly(spec.cluster) ? network.busyToAll(bytes) : bytes / link.bytesPerSecond;
+        const double star = n == 1 ? 0 : 2 * link.latency + network.busyToAll(bytes) + gathering;
+        cost.seconds = {tree ? secondsOf(Collective::Tree, bytes, network) : star};
         return cost;
     }
 
@@ -159,12 +171,17 @@ struct StepCostBuilder {
     StepCost operator()(const LargeModelAlgorithm&) const { return {}; }
 };
 
-std::string serverTerm(const ParameterServerAlgorithm& algorithm, const std::string& push) {
-    return (algorithm.mode == ServerMode::Async ? "2α + (S/K + " : "2α + (N·S/K + ") + push + ")/β";
+std::string serverTerm(const RunSpec& spec, const ParameterServerAlgorithm& algorithm) {
+    const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
+    const std::string push = compressed ? "c" : "S";
+    if (algorithm.mode == ServerMode::Async) return "2α + (S/K + " + push + ")/β";
+    if (!sharesFairly(spec.cluster)) return "2α + (N·S/K + " + push + ")/β";
+    return std::string(compressed ? "2α + N(S + c)" : "2α + 2NS") + (algorithm.servers > 1 ? "/(Kβ)" : "/β");
 }
 
 /// Visits an AlgorithmSpec.
 struct FormulaBuilder {
+    static constexpr const char* kAtLeast = "at least ";
     const RunSpec& spec;
     const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
     const std::string link = "α link latency, β link bandwidth";
@@ -197,11 +214,14 @@ struct FormulaBuilder {
     }
 
     std::string operator()(const ParameterServerAlgorithm& algorithm) const {
-        const std::string push = compressed ? "c" : "S";
-        return serverTerm(algorithm, push) +
-               (algorithm.mode == ServerMode::Async ? ", but a step takes at least N·S/(Kβ)"
-                                                    : ", plus (N−1)·" + push + "/(Kβ) in the first step") +
-               legend + ", K servers" + (compressed ? ", c compressed gradient size in bytes" : "");
+        std::string formula = serverTerm(spec, algorithm);
+        if (algorithm.mode == ServerMode::Async)
+            formula += ", but a step takes at least N·S/(Kβ)";
+        else if (!sharesFairly(spec.cluster))
+            formula += std::string(", plus (N−1)·") + (compressed ? "c" : "S") + "/(Kβ) in the first step";
+        const bool namesServers = formula.find('K') != std::string::npos;
+        return formula + legend + (namesServers ? ", K servers" : "") +
+               (compressed ? ", c compressed gradient size in bytes" : "");
     }
 
     std::string operator()(const GossipAlgorithm& algorithm) const {
@@ -218,17 +238,19 @@ struct FormulaBuilder {
     }
 
     std::string operator()(const MapReduceAlgorithm& algorithm) const {
-        return (algorithm.reduce == ReduceShape::Star ? "2α + N·S/β" : "2⌈log₂N⌉(α + S/β)") + legend;
+        if (algorithm.reduce == ReduceShape::Tree) return "2⌈log₂N⌉(α + S/β)" + legend;
+        return (sharesFairly(spec.cluster) ? "2α + 2(N−1)S/β" : "2α + N·S/β") + legend;
     }
 
     std::string operator()(const ZeroAlgorithm&) const { return zeroFormula(spec); }
 
     std::string operator()(const FederatedAlgorithm&) const {
-        if (aggregatingSites(spec).empty()) return round();
-        return round() +
+        if (aggregatingSites(spec).empty()) return kAtLeast + round();
+        return kAtLeast + round() +
                "; in addition, each site exchanges one model with the server after every site_rounds rounds";
     }
-    std::string operator()(const LargeBatchAlgorithm&) const { return round(); }
+    std::string operator()(const LargeBatchAlgorithm&) const { return kAtLeast + round(); }
+    /// The time of a client that has the server's link to itself.
     std::string round() const {
         const std::string letters =
             " bytes per round\nn clients per round, S model size in bytes, α link latency, β download and β' "
@@ -281,10 +303,10 @@ StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets,
 }
 
 std::string communicationTerm(const RunSpec& spec) {
-    if (communicationFormula(spec).empty()) return {};
+    if (serves(spec) || (spec.workers == 1 && serversOf(spec) == 0)) return {};
     const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
     if (const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm))
-        return serverTerm(*server, compressed ? "c" : "S");
+        return serverTerm(spec, *server);
     const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
     if (!allReduce) return {};
     const NetworkTerms network = networkTermsOf(spec.cluster, static_cast<int>(spec.workers));
@@ -292,10 +314,28 @@ std::string communicationTerm(const RunSpec& spec) {
     return exactFormulaOf(allReduce->collective, network);
 }
 
+bool closedFormsAllowForSharing(const RunSpec& spec) {
+    const ClusterSpec cluster = linksInEffect(spec);
+    if (!sharesFairly(cluster) || sharesNoLink(spec)) return true;
+    if (sharesLinksBetweenRanks(spec) || hasUnequalNics(cluster) || hasLongPaths(cluster)) return false;
+    if (const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm))
+        return server->mode == ServerMode::Async ||
+               (server->mode == ServerMode::Sync && server->backup == 0 && server->servers <= spec.workers);
+    // A tree's broadcast reaches several ranks at once, and so do ranks beyond a power of two.
+    if (spec.workers <= 2) return true;
+    if (const auto* mapReduce = std::get_if<MapReduceAlgorithm>(&spec.algorithm))
+        return mapReduce->reduce == ReduceShape::Star;
+    const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+    if (!allReduce || !std::holds_alternative<NoCompression>(spec.compression)) return true;
+    const Collective collective = allReduce->collective;
+    const bool mayFold = collective == Collective::HalvingDoubling || collective == Collective::Auto;
+    return collective != Collective::Tree &&
+           (!mayFold || std::has_single_bit(static_cast<std::uint64_t>(spec.workers)));
+}
+
 std::string communicationFormula(const RunSpec& spec) {
-    const bool competes = spec.cluster.link.sharing == LinkSharing::Fair ||
-                          (serversOf(spec) > 0 && limitsFederatedServer(spec.cluster));
-    return serves(spec) || competes ? std::string() : std::visit(FormulaBuilder{spec}, spec.algorithm);
+    const bool holds = !serves(spec) && (clientsOf(spec) || closedFormsAllowForSharing(spec));
+    return holds ? std::visit(FormulaBuilder{spec}, spec.algorithm) : std::string();
 }
 
 }  // namespace rondo

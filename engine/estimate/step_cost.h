@@ -30,11 +30,15 @@ struct StepCost {
 StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets,
                     const RunningStatistics& statistics);
 
+/// False if the run's transfers share links or start slowly in a way that the closed forms leave out, as
+/// those of a tree or on racks do.
+bool closedFormsAllowForSharing(const RunSpec& spec);
+
 /// The communication time of a step as a formula, followed by its legend on a new line. Empty for a single
-/// worker, a graph without edges, serving, fair sharing and a server link. Reads no files.
+/// worker, a graph without edges, serving, and where sharing changes that time. Reads no files.
 std::string communicationFormula(const RunSpec& spec);
-/// The expression in it for an all-reduce or a parameter server, without remarks and legend. Empty if no
-/// single expression holds for this run.
+/// The expression in it for an all-reduce or a parameter server, without remarks and legend. Empty if there
+/// is no single expression. Sharing may make the run differ from it.
 std::string communicationTerm(const RunSpec& spec);
 
 }  // namespace rondo

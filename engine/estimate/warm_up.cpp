@@ -39,6 +39,7 @@ Prediction withWarmUp(Prediction prediction, const RunSpec& spec, std::int64_t t
         alike.compression = DgcCompression{.density = density, .clip = dgc->clip};
         alike.stop = {.steps = count};
         alike.faults.clear();
+        alike.cluster.compressionCost = 0;  // a run charges the codec's work at its final density throughout
         return predict(alike, trainSamples, shape, amounts);
     };
 

@@ -51,7 +51,7 @@ CostModel::CostModel(const RunSpec& spec, const ModelPlan& model)
       speeds_(static_cast<std::size_t>(spec.workers + serversOf(spec)), 1.0),
       flopsPerSecond_(spec.cluster.deviceGflops * 1e9),
       updateFlops_(updateFlopsPerParameter(spec.optimizer)),
-      compressionCost_(spec.cluster.compressionCost.value_or(0)),
+      compressionCost_(spec.cluster.compressionCost),
       times_(spec.cluster.times),
       typedIn_(times_.layers.empty() && (times_.ofStages() || times_.updateMs)) {
     if (const std::size_t given = times_.layers.size(); given > 0 && given != model.layers.size())
@@ -157,6 +157,12 @@ Picoseconds CostModel::update(Rank rank) const {
 Picoseconds CostModel::update(Rank rank, std::int64_t parameters) const {
     if (typedIn_ || !times_.layers.empty()) return milliseconds(times_.updateMs, speedOf(rank));
     return time(rank, updateFlops_ * static_cast<double>(parameters));
+}
+
+double passOverheadMsOf(const RunSpec& spec) {
+    constexpr double kOnCpuCoreMs = 0.04;  // resources/manual/benchmarks.md has the measurement
+    if (!stagesOf(spec) || serves(spec) || traitsOf(spec).represented) return 0;
+    return spec.cluster.passOverheadMs.value_or(spec.cluster.times.givesPasses() ? 0 : kOnCpuCoreMs);
 }
 
 int optimizerFloats(const OptimizerSpec& optimizer) {

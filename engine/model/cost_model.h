@@ -68,4 +68,7 @@ class CostModel {
 /// Floats of optimiser state for each weight.
 int optimizerFloats(const OptimizerSpec& optimizer);
 
+/// The fixed time that a pipeline stage of normal speed adds to each pass; 0 in runs without such stages.
+double passOverheadMsOf(const RunSpec& spec);
+
 }  // namespace rondo

@@ -1,12 +1,10 @@
 #include "engine/model/resolved_run.h"
 
 #include "engine/model/language_model_plan.h"
-#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
 ResolvedRun::ResolvedRun(RunSpec spec, DataFacts data) : spec_(std::move(spec)), data_(std::move(data)) {
-    resolveSharing(spec_);
     if (const auto model = languageModelOf(spec_.model)) data_ = tokenDataOf(spec_, *model);
     try {
         model_ = std::make_shared<const ModelPlan>(planModel(spec_, data_.shape));

@@ -259,12 +259,6 @@ bool impliesWorkers(const RunSpec& spec, const RunSpec& other) {
     return isAlone(spec) || isAlone(other);
 }
 
-/// True if fair sharing gives a federated server the limited link that it has anyway in the other run.
-bool onlyKeepsServerLink(const RunSpec& federated, const RunSpec& other) {
-    return clientsOf(federated) && federated.cluster.link.sharing == LinkSharing::Fair &&
-           (!clientsOf(other) || !hasModelledLinks(other));
-}
-
 /// True for a value that is part of another difference, as two chunks are part of the interleaved schedule.
 bool isImplied(const SettingDifference& one, const RunSpec& spec, const RunSpec& other) {
     const std::string& path = one.row.path;
@@ -274,9 +268,6 @@ bool isImplied(const SettingDifference& one, const RunSpec& spec, const RunSpec&
     if (path == "algorithm.divide_by") return isOtherMode && one.b == "nothing";
     if (path == "algorithm.chunks") return isOtherMode && one.b == 2;
     if (path == "algorithm.shared_budget" || path == "algorithm.order") return isOtherMode;
-    if (path == "cluster.link.sharing")
-        return spec.cluster.link.sharing == other.cluster.link.sharing || onlyKeepsServerLink(spec, other) ||
-               onlyKeepsServerLink(other, spec);
     const TimesSpec& times = other.cluster.times;
     return path == "cluster.times.samples" && !times.ofStages() && times.layers.empty();
 }

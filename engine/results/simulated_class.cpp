@@ -69,8 +69,7 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
     };
     const double latency =
         -*medianMachine(measured, [&](const auto& machine) { return -latencyOf(machine); });
-    cluster.link = {
-        .latencyUs = settingValue(latency), .gbitPerS = gigabits(usual), .sharing = LinkSharing::Fair};
+    cluster.link = {.latencyUs = settingValue(latency), .gbitPerS = gigabits(usual)};
     if (medium > 0) cluster.mediumGbitPerS = gigabits(medium);
 
     // All servers run on the host, and send and receive at the same time.
@@ -106,9 +105,10 @@ void setMeasuredLinks(ClusterSpec& cluster, const MeasuredClass& measured, int s
 void setMeasuredSites(RunSpec& spec, const MeasuredClass& measured) {
     ClusterSpec& cluster = spec.cluster;
     if (measured.sites.empty() || !cluster.sites.empty()) return;
+    // The machines' measured latencies already include the uplinks.
     for (const MeasuredSite& site : measured.sites)
         cluster.sites.push_back(
-            {measured.nameOfSite(cluster.sites.size()), {}, settingValue(site.mbitPerS / 1e3)});
+            {measured.nameOfSite(cluster.sites.size()), {}, settingValue(site.mbitPerS / 1e3), 0});
     for (std::int64_t worker = 0; const MeasuredMachine& machine : measured.machines) {
         if (machine.site) cluster.sites.at(static_cast<std::size_t>(*machine.site)).workers.push_back(worker);
         ++worker;

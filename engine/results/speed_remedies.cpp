@@ -11,6 +11,7 @@
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/site_delay.h"
+#include "engine/model/cost_model.h"
 #include "engine/model/large/gpu.h"
 #include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
@@ -100,7 +101,7 @@ void addPipelineChanges(const ResolvedRun& run, RemedyPrice price, RemedyCandida
             {"Recompute selectively", {"algorithm.recompute=selective"}, RemedyPrice::None, computation});
         return;
     }
-    if (spec.cluster.passOverheadMs)
+    if (passOverheadMsOf(spec) > 0)
         for (const std::int64_t fewer : {stages->microBatches / 2, stages->microBatches / 4})
             all.push_back({"Use " + counted(fewer, "micro-batch"),
                            {"algorithm.micro_batches=" + std::to_string(fewer)},
@@ -223,12 +224,9 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
     addRenumbering(spec, regrouping, all);
     addShardingChanges(spec, all);
     addPipelineChanges(run, regrouping, all);
-    std::vector<std::string> halving{"compression.kind=fp16"};
-    if (hasModelledCompute(spec) && !spec.cluster.compressionCost)
-        halving.emplace_back("cluster.compression_cost=1");
     if (!compressed && mayCompress)
         all.push_back({"Compress to 16 bits",
-                       halving,
+                       {"compression.kind=fp16"},
                        RemedyPrice::ChangesTraining,
                        {BottleneckKind::Link, BottleneckKind::Server}});
     if (chargesCompression(spec))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 #include "engine/algorithms/pipeline/pipeline_theory.h"
@@ -10,6 +11,7 @@
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/network_terms.h"
 #include "engine/estimate/step_cost.h"
+#include "engine/model/running_statistics.h"
 
 namespace rondo {
 
@@ -62,11 +64,14 @@ std::string networkValues(const ResolvedRun& run, const Prediction& prediction, 
 
 std::optional<StepFormula> dataParallelFormula(const ResolvedRun& run, const Prediction& p) {
     const RunSpec& spec = run.spec();
-    const ClusterSpec& cluster = spec.cluster;
     if (!p.computeSeconds || !p.collectiveSeconds || !std::isfinite(*p.collectiveSeconds) ||
-        hasUnequalNics(cluster) || cluster.serverLink.given() || cluster.link.sharing == LinkSharing::Fair ||
-        cluster.times.messageMs)
+        spec.cluster.times.messageMs)
         return std::nullopt;
+    constexpr double kMaxError = 0.01;
+    const std::vector<double> closed =
+        stepCostOf(spec, planBuckets(run.model(), spec.algorithm), RunningStatistics(run.model())).seconds;
+    const double error = std::accumulate(closed.begin(), closed.end(), 0.0) - *p.collectiveSeconds;
+    if (std::abs(error) > kMaxError * *p.collectiveSeconds) return std::nullopt;
     const std::string term = communicationTerm(spec);
     const std::string compute = chargesCompression(spec) ? "compute and compression" : "compute";
     const std::string symbols = compute + " + " + (term.empty() ? "all-reduce" : term);

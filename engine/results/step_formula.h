@@ -16,7 +16,8 @@ struct StepFormula {
 /// True for simulated all-reduce, parameter-server and pipeline runs with more than one rank.
 bool mayHaveStepFormula(const RunSpec& spec);
 /// Where the formula differs from the predicted step, a further term states the difference. Empty if no
-/// closed form describes the run, as with unequal links. The settings must be valid.
+/// closed form is within 1% of the simulated communication, as with unequal links. The settings must be
+/// valid.
 std::optional<StepFormula> stepFormulaOf(const ResolvedRun& run, const Prediction& prediction);
 
 }  // namespace rondo

@@ -8,6 +8,7 @@
 #include "engine/comm/virtual_time/network_model.h"
 #include "engine/serving/arrivals.h"
 #include "engine/serving/serving_costs.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -160,7 +161,7 @@ ServingTheory predictServing(const RunSpec& spec, const ModelPlan& model) {
     const ServingCosts costs(spec, model);  // refuses what can't be shared so
     if (spec.runOn != RunOn::Virtual) return theory;
     const std::int64_t batch = spec.batching.maxBatch;
-    const NetworkModel network(spec.cluster, static_cast<int>(spec.workers) + 1, 0, nullptr, 1);
+    const NetworkModel network(linksInEffect(spec), static_cast<int>(spec.workers) + 1, 0, nullptr, 1);
     double most = 0, computed = 0;
     bool alike = true, messagesLimit = false;
     const ReplicaTimes first = replicaTimes(costs, network, 0, batch);

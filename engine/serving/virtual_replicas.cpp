@@ -12,6 +12,7 @@
 #include "engine/comm/virtual_time/wire_time.h"
 #include "engine/serving/replica_activity.h"
 #include "engine/serving/serving_costs.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -106,7 +107,7 @@ VirtualReplicas::VirtualReplicas(const ServingInputs& run, std::vector<float> ri
       costs_(run.spec, run.model),
       shape_(costs_.shape()),
       dispatcher_{static_cast<std::int32_t>(run.spec.workers)},
-      network_(run.spec.cluster, dispatcher_.value + 1, static_cast<std::uint64_t>(run.spec.seed),
+      network_(linksInEffect(run.spec), dispatcher_.value + 1, static_cast<std::uint64_t>(run.spec.seed),
                &run.faults, 1),
       stages_(static_cast<std::size_t>(shape_.replicas * shape_.stages)),
       figures_(static_cast<std::size_t>(dispatcher_.value) + 1),

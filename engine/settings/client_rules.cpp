@@ -93,8 +93,6 @@ void checkClients(const ResolvedRun& run, RuleCheck& check) {
                   "compute times do not apply to clients; use cluster.devices");
     check.require(!spec.cluster.shaped || spec.runOn != RunOn::Lab, "cluster.shaped",
                   "in a class, traffic shaping is not supported with clients; use false");
-    check.require(!spec.cluster.shaped || !spec.cluster.serverLink.given(), "cluster.server_link",
-                  "only a simulation can limit the link of a federated server; remove it");
     check.require(
         !isSlowed(spec) || spec.runOn != RunOn::Processes || spec.workers >= processesForClients(spec),
         "workers", spec.workers, ", expected at least ", processesForClients(spec),

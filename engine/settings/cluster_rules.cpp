@@ -47,24 +47,16 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
                   "compute times need run_on simulated, or processes with cluster.paced");
     check.require(!times.messageMs || !spec.cluster.paced || spec.cluster.shaped, "cluster.times.message_ms",
                   "on processes, a fixed message time needs cluster.shaped");
-    const char* const where = "cluster.link.sharing";
     check.require(
         !spec.cluster.clientsOnWorkers || (traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual),
         "cluster.clients_on_workers", "it needs federated clients and run_on simulated");
-    if (spec.cluster.link.sharing != LinkSharing::Fair) {
-        check.require(!needsFairSharing(spec.cluster), where,
-                      "a shared medium or a relayed worker needs fair instead of fifo");
-        return;
-    }
-    check.require(hasModelledLinks(spec), where, "fair needs run_on simulated or cluster.shaped");
+    if (!needsFairSharing(spec.cluster)) return;
+    check.require(spec.cluster.link.sharing == LinkSharing::Fair, "cluster.link.sharing",
+                  "a shared medium or a relayed worker needs fair instead of fifo");
     const std::string_view whyNot = whyShapingCannotShare(spec);
-    // The rules for sites name the setting to change.
-    check.require(whyNot.empty() || sitesHaveEffect(spec), where, whyNot,
-                  "; fair then needs run_on simulated");
-    check.require(traitsOf(spec).trains, where, "fair does not apply to serving; use fifo");
-    check.require(
-        !times.messageMs, where,
-        "fair cannot be combined with cluster.times.message_ms, because such messages use no bandwidth");
+    // The rules for sites say the same.
+    check.require(whyNot.empty() || sitesHaveEffect(spec), "cluster.shaped", whyNot,
+                  "; use run_on simulated, or turn shaping off");
 }
 
 namespace {

@@ -7,7 +7,6 @@
 #include "engine/settings/described.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/usual_names.h"
-#include "engine/spec/link_sharing.h"
 #include "engine/stored/released_names.h"
 #include "engine/stored/stored_settings.h"
 
@@ -377,11 +376,6 @@ void readInto(RunSpec& spec, const json::object& written, Problems& problems) {
     object.stable_erase("demo");  // it is about the run, but no setting of it (results/demo_file.h)
     Reader::read([&](SpecVisitor& v) { spec.describe(v); }, object, problems, aliasOf);
     spec.data = dataOf(spec);
-    if (!spec.cluster.sites.empty() && spec.cluster.link.sharing == LinkSharing::Fifo) {
-        json::value given = object;
-        if (!findSetting(given, "cluster.link.sharing")) spec.cluster.link.autoSharing = true;
-    }
-    resolveSharing(spec);
 }
 
 void readInto(FaultSpec& fault, const json::object& object, Problems& problems) {

@@ -71,9 +71,8 @@ void checkSites(const RunSpec& spec, RuleCheck& check) {
     if (!checkNamesOfSites(cluster, check)) return;
     checkMembers(cluster, check);
     if (cluster.sites.empty()) return;
-    check.require(cluster.link.autoSharing || cluster.link.sharing == LinkSharing::Fair,
-                  "cluster.link.sharing",
-                  "the workers of a site share its uplink, which fifo cannot describe; use auto or fair");
+    check.require(cluster.link.sharing == LinkSharing::Fair, "cluster.link.sharing",
+                  "the workers of a site share its uplink, which fifo cannot describe; use fair");
     const bool isHierarchical = traitsOf(spec).collective == Collective::Hierarchical;
     check.require(cluster.groups.size == 0 || isHierarchical, "cluster.groups.size",
                   "racks cannot be combined with cluster.sites; describe each rack as a site, and use 0");

@@ -95,8 +95,7 @@ Problems savingProblems(const RunSpec& spec) {
 }
 
 bool dropSharedNetwork(ClusterSpec& cluster) {
-    const bool isChosenFair = cluster.link.sharing == LinkSharing::Fair && !cluster.link.autoSharing;
-    if (!isChosenFair && !cluster.clientsOnWorkers && !cluster.mediumGbitPerS) return false;
+    if (!describesClass(cluster) && !cluster.clientsOnWorkers && !cluster.mediumGbitPerS) return false;
     ClusterSpec kept{.memoryGb = cluster.memoryGb,
                      .shaped = cluster.shaped,
                      .groups = {.size = cluster.groups.size},
@@ -105,12 +104,16 @@ bool dropSharedNetwork(ClusterSpec& cluster) {
                      .paced = cluster.paced,
                      .sites = cluster.sites,
                      .serverSite = cluster.serverSite};
-    kept.link.autoSharing = !kept.sites.empty();
     for (const WorkerOverride& own : cluster.overrides)
         if ((own.memoryGb && !cluster.clientsOnWorkers) || !own.name.empty())
             kept.overrides.push_back({.worker = own.worker, .memoryGb = own.memoryGb, .name = own.name});
     cluster = std::move(kept);
     return true;
+}
+
+void resetSimulatedCosts(ClusterSpec& cluster) {
+    cluster.passOverheadMs.reset();
+    cluster.compressionCost = ClusterSpec().compressionCost;
 }
 
 OnMachines onMachines(RunSpec spec) {
@@ -128,15 +131,13 @@ OnMachines onMachines(RunSpec spec) {
     leaveOut(spec.cluster.paced, spec.cluster.paced, "cluster.paced");
     leaveOut(!spec.cluster.devices.empty(), spec.cluster.devices, "cluster.devices");
     leaveOut(spec.cluster.times.given(), spec.cluster.times, "cluster.times");
-    spec.cluster.passOverheadMs = spec.cluster.compressionCost =
-        std::nullopt;  // real machines have their own
+    resetSimulatedCosts(spec.cluster);
     if (ClientsSpec* clients = clientsOf(spec)) {
         leaveOut(clients->deadline.has_value(), clients->deadline, "algorithm.deadline_seconds");
         clients->late = LateUpdates::Drop;
     }
     spec.cluster.slowMotion = 1;
     spec.runOn = RunOn::Lab;
-    resolveSharing(spec);
     if (Problems problems = validate(spec); !problems.empty()) throw BadInput(std::move(problems));
     return {std::move(spec), std::move(leftOut)};
 }

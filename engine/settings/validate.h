@@ -32,6 +32,8 @@ OnMachines onMachines(RunSpec spec);
 /// Removes the links and speeds of a cluster that only the simulator can provide, such as a simulated class.
 /// Returns false if it is not such a cluster.
 bool dropSharedNetwork(ClusterSpec& cluster);
+/// For real machines, whose passes and codecs have costs of their own.
+void resetSimulatedCosts(ClusterSpec& cluster);
 
 /// The settings that need classes, if samples of this shape have none. validate() includes them.
 Problems regressionProblems(const RunSpec& spec, const SampleShape& shape);

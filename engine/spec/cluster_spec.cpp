@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <tuple>
 
 #include "engine/spec/spec_visitor.h"
 
@@ -36,7 +35,7 @@ void describeUnequalWorkers(ClusterSpec& cluster, SpecVisitor& v) {
 }
 
 void describeTiming(LinkSpec& link, SpecVisitor& v) {
-    auto& [latencyUs, gbitPerS, jitterUs, secondGbitPerS, sharing, autoSharing] = link;
+    auto& [latencyUs, gbitPerS, jitterUs, secondGbitPerS, sharing] = link;
     v.real({"latency_us", "Latency", "Time until the first byte arrives (α)", "µs"}, latencyUs,
            kMicroseconds);
     v.real({"gbit_per_s", "Bandwidth", "Bandwidth in each direction (β)", "Gbit/s"}, gbitPerS, kGbitPerS);
@@ -49,39 +48,16 @@ void describeTiming(LinkSpec& link, SpecVisitor& v) {
            jitterUs, kMicroseconds);
 }
 
-enum class SharingChoice { Fifo, Fair, Auto };
-constexpr auto namesOf(SharingChoice) {
-    return nameList("fifo", "fair", "auto");
-}
-
-SharingChoice choiceOf(const LinkSpec& link) {
-    if (link.autoSharing) return SharingChoice::Auto;
-    return link.sharing == LinkSharing::Fair ? SharingChoice::Fair : SharingChoice::Fifo;
-}
-
 }  // namespace
-
-bool LinkSpec::operator==(const LinkSpec& other) const {
-    const auto compared = [](const LinkSpec& link) {
-        return std::tuple(link.latencyUs, link.gbitPerS, link.jitterUs, link.secondGbitPerS, choiceOf(link));
-    };
-    return compared(*this) == compared(other);
-}
 
 void LinkSpec::describe(SpecVisitor& v) {
     describeTiming(*this, v);
-    SharingChoice choice = choiceOf(*this);
     choose(
         v,
-        {.key = "sharing",
-         .label = "Link sharing",
-         .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
-                 "bandwidth max-min fairly, and gives each rack one uplink for all of its workers. auto is "
-                 "fair if there are sites or the workers' links differ, and fifo otherwise",
-         .unset = choice == SharingChoice::Fifo},
-        choice);
-    autoSharing = choice == SharingChoice::Auto;
-    if (!autoSharing) sharing = choice == SharingChoice::Fair ? LinkSharing::Fair : LinkSharing::Fifo;
+        {"sharing", "Link sharing",
+         "How concurrent transfers use a link. fair divides the bandwidth max-min fairly, much as TCP does. "
+         "fifo sends one message at a time, as in the α-β model"},
+        sharing);
 }
 
 void ServerLinkSpec::describe(SpecVisitor& v) {
@@ -109,10 +85,11 @@ void SiteSpec::describe(SpecVisitor& v) {
     v.integers({"workers", "Workers", "The workers in this site, counted from 0"}, workers,
                {0, RunLimits::workers - 1}, RunLimits::workers);
     v.real({"gbit_per_s", "Uplink bandwidth",
-            "Bandwidth in each direction that the site's machines share to the common switch (β)", "Gbit/s"},
+            "Bandwidth that the site's machines share to the common switch (β)", "Gbit/s"},
            gbitPerS, kGbitPerS);
+    v.optionalReal(kDownload, downGbitPerS, kGbitPerS);
     v.optionalReal({"latency_us", "Uplink latency",
-                    "Latency of the messages that enter or leave the site (α); if empty, the link's", "µs"},
+                    "Latency between the site and the common switch (α); if empty, the link's", "µs"},
                    latencyUs, kMicroseconds);
     v.optionalReal({"medium_gbit_per_s", "Shared medium",
                     "Bandwidth that all transfers with an end in this site share, as in Wi-Fi", "Gbit/s"},
@@ -178,15 +155,19 @@ void ClusterSpec::describeForScript(SpecVisitor& v) {
 
 void ClusterSpec::describe(SpecVisitor& v) {
     v.real(kDeviceSpeed, deviceGflops, kGflops);
-    v.optionalReal({"pass_overhead_ms", "Pass overhead",
-                    "Fixed time that a pipeline stage adds to each forward, input-gradient and "
-                    "weight-gradient pass, as kernel launches do",
-                    "ms"},
-                   passOverheadMs, kMilliseconds);
+    v.optionalReal(
+        {"pass_overhead_ms", "Pass overhead",
+         "Fixed time that a pipeline stage adds to each forward, input-gradient and "
+         "weight-gradient pass, as kernel launches do. If empty, it is that of a CPU core, or 0 if "
+         "the fixed times include the passes",
+         "ms"},
+        passOverheadMs, kMilliseconds);
+    std::optional<double> cost = compressionCost;  // null stands for the default
     v.optionalReal({"compression_cost", "Compression cost",
                     "Factor on the simulated time of encoding and decoding gradients. With 1, it relates to "
-                    "the device speed as it does on a CPU core. If empty, compression takes no time"},
-                   compressionCost, {.low = 0, .high = 1e6});
+                    "the device speed as it does on a CPU core. With 0, compression takes no time"},
+                   cost, {.low = 0, .high = 1e6});
+    compressionCost = cost.value_or(ClusterSpec().compressionCost);
     v.optionalReal({"memory_gb", "Device memory",
                     "Memory capacity of each worker's device. If empty, it is unlimited, or that of the GPU "
                     "for a large model",
@@ -201,13 +182,12 @@ void ClusterSpec::describe(SpecVisitor& v) {
     v.group({.key = "server_link",
              .label = "Server link",
              .help = "The link of each parameter server, federated server or dispatcher. If empty, it is "
-                     "like a worker's, "
-                     "but unlimited for a federated server with fifo link sharing",
+                     "like a worker's",
              .unset = !serverLink.given()},
             [&] { serverLink.describe(v); });
-    v.optionalReal({"medium_gbit_per_s", "Shared medium",
-                    "Bandwidth that all transfers share, as in Wi-Fi. It needs fair link sharing", "Gbit/s"},
-                   mediumGbitPerS, kGbitPerS);
+    v.optionalReal(
+        {"medium_gbit_per_s", "Shared medium", "Bandwidth that all transfers share, as in Wi-Fi", "Gbit/s"},
+        mediumGbitPerS, kGbitPerS);
     v.boolean(
         {"shaped", "Traffic shaping",
          "With run_on processes or class, slow the real links down to the latency and bandwidth set here"},
@@ -277,8 +257,7 @@ void WorkerOverride::describe(SpecVisitor& v) {
     v.optionalReal(kDownload, downGbitPerS, kGbitPerS);
     v.boolean({.key = "relayed",
                .label = "Relayed",
-               .help = "Its messages to and from other workers pass through the server link. It needs fair "
-                       "link sharing",
+               .help = "Its messages to and from other workers pass through the server link",
                .unset = !relayed},
               relayed);
 }

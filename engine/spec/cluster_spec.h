@@ -21,15 +21,9 @@ constexpr auto namesOf(LinkSharing) {
 struct LinkSpec {
     double latencyUs = 50.0, gbitPerS = 1.0, jitterUs = 0.0;
     std::optional<double> secondGbitPerS;     ///< of a second card beside the first, used together with it
-    LinkSharing sharing = LinkSharing::Fifo;  ///< the one in effect
-    /// `sharing: auto`. `sharing` then follows from the other settings (link_sharing.h), and is not compared.
-    bool autoSharing = false;
-    void setSharing(LinkSharing chosen) {
-        sharing = chosen;
-        autoSharing = false;
-    }
+    LinkSharing sharing = LinkSharing::Fair;  ///< see linksInEffect() for the runs that ignore it
     void describe(SpecVisitor&);
-    bool operator==(const LinkSpec&) const;
+    bool operator==(const LinkSpec&) const = default;
 };
 /// The link of each server. Empty values are those of the cluster's link.
 struct ServerLinkSpec {
@@ -52,6 +46,7 @@ struct SiteSpec {
     double gbitPerS = 0.1;
     std::optional<double> latencyUs = {};       ///< empty for the latency of the cluster's link
     std::optional<double> mediumGbitPerS = {};  ///< carries each message with an end in this site once
+    std::optional<double> downGbitPerS = {};    ///< into the site, if it differs from `gbitPerS` out of it
     void describe(SpecVisitor&);
     bool operator==(const SiteSpec&) const = default;
 };
@@ -84,6 +79,7 @@ struct TimesSpec {
     bool ofStages() const { return forwardMs || backwardInputMs || backwardWeightMs; }
     /// True if a forward pass takes the same time for any number of samples.
     bool isConstantForward() const { return forwardMs && !samples; }
+    bool givesPasses() const { return ofStages() || !layers.empty(); }
     bool given() const { return ofStages() || updateMs || messageMs || !layers.empty() || samples || stages; }
     void describe(SpecVisitor&);
     bool operator==(const TimesSpec&) const = default;
@@ -151,9 +147,9 @@ struct ClusterSpec {
     std::optional<double> mediumGbitPerS = {};  ///< for all transfers together
     bool clientsOnWorkers = false;              ///< federated clients take turns on the workers' machines
     bool paced = false;  ///< a real worker sleeps for what remains of its modelled compute time
-    std::optional<double> passOverheadMs = {};   ///< added to each pass of a pipeline stage
-    std::optional<double> compressionCost = {};  ///< factor on the work of encoding and decoding; empty is 0
-    double slowMotion = 1;                       ///< see slowMotionOf()
+    std::optional<double> passOverheadMs = {};  ///< see passOverheadMsOf()
+    double compressionCost = 1;                 ///< factor on the work of encoding and decoding
+    double slowMotion = 1;                      ///< see slowMotionOf()
     std::vector<SiteSpec> sites = {};
     std::string serverSite = {};  ///< the name of the servers' site; empty if they are on the switch
     void describe(SpecVisitor&);

@@ -15,17 +15,13 @@ bool needsFairSharing(const ClusterSpec& cluster) {
     return cluster.mediumGbitPerS || std::ranges::any_of(cluster.overrides, &WorkerOverride::relayed);
 }
 
-bool workerLinksDiffer(const RunSpec& spec) {
-    const auto hasOwnLink = [&link = spec.cluster.link](const WorkerOverride& own) {
-        return own.latencyUs.value_or(link.latencyUs) != link.latencyUs ||
-               own.gbitPerS.value_or(link.gbitPerS) != link.gbitPerS ||
-               own.downGbitPerS.value_or(link.gbitPerS) != link.gbitPerS;
-    };
-    const auto harmsLink = [](const FaultSpec& fault) {
-        return fault.kind == FaultKind::CutLink || (fault.kind == FaultKind::DegradeLink && fault.factor > 1);
-    };
-    return std::ranges::any_of(spec.cluster.overrides, hasOwnLink) ||
-           std::ranges::any_of(spec.faults, harmsLink);
+bool sharesFairly(const ClusterSpec& cluster) {
+    return cluster.link.sharing == LinkSharing::Fair && !cluster.times.messageMs;
+}
+
+bool describesClass(const ClusterSpec& cluster) {
+    return cluster.link.sharing == LinkSharing::Fair && cluster.serverLink.latencyUs &&
+           cluster.serverLink.gbitPerS;
 }
 
 bool sharesLinksBetweenRanks(const RunSpec& spec) {
@@ -43,30 +39,23 @@ std::string_view whyShapingCannotShare(const RunSpec& spec) {
     return {};
 }
 
-bool canShareFairly(const RunSpec& spec) {
+ClusterSpec linksInEffect(const RunSpec& spec) {
+    ClusterSpec cluster = spec.cluster;
     const AlgorithmTraits traits = traitsOf(spec);
-    if (!traits.trains || traits.represented || !hasModelledLinks(spec) || spec.cluster.times.messageMs)
-        return false;
-    if (traits.hasClients() && !spec.cluster.clientsOnWorkers && spec.cluster.overrides.empty()) return false;
-    return whyShapingCannotShare(spec).empty();
-}
-
-void resolveSharing(RunSpec& spec) {
-    LinkSpec& link = spec.cluster.link;
-    // Sites are fair wherever they have an effect, and stay in the settings of runs that cannot be fair.
-    if (!spec.cluster.sites.empty() && !sitesHaveEffect(spec) && link.sharing == LinkSharing::Fair)
-        link.autoSharing = true;
-    if (!link.autoSharing) return;
-    const bool needsFair = needsFairSharing(spec.cluster) || sitesHaveEffect(spec);
-    const bool isFair = needsFair || (canShareFairly(spec) && workerLinksDiffer(spec));
-    link.sharing = isFair ? LinkSharing::Fair : LinkSharing::Fifo;
+    if (traits.trains && !traits.represented && hasModelledLinks(spec) && whyShapingCannotShare(spec).empty())
+        return cluster;
+    cluster.link.sharing = LinkSharing::Fifo;
+    cluster.mediumGbitPerS.reset();
+    for (WorkerOverride& own : cluster.overrides) own.relayed = false;
+    return cluster;
 }
 
 RunSpec settingsForWorkers(RunSpec spec) {
-    if (!sitesHaveEffect(spec) || !spec.cluster.shaped) spec = withoutSiteLinks(std::move(spec));
+    const bool needsSites =
+        (sitesHaveEffect(spec) && spec.cluster.shaped) || traitsOf(spec).collective == Collective::Auto;
+    if (!needsSites) spec = withoutSiteLinks(std::move(spec));
     for (WorkerOverride& own : spec.cluster.overrides) own.name.clear();
     if (clientsOf(spec) && !clientsAreProcesses(spec)) spec.cluster.overrides.clear();
-    spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.cluster.slowMotion = slowMotionOf(spec);
     return spec;
 }

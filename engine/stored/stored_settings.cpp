@@ -1,5 +1,6 @@
 #include "engine/stored/stored_settings.h"
 
+#include <algorithm>
 #include <boost/json/array.hpp>
 #include <optional>
 #include <utility>
@@ -8,6 +9,9 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/typed_input.h"
 #include "engine/base/version.h"
+#include "engine/comm/slow_start.h"
+#include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 #include "engine/stored/released_names.h"
 
 namespace rondo {
@@ -16,7 +20,7 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr std::string_view kCodecsPath = "cluster.earlier_codecs";
+constexpr std::string_view kCodecsPath = "cluster.earlier_codecs", kSharingPath = "cluster.link.sharing";
 
 bool hasWord(json::value& settings, std::string_view path, std::string_view word) {
     const json::value* found = findSetting(settings, path);
@@ -25,6 +29,45 @@ bool hasWord(json::value& settings, std::string_view path, std::string_view word
 
 bool isTurnedOn(const json::value* value) {
     return value && booleanOf(*value).value_or(false);
+}
+
+bool isGiven(json::value& settings, std::string_view path) {
+    const json::value* found = findSetting(settings, path);
+    return found && !found->is_null();
+}
+
+bool hasStoredClients(json::value& run) {
+    return hasWord(run, "algorithm.kind", FederatedAlgorithm::kind) ||
+           hasWord(run, "algorithm.kind", LargeBatchAlgorithm::kind);
+}
+
+/// True for a simulation, or if the setting at `slowed` slows real workers down.
+bool isModelled(json::value& run, std::string_view slowed) {
+    return !findSetting(run, "origin") &&
+           (hasWord(run, "run_on", "virtual") || hasWord(run, "run_on", "simulated") ||
+            isTurnedOn(findSetting(run, slowed)));
+}
+
+/// With fifo, clients shared such a link fairly, and any other server's was unlimited.
+bool hadLimitedServer(json::value& run) {
+    return isGiven(run, "cluster.server_link.gbit_per_s") || isGiven(run, "cluster.server_link.latency_us") ||
+           isGiven(run, "cluster.server_link.down_gbit_per_s") ||
+           isTurnedOn(findSetting(run, "cluster.clients_on_workers"));
+}
+
+bool hasItem(json::value& run, std::string_view list, bool (*wanted)(json::value& item)) {
+    json::value* items = findSetting(run, list);
+    return items && items->is_array() && std::ranges::any_of(items->get_array(), wanted);
+}
+
+/// `sharing: auto` was fifo on equal links.
+bool hadEqualLinks(json::value& run) {
+    const auto hasOwnLink = [](json::value& own) {
+        return isGiven(own, "gbit_per_s") || isGiven(own, "down_gbit_per_s") || isGiven(own, "latency_us") ||
+               isTurnedOn(findSetting(own, "relayed"));
+    };
+    return !isGiven(run, "cluster.medium_gbit_per_s") && !hasItem(run, "cluster.overrides", hasOwnLink) &&
+           !hasItem(run, "faults", [](json::value& fault) { return isGiven(fault, "peer"); });
 }
 
 struct FormerDefault {
@@ -38,9 +81,33 @@ struct FormerDefault {
 const std::vector<FormerDefault>& formerDefaults() {
     static const std::vector<FormerDefault> rows{
         {{0, 9},
-         "cluster.link.sharing",
+         kSharingPath,
          "fifo",
-         [](json::value& run) { return !findSetting(run, "cluster.sites") && !findSetting(run, "origin"); }},
+         [](json::value& run) {
+             return isModelled(run, "cluster.shaped") && !findSetting(run, "cluster.sites") &&
+                    !(hasStoredClients(run) && hadLimitedServer(run));
+         }},
+        {{0, 9},
+         "cluster.server_link.gbit_per_s",
+         kFormerServerGbitPerS,
+         [](json::value& run) {
+             return hasStoredClients(run) && hasWord(run, kSharingPath, "fifo") && !hadLimitedServer(run);
+         }},
+        {{0, 9},
+         "cluster.compression_cost",
+         0,
+         [](json::value& run) {
+             return isModelled(run, "cluster.paced") && isGiven(run, "compression.kind") &&
+                    !hasWord(run, "compression.kind", "none");
+         }},
+        {{0, 9},
+         "cluster.pass_overhead_ms",
+         0,
+         [](json::value& run) {
+             return isModelled(run, "cluster.paced") &&
+                    (hasWord(run, "algorithm.kind", PipelineAlgorithm::kind) ||
+                     hasWord(run, "algorithm.kind", HybridAlgorithm::kind));
+         }},
         {{0, 9},
          "data.hold_out",
          "random",
@@ -83,9 +150,8 @@ void makeSiteOfSecondSwitch(json::value& settings) {
             const json::value* worker = findSetting(own, "worker");
             workers.push_back(worker ? *worker : json::value(0));
         }
-    const bool hasClients = hasWord(settings, "algorithm.kind", FederatedAlgorithm::kind) ||
-                            hasWord(settings, "algorithm.kind", LargeBatchAlgorithm::kind);
-    if (workers.empty() || (hasClients && !isTurnedOn(findSetting(settings, "cluster.clients_on_workers"))))
+    if (workers.empty() ||
+        (hasStoredClients(settings) && !isTurnedOn(findSetting(settings, "cluster.clients_on_workers"))))
         return;
     const auto ofRacks = [&](const std::string& key, double otherwise) {
         const json::value* given = findSetting(settings, "cluster.groups." + key);
@@ -110,14 +176,22 @@ json::object withCurrentKeys(json::object settings) {
     json::value all = std::move(settings);
     if (json::value* cluster = findSetting(all, "cluster")) takeSwitch(*cluster, "earlier_codecs");
     makeSiteOfSecondSwitch(all);
+    if (hasWord(all, kSharingPath, "auto")) writeAt(all, kSharingPath, "fair");
     return std::move(all.get_object());
 }
 
 json::value withDefaultsOfTheirTime(json::value stored) {
     const std::pair<int, int> release = releaseThatWrote(stored);
+    if (release < std::pair(0, 9)) {
+        makeSiteOfSecondSwitch(stored);
+        if (hasWord(stored, kSharingPath, "auto") && hadEqualLinks(stored))
+            writeAt(stored, kSharingPath, nullptr);
+    }
     for (const FormerDefault& former : formerDefaults())
-        if (release < former.changedIn && !findSetting(stored, former.path) && former.applies(stored))
+        if (release < former.changedIn && !isGiven(stored, former.path) && former.applies(stored))
             writeAt(stored, former.path, former.value);
+    if (findSetting(stored, kSharingPath) && !isGiven(stored, kSharingPath))
+        writeAt(stored, kSharingPath, "fair");
     return stored;
 }
 
@@ -140,9 +214,19 @@ std::string changedCostsNotice(json::value stored, const RunSpec& spec) {
     // Rondo 0.7 and 0.8 wrote this key whenever compression was charged, and Rondo 0.6 never did.
     const json::value* key = findSetting(stored, kCodecsPath);
     const bool hasSlowCodecs = key ? isTurnedOn(key) : releaseThatWrote(stored) < std::pair(0, 9);
-    if (!hasSlowCodecs || !chargesCompression(spec)) return {};
-    return "The stored run was simulated with the slower codecs of Rondo 0.6 (cluster.earlier_codecs). From "
-           "here on, compression takes the time of today's codecs.";
+    if (hasSlowCodecs && chargesCompression(spec))
+        return "The stored run was simulated with the slower codecs of Rondo 0.6 (cluster.earlier_codecs). "
+               "From "
+               "here on, compression takes the time of today's codecs.";
+    if (releaseThatWrote(stored) >= std::pair(0, 9) || spec.runOn != RunOn::Virtual) return {};
+    const ClusterSpec cluster = linksInEffect(spec);
+    const bool hasDistantClients = clientsOf(spec) && !cluster.devices.empty() && sharesFairly(cluster);
+    if (hasLongPaths(cluster) || hasDistantClients)
+        return "The stored run was simulated without TCP's slow start. From here on, long links have it.";
+    const bool crossesTwoUplinks = sitesHaveEffect(spec) && cluster.sites.size() > 1 &&
+                                   (serversOf(spec) == 0 || siteOfServers(cluster) != kNone);
+    if (!crossesTwoUplinks) return {};
+    return "In the stored run, only the higher latency of two sites counted. From here on, both add up.";
 }
 
 }  // namespace rondo

@@ -18,6 +18,9 @@ boost::json::value withDefaultsOfTheirTime(boost::json::value stored);
 /// The same for the settings in a report, which names the version beside them. Null if it has none.
 boost::json::value settingsOfReport(const boost::json::object& report);
 
+/// The bandwidth that stands for the unlimited link of a federated server in a stored run.
+inline constexpr double kFormerServerGbitPerS = 1e6;
+
 /// A sentence if the settings ask for something that withCurrentKeys() drops; otherwise empty.
 std::string droppedSettingNotice(boost::json::value settings);
 /// A sentence if the stored run was simulated with other costs than today's; otherwise empty. `spec` is what

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <limits>
 #include <string>
+#include <utility>
 
 #include "engine/base/random.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo::net {
 
@@ -28,7 +30,7 @@ Shaper::Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64
       // Each rank needs a sequence of random jitter of its own.
       receiving_(cluster.value_or(withoutLimits()), ranks,
                  seedFor(seed, "shaper " + std::to_string(self.value)), &faults_, servers) {
-    if (!cluster || cluster->link.sharing != LinkSharing::Fair) return;
+    if (!cluster || !rondo::sharesFairly(*cluster)) return;
     const ClusterLinks links(*cluster, ranks - servers);
     const auto nic = [&](bool outgoing) {
         return FairNic(links.terms({{.index = self.value}, outgoing}).bytesPerSecond);
@@ -61,7 +63,14 @@ Shaper::Reception Shaper::receiveFairly(Rank from, std::int64_t bytes, Nanosecon
     if (!times || nanosecondsOf(open) > begin)
         times = fair_->in.add(from, static_cast<double>(bytes), path.bytesPerSecond / slowness,
                               nanosecondsOf(open));
-    return {std::move(times), nanosecondsOf(picosecondsOf(latency))};
+    Reception reception{times, nanosecondsOf(picosecondsOf(latency))};
+    if (!startsSlowly(path.latency)) return reception;
+    CongestionWindow& window = fair_->windows[from.value];
+    if (const auto previous = std::exchange(fair_->latest[from.value], times))
+        window.keepBusyUntil(previous->end.load());
+    reception.earliestEnd = nanosecondsOf(window.send(
+        open, static_cast<double>(bytes), {path.latency * slowness, path.bytesPerSecond / slowness}));
+    return reception;
 }
 
 Shaper::Departure Shaper::depart(Rank to, std::int64_t bytes, Nanoseconds now) {

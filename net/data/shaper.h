@@ -68,6 +68,7 @@ class Shaper {
     struct Reception {
         std::shared_ptr<TransferTimes> times;
         Nanoseconds latency{0};
+        Nanoseconds earliestEnd{0};  ///< of the transfer, by slow start
     };
     Reception receiveFairly(Rank from, std::int64_t bytes, Nanoseconds begin);
 
@@ -89,6 +90,9 @@ class Shaper {
         FairNic out, in;
         double jitterSeconds;
         Random random;
+        CongestionWindows windows = {};  ///< by sender
+        std::map<std::int32_t, std::shared_ptr<TransferTimes>> latest =
+            {};  ///< of the transfers with a window
     };
     Departure departFairly(FairCard& card, Rank to, std::int64_t bytes, Nanoseconds now) const;
 
@@ -125,7 +129,7 @@ class ShapedArrivals {
         Shaper::Reception reception;
         Nanoseconds sent{0};  ///< when the sender's card is done with it
         Nanoseconds arrival() const {
-            return std::max(reception.times->end.load(), sent) + reception.latency;
+            return std::max({reception.times->end.load(), sent, reception.earliestEnd}) + reception.latency;
         }
     };
     bool addShared(ReceivedMessage message);

@@ -150,7 +150,6 @@ void measureMap(int workers, const AlgorithmSpec& algorithm, const char* name) {
     spec.workers = workers;
     spec.data = DigitsData{.train = 32'768};
     spec.algorithm = algorithm;
-    spec.cluster.link.setSharing(LinkSharing::Fair);
     spec.cluster.sites = {{"a"}, {"b"}, {"c"}, {"d"}};
     for (int worker = 0; worker < workers; ++worker)
         spec.cluster.sites[static_cast<std::size_t>(worker % 4)].workers.push_back(worker);

@@ -195,7 +195,7 @@ class TestOwnDemo final : public QObject {
 
     void aSecondSlider_becomesTheAxis_withTheoryBesideTheMeasurements() {
         window_->openFile(write(
-            R"(, "cluster": {"device_gflops": 1000, "link": {"gbit_per_s": 1000, "latency_us": 1000}}, "demo": {"question": "Which?",
+            R"(, "cluster": {"device_gflops": 1000, "link": {"gbit_per_s": 1000, "latency_us": 1000, "sharing": "fifo"}}, "demo": {"question": "Which?",
             "measure": ["step_seconds"], "controls": [{"path": "algorithm.collective", "values": ["ring", "tree"]},
             {"path": "workers", "values": [2, 3, 4, 8]}]})"));
         QVERIFY(settles() && clickInForm(window_->setup(), "Run all") && settles());
@@ -278,7 +278,7 @@ class TestOwnDemo final : public QObject {
     void alternativesWithTheSamePhases_stillShowThemOnce() {
         window_->openFile(
             folder_->write("servers.json", R"({"run_on": "simulated", "workers": 6, "stop": {"steps": 3},
-            "data": {"kind": "digits", "train": 600, "test": 20}, "cluster": {"link": {"gbit_per_s": 0.01}},
+            "data": {"kind": "digits", "train": 600, "test": 20}, "cluster": {"link": {"gbit_per_s": 0.01, "sharing": "fifo"}},
             "algorithm": {"kind": "parameter_server", "servers": 3},
             "demo": {"question": "How many?", "measure": ["step_seconds"],
                      "controls": [{"path": "algorithm.servers", "values": [3, 6]}]}})"));

@@ -68,7 +68,7 @@ class TestSideBySide final : public QObject {
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().ended() && !window_->controller().busy(), 60'000);
         QVERIFY(clickOn(window_->setup(), "Ring") && clickOn(*window_, "Side by side"));
         QVERIFY(comesToShow(*window_, "A · Server") && comesToShow(pair(), "B · Ring"));
-        QVERIFY(comesToShow(pair(), "with the server: a factor of 3"));
+        QVERIFY(comesToShow(pair(), "with the server: a factor of 4"));
         QCOMPARE(textProblems(pair()), QStringList());
         RunColumn &a = pair().column(0), &b = pair().column(1);
         for (const PaintedText& painted : TextRecorder::record(b.timeline()))
@@ -78,9 +78,9 @@ class TestSideBySide final : public QObject {
         QCOMPARE(a.timeline().window().end, 0.006);
         pair().findChild<ReplayBar*>()->findChild<QSlider*>()->setValue(500);
         for (RunColumn* column : {&a, &b}) QCOMPARE(column->focus().playhead()->seconds, 0.004);
-        a.focus().setPlayhead(Playhead{0.0159});  // workers 0 to 2 have pushed since the second update
+        a.focus().setPlayhead(Playhead{0.0145});  // all workers are pushing for the second update
         QTRY_VERIFY(std::ranges::count(TextRecorder::record(*a.findChild<TopologyView*>()),
-                                       QString("3 of 8 gradients received"), &PaintedText::text) > 0);
+                                       QString("0 of 8 gradients received"), &PaintedText::text) > 0);
         QVERIFY(clickOn(pair(), "Back to one run"));
         QVERIFY(!pair().isVisible());
         QVERIFY(std::holds_alternative<AllReduceAlgorithm>(window_->document().validSpec().algorithm));
@@ -99,6 +99,7 @@ class TestSideBySide final : public QObject {
         SKIP_UNLESS_EXHAUSTIVE();
         open("server-or-ring-straggler");
         window_->document().change("stop.steps", 40, false);
+        window_->document().change("cluster.overrides.0.speed", 0.03, false);
         QVERIFY(clickOn(*window_, "Run"));
         const auto* button = window_->findChild<QToolButton*>("remedyButton");
         window_->setup().showQuestion(false);

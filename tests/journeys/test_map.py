@@ -88,10 +88,11 @@ class Map(Journey):
             self.drag(f"Worker {second}", rack)
         self.gesture("mousemove", *self.place_of("Rack B"), "click", 1)
         self.set("Uplink", "20 Mbit/s")
+        self.set("Download", "5 MB/s")
         self.screenshot("racks")
         members, sites = self.on_this_pc("racks on this PC")
         self.assertEqual(members, [("Rack A", [0, 1]), ("Rack B", [2, 3])])
-        self.assertEqual(sites[1]["gbit_per_s"], 0.02)
+        self.assertEqual((sites[1]["gbit_per_s"], sites[1]["down_gbit_per_s"]), (0.02, 0.04))
 
     def test_a_bad_ring_order_and_its_repair(self):
         self.begin()

@@ -51,10 +51,10 @@ class Sites(Journey):
     def test_a_federated_server_keeps_its_link(self):
         self.start()
         self.click("New experiment.*")
-        for tile, sharing in ("Federated", "fair"), ("Param. server", "auto"):
+        for tile in "Federated", "Param. server":
             self.click(re.escape(tile), "StrategyTiles")
             report = self.result_of(f"new {tile}")
-            self.assertEqual((report["spec"]["cluster"]["link"]["sharing"], report["notices"]), (sharing, []))
+            self.assertEqual((report["spec"]["cluster"]["link"]["sharing"], report["notices"]), ("fair", []))
 
 
 if __name__ == "__main__":

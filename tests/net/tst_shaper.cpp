@@ -25,6 +25,11 @@ ClusterSpec cluster(double latencyUs, double gbitPerS, double jitterUs = 0) {
     return spec;
 }
 
+ClusterSpec inTurns(ClusterSpec spec) {
+    spec.link.sharing = LinkSharing::Fifo;
+    return spec;
+}
+
 /// 1 MB takes 1 ms, and 10 ms to or from worker 1.
 ClusterSpec fairCluster() {
     ClusterSpec spec = cluster(0, 8);
@@ -89,7 +94,7 @@ class TestShaper : public CommunicatorConformance {
 
   private Q_SLOTS:
     void card_sendsOneMessageAfterTheOther() {
-        Shaper shaper(cluster(10, 8), 3, 1, Rank{0});
+        Shaper shaper(inTurns(cluster(10, 8)), 3, 1, Rank{0});
         const auto first = shaper.depart(Rank{1}, 1'000'000, kMs),
                    second = shaper.depart(Rank{2}, 1'000'000, kMs);
         QCOMPARE(first.begin, kMs);
@@ -109,7 +114,7 @@ class TestShaper : public CommunicatorConformance {
     }
 
     void incast_sharesTheReceiversCard() {
-        ShapedArrivals arrivals(std::make_shared<Shaper>(cluster(10, 8), 4, 1, Rank{0}));
+        ShapedArrivals arrivals(std::make_shared<Shaper>(inTurns(cluster(10, 8)), 4, 1, Rank{0}));
         for (const int from : {3, 1, 2}) arrivals.add(message(from, 1'000'000, Nanoseconds{0}));
         const Nanoseconds latency(10'000);
         QCOMPARE(playOut(arrivals), (std::vector<std::pair<int, Nanoseconds>>{
@@ -348,6 +353,18 @@ class TestShaper : public CommunicatorConformance {
             QVERIFY2(QString(error.what()).contains("permanently cut"), error.what());
         }
         fault.join();
+    }
+
+    /// Windows of 10, 20 and 40 segments take a round trip each, and the other 98,640 bytes leave at once.
+    void longLink_startsSlowly_andAgainAfterAPause() {
+        using std::chrono::milliseconds;
+        net::Shaper shaper(ClusterSpec{.link = {.latencyUs = 25'000, .gbitPerS = 0.1}}, 2, 1, Rank{1});
+        const auto millisecondsFrom = [&](milliseconds begin) {
+            return 1e3 * secondsOf(shaper.receiveFairly(Rank{0}, 200'000, begin).earliestEnd - begin);
+        };
+        QVERIFY(std::abs(millisecondsFrom(milliseconds(0)) - 157.89) < 0.01);
+        QVERIFY(std::abs(millisecondsFrom(milliseconds(200)) - 16) < 0.01);
+        QVERIFY(std::abs(millisecondsFrom(milliseconds(5000)) - 157.89) < 0.01);
     }
 
     void ring_isNeverFasterThanItsSimulation() {

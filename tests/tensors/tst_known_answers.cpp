@@ -387,12 +387,12 @@ class TestKnownAnswers : public QObject {
             return QString::fromStdString(communicationFormula(spec));
         };
         const FederatedAlgorithm scaffold{.correction = kScaffold};
-        QVERIFY(formulaOf(FederatedAlgorithm{}, {}).startsWith("2α + S/β + S/β', with 2·n·S bytes"));
-        QVERIFY(formulaOf(scaffold, {}).startsWith("2α + 2S/β + 2S/β', with 4·n·S bytes"));
+        QVERIFY(formulaOf(FederatedAlgorithm{}, {}).startsWith("at least 2α + S/β + S/β', with 2·n·S bytes"));
+        QVERIFY(formulaOf(scaffold, {}).startsWith("at least 2α + 2S/β + 2S/β', with 4·n·S bytes"));
         QVERIFY(formulaOf(scaffold, Fp16Compression{})
-                    .startsWith("2α + 2S/β + (S + c)/β', with n·(3S + c) bytes"));
+                    .startsWith("at least 2α + 2S/β + (S + c)/β', with n·(3S + c) bytes"));
         QVERIFY(formulaOf(LargeBatchAlgorithm{}, Fp16Compression{})
-                    .startsWith("2α + S/β + c/β', with n·(S + c) bytes"));
+                    .startsWith("at least 2α + S/β + c/β', with n·(S + c) bytes"));
     }
 
     void traffic_isAsPredicted_data() {

@@ -205,6 +205,7 @@ class TestMapReduce : public QObject {
         RunSpec spec =
             mapReduceSpec(RunOn::Virtual, workers, 4, star ? ReduceShape::Star : ReduceShape::Tree);
         spec.stop = {.steps = 4};
+        if (!star) spec.cluster.link.sharing = LinkSharing::Fifo;  // only then has a tree a formula
         const Report report = train(spec).report;
         const Prediction predicted = predict(spec);
         std::int64_t messages = 0;
@@ -224,9 +225,10 @@ class TestMapReduce : public QObject {
             QVERIFY(report.seconds <= *predicted.seconds * 1.001);
         const double bytes = static_cast<double>(report.parameters) * 4, alpha = 50e-6, beta = 1.25e8;
         if (workers > 1)
-            compareClosely(*predicted.collectiveSeconds,
-                           star ? 2 * alpha + workers * bytes / beta : 2 * levels * (alpha + bytes / beta),
-                           1e-6, "collective_seconds");
+            compareClosely(
+                *predicted.collectiveSeconds,
+                star ? 2 * alpha + 2 * (workers - 1) * bytes / beta : 2 * levels * (alpha + bytes / beta),
+                1e-6, "collective_seconds");
     }
 
     void virtualRuns_repeatBitForBit() {

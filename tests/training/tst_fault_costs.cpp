@@ -56,7 +56,6 @@ RunSpec plainRun(Draw& draw, double maxWork) {
     spec.data = SpiralsData{.train = std::max<std::int64_t>(500, 20 * workers), .test = 60};
     spec.model = MlpModel{{16, 16, 16}};
     spec.cluster.deviceGflops = 0.01;
-    spec.cluster.link.autoSharing = true;
     spec.cluster.link.gbitPerS = draw.oneOf<double>({0.1, 1});
     const std::int64_t steps = draw.logBetween(20, std::min(5000.0, maxWork / static_cast<double>(workers)));
     const bool isLocal = traitsOf(spec).trainsLocally();
@@ -66,7 +65,6 @@ RunSpec plainRun(Draw& draw, double maxWork) {
     if (!traitsOf(spec).shardsModel())
         spec.split =
             draw.oneOf<SplitSpec>({IidSplit{}, IidSplit{}, ShardsSplit{}, DirichletSplit{.alpha = 2}});
-    resolveSharing(spec);
     return spec;
 }
 
@@ -104,7 +102,6 @@ void addCauses(Draw& draw, RunSpec& spec, const Report& plain) {
         spec.stop.accuracy = *plain.testAccuracy;
         spec.evaluateEvery = std::max<std::int64_t>(1, plain.steps / 10);
     }
-    resolveSharing(spec);
 }
 
 /// The fraction of the time that a real rerun saves for the same work, without anything that is wrong with
@@ -114,7 +111,6 @@ double gainWithout(const Report& report, const std::set<std::int64_t>& workers) 
     std::erase_if(spec.cluster.overrides,
                   [&](const WorkerOverride& own) { return workers.contains(own.worker); });
     std::erase_if(spec.faults, [&](const FaultSpec& fault) { return workers.contains(fault.worker); });
-    resolveSharing(spec);
     if (!spec.stop.seconds && !spec.stop.accuracy) return 1 - train(spec).report.seconds / report.seconds;
     spec.stop = {};
     if (traitsOf(spec).lockStep()) {

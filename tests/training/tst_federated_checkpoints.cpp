@@ -126,7 +126,7 @@ class TestFederatedCheckpoints : public QObject {
             readCheckpoint(sourcePath("tests/training/federated-1.safetensors")).value());
         const RunSpec longer = upTo(sample->spec, 6);
         const Report resumed = run(longer, {.resume = sample}), whole = run(longer);
-        QCOMPARE(resumed.seconds, whole.seconds);
+        compareClosely(resumed.seconds, whole.seconds, 1e-7, "seconds");  // its server's link was infinite
         QVERIFY(std::abs(*resumed.weightsL2 - *whole.weightsL2) <
                 1e-3);  // another processor rounds differently
     }

@@ -91,8 +91,9 @@ class TestFederatedFaults : public QObject {
     }
 
     void prediction_isALowerBoundOnlyIfFaultsOnlyDelay() {
-        const Report slow =
-            run(tenClients(RunOn::Virtual, 1, {{.kind = FaultKind::Slow, .worker = 5, .atStep = 1}}));
+        RunSpec spec = tenClients(RunOn::Virtual, 1, {{.kind = FaultKind::Slow, .worker = 5, .atStep = 1}});
+        spec.cluster.deviceGflops = 0.01;  // so that the others' uploads do not hide it
+        const Report slow = run(spec);
         QCOMPARE(slow.predicted.at("seconds_bound").as_string(), "lower");
         QVERIFY(slow.seconds > slow.predicted.at("seconds").to_number<double>());
         // A round without a slow client is shorter.

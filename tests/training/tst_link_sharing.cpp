@@ -1,8 +1,12 @@
-// cluster.link.sharing: what auto chooses, and what a slow link does under each kind.
+// cluster.link.sharing: the default, its formulas, and what a slow link does under each kind.
 #include <QTest>
 
+#include "engine/algorithms/doubts.h"
 #include "engine/base/random.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/data/data_files.h"
+#include "engine/estimate/step_cost.h"
+#include "engine/results/step_formula.h"
 #include "engine/spec/link_sharing.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/chosen_seed.h"
@@ -26,13 +30,8 @@ RunSpec shapeOnlyRun(const AlgorithmSpec& algorithm, std::int64_t workers = 4) {
 }
 
 RunSpec withSharing(RunSpec spec, LinkSharing sharing) {
-    spec.cluster.link.setSharing(sharing);
+    spec.cluster.link.sharing = sharing;
     return spec;
-}
-
-bool warnsOfFifo(const Report& report) {
-    return std::ranges::any_of(
-        report.notices, [](const std::string& text) { return text.find("fifo") != std::string::npos; });
 }
 
 double secondsOfRun(const RunSpec& spec) {
@@ -52,6 +51,7 @@ RunSpec drawSynchronousRun(Random& random) {
                                      ZeroAlgorithm{},
                                      LocalSgdAlgorithm{.period = 2},
                                      TensorAlgorithm{},
+                                     AllReduceAlgorithm{.collective = Collective::Auto},
                                      pipeline(ScheduleChoice::OneFOneB)};
     const AlgorithmSpec& algorithm = algorithms[random.below(std::size(algorithms))];
     RunSpec spec = shapeOnlyRun(algorithm, 2 + static_cast<std::int64_t>(random.below(5)));
@@ -60,73 +60,184 @@ RunSpec drawSynchronousRun(Random& random) {
     return spec;
 }
 
+/// Any strategy, on the switch, on racks or in sites, and with links that may differ.
+RunSpec drawRunOnAnyNetwork(Random& random) {
+    RunSpec spec = drawSynchronousRun(random);
+    if (const auto kind = random.below(6); kind == 0) {
+        spec.algorithm = FederatedAlgorithm{.clients = kAllTen};
+        spec.weights.modelled = false;
+        spec.model = MlpModel{{8}};
+        spec.stop = {.rounds = 2};
+    } else if (kind == 1) {
+        spec.algorithm = hybridOf(2, 2, 1, ScheduleChoice::OneFOneB);
+        spec.workers = 4;
+    }
+    ClusterSpec& cluster = spec.cluster;
+    const auto rate = [&] {
+        return cluster.link.gbitPerS * (random.below(2) == 0 ? 1 : random.uniform(0.1, 2));
+    };
+    cluster.overrides = {{.worker = 1, .gbitPerS = rate()}};
+    cluster.serverLink.gbitPerS = rate();
+    if (const auto kind = random.below(3); kind == 0)
+        cluster.groups = {.size = 2, .gbitPerS = rate()};
+    else if (kind == 1)
+        cluster.sites = {{.name = "a", .workers = {0, 2}, .gbitPerS = rate(), .downGbitPerS = rate()},
+                         {.name = "b", .workers = {1}, .gbitPerS = rate()}};
+    return spec;
+}
+
+std::vector<double*> bandwidthsIn(ClusterSpec& cluster) {
+    std::vector<double*> all{&cluster.link.gbitPerS, &cluster.groups.gbitPerS};
+    for (std::optional<double>* own : {&cluster.overrides[0].gbitPerS, &cluster.serverLink.gbitPerS})
+        if (*own) all.push_back(&**own);
+    for (SiteSpec& site : cluster.sites)
+        all.push_back(site.downGbitPerS ? &*site.downGbitPerS : &site.gbitPerS);
+    return all;
+}
+
 class TestLinkSharing final : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void automatic_isFairOnlyWhereLinksDiffer_data() {
+    void default_isAcceptedEverywhere_withoutANotice_data() {
         QTest::addColumn<QString>("settings");
-        QTest::addColumn<bool>("isFair");
-        const QString slow = R"("overrides": [{"worker": 1, "gbit_per_s": 0.1}])";
-        const QString fault = R"(}, "faults": [{"kind": "degrade_link", "worker": 1, "at_step": 2)";
-        QTest::newRow("equal links") << R"("device_gflops": 1})" << false;
-        QTest::newRow("a slow device") << R"("overrides": [{"worker": 1, "speed": 0.1}]})" << false;
-        QTest::newRow("the usual link again") << R"("overrides": [{"worker": 1, "gbit_per_s": 1}]})" << false;
-        QTest::newRow("a slow link") << slow + "}" << true;
-        QTest::newRow("a slow download")
-            << R"("overrides": [{"worker": 1, "down_gbit_per_s": 0.1}]})" << true;
-        QTest::newRow("a fault") << R"("device_gflops": 1)" + fault + R"(, "peer": 0}])" << true;
-        QTest::newRow("a medium") << R"("medium_gbit_per_s": 0.1})" << true;
-        QTest::newRow("shaped") << slow + R"(, "shaped": true}, "run_on": "processes")" << true;
-        QTest::newRow("shaped racks")
-            << slow + R"(, "shaped": true, "groups": {"size": 2}}, "run_on": "processes")" << true;
-        QTest::newRow("shaped racks of a class")
-            << slow + R"(, "shaped": true, "groups": {"size": 2}}, "run_on": "class")" << false;
-        QTest::newRow("real links") << slow + R"(}, "run_on": "class")" << false;
-        QTest::newRow("serving") << slow + R"(}, "task": "serve")" << false;
-        QTest::newRow("fixed delay") << slow + R"(, "times": {"message_ms": 1}})" << false;
-        QTest::newRow("devices") << R"("devices": [{"kind": "phone"}])" + fault +
-                                        R"(}], "algorithm": {"kind": "federated"})"
-                                 << false;
+        const QString simulated = R"("run_on": "simulated", )";
+        QTest::newRow("threads") << R"("run_on": "threads")";
+        QTest::newRow("auto") << R"("run_on": "threads", "cluster": {"link": {"sharing": "auto"}})";
+        QTest::newRow("serving") << simulated + R"("task": "serve", "requests": {"count": 20})";
+        QTest::newRow("fixed delay") << simulated + R"("cluster": {"times": {"message_ms": 1}})";
+        QTest::newRow("buffer") << simulated + R"("algorithm": {"kind": "federated", "buffer": 2})";
     }
-    void automatic_isFairOnlyWhereLinksDiffer() {
+    void default_isAcceptedEverywhere_withoutANotice() {
         QFETCH(QString, settings);
-        const QString place = settings.contains("run_on") ? "" : R"(, "run_on": "simulated")";
         const QString text =
-            R"({"stop": {"steps": 3}, "cluster": {"link": {"sharing": "auto"}, )" + settings + place + "}";
+            R"({"stop": {"steps": 2}, "data": {"kind": "digits", "train": 400}, )" + settings + "}";
         const auto spec = parseRunSpec(text.toStdString());
         QVERIFY2(spec.ok(), spec ? "" : spec.error().c_str());
-        QTEST(spec->cluster.link.sharing == LinkSharing::Fair, "isFair");
-        QVERIFY(toText(*spec).find(R"("sharing": "auto")") != std::string::npos);
-        QVERIFY(toText(settingsForWorkers(*spec)).find(R"("sharing": "auto")") == std::string::npos);
+        QCOMPARE(spec->cluster.link.sharing, LinkSharing::Fair);
+        for (const std::string& notice : train(*spec).report.notices)
+            QVERIFY2(notice.find("shar") == std::string::npos, notice.c_str());
     }
 
-    void slowLinkOfAnAsynchronousWorker_slowsOnlyThatWorker_orIsWarnedOf() {
+    void shapedClass_saysThatItCannotShareAnUplink() {
+        RunSpec spec = smallSpec(RunOn::Lab, 4, 8);
+        spec.cluster.shaped = true;
+        spec.cluster.groups.size = 2;
+        QVERIFY(validate(spec).empty());
+        const Problems doubts = doubtsAbout(spec, resolveRun(spec).model());
+        QCOMPARE(doubts.size(), std::size_t{1});
+        QVERIFY(doubts[0].what.find("cannot share an uplink") != std::string::npos);
+        QCOMPARE(shapedClusterOf(spec).link.sharing, LinkSharing::Fifo);
+    }
+
+    void federatedServer_sendsEveryModelOverItsLink_underBothKinds() {
+        RunSpec spec = clientsSpec(FederatedAlgorithm{.clients = kAllTen}, RunOn::Virtual);
+        spec.cluster.link.gbitPerS = 0.02;
+        spec.cluster.deviceGflops = 1e6;
+        // With fifo, the first updates return while the last models still leave.
+        for (const auto& [sharing, models] : {std::pair(LinkSharing::Fair, 20), {LinkSharing::Fifo, 11}}) {
+            const Report report = train(withSharing(spec, sharing)).report;
+            compareClosely(report.seconds / 6, models * 32.0 * static_cast<double>(report.parameters) / 20e6,
+                           0.01, "a round");
+        }
+    }
+
+    void slowLinkOfAnAsynchronousWorker_slowsOnlyThatWorker() {
         RunSpec spec =
             shapeOnlyRun(ParameterServerAlgorithm{.mode = ServerMode::Async, .sharedBudget = true});
         spec.stop.steps = 200;
-        const Report equal = train(spec).report;
-        QVERIFY(!warnsOfFifo(equal));
+        const double equal = secondsOfRun(spec);
         spec.cluster.overrides = {{.worker = 2, .gbitPerS = 0.01}};
-        const Report fifo = train(spec).report;
-        QVERIFY(fifo.seconds > 10 * equal.seconds && warnsOfFifo(fifo));
-        spec.cluster.link.autoSharing = true;
-        const Report automatic = train(resolveRun(spec).spec()).report;
-        QVERIFY(automatic.seconds < 1.5 * equal.seconds && !warnsOfFifo(automatic));
+        QVERIFY(secondsOfRun(spec) < 1.5 * equal);
+        QVERIFY(secondsOfRun(withSharing(spec, LinkSharing::Fifo)) > 10 * equal);
     }
 
-    void fifo_isWarnedOf_onlyWhereItDecides() {
-        RunSpec ring = shapeOnlyRun(AllReduceAlgorithm{}), server = shapeOnlyRun(ParameterServerAlgorithm{});
-        ring.cluster.overrides = {{.worker = 2, .gbitPerS = 0.25}};
-        QVERIFY(!warnsOfFifo(train(ring).report));
-        server.faults = {{.kind = FaultKind::DegradeLink, .worker = 2, .peer = 4, .atStep = 1}};
-        server.cluster.deviceGflops = 100;
-        QVERIFY(secondsOfRun(server) > 1.1 * secondsOfRun(withSharing(server, LinkSharing::Fair)));
-        QVERIFY(warnsOfFifo(train(server).report));
+    /// A medium that limits nothing forces the same ring through the shared links.
+    void ringThatSharesNoLink_takesAsLongAsWithSharing() {
+        for (const std::int64_t rackSize : {0, 1, 2, 3}) {
+            RunSpec spec = shapeOnlyRun(AllReduceAlgorithm{}, 7);
+            spec.cluster.groups.size = rackSize;
+            spec.cluster.overrides = {{.worker = 2, .speed = 0.5}, {.worker = 4, .gbitPerS = 0.3}};
+            spec.faults = {
+                {.kind = FaultKind::DegradeLink, .worker = 5, .peer = 6, .atStep = 2, .factor = 9}};
+            RunSpec shared = spec;
+            shared.cluster.mediumGbitPerS = 1e6;
+            QVERIFY(sharesNoLink(spec) && !sharesNoLink(shared));
+            compareClosely(secondsOfRun(spec), secondsOfRun(shared), 1e-9, "seconds");
+        }
+    }
+
+    void automaticCollective_onRacks_isNearlyTheFastest() {
+        for (const auto& [workers, rackSize] : {std::pair(8, 4), {8, 2}, {12, 3}, {16, 4}})
+            for (const double gbitPerS : {0.01, 0.1, 1.0}) {
+                RunSpec spec = shapeOnlyRun({}, workers);
+                spec.cluster.deviceGflops = 1e4;
+                spec.cluster.groups = {.size = rackSize, .gbitPerS = gbitPerS};
+                const auto secondsWith = [&](Collective collective) {
+                    spec.algorithm = AllReduceAlgorithm{.collective = collective};
+                    return secondsOfRun(spec);
+                };
+                const double fastest = std::min({secondsWith(Collective::Ring), secondsWith(Collective::Tree),
+                                                 secondsWith(Collective::HalvingDoubling),
+                                                 secondsWith(Collective::Hierarchical)});
+                QVERIFY2(secondsWith(Collective::Auto) < 1.1 * fastest, toText(spec).c_str());
+            }
+    }
+
+    void closedForms_thatAllowForSharing_giveTheSimulatedCommunication() {
+        Random random(static_cast<std::uint64_t>(chosenSeed().value_or(2)));
+        int compared = 0;
+        for (int trial = 0; trial < (exhaustive() ? 600 : 100); ++trial) {
+            RunSpec spec = drawSynchronousRun(random);
+            spec.cluster.times = {.forwardMs = 0};
+            if (traitsOf(spec).shardsModel() || !closedFormsAllowForSharing(spec)) continue;
+            // Unless the closed form is off by as much with fifo.
+            const auto errorWith = [&](LinkSharing sharing) {
+                const RunSpec run = withSharing(spec, sharing);
+                return std::abs(6 * predict(run).collectiveSeconds.value_or(0) / secondsOfRun(run) - 1);
+            };
+            const double fair = errorWith(LinkSharing::Fair);
+            const bool hasOwnFormula = serversOf(spec) > 0;
+            QVERIFY2(fair < 0.01 + (hasOwnFormula ? 0 : errorWith(LinkSharing::Fifo)), toText(spec).c_str());
+            ++compared;
+        }
+        QVERIFY(compared > 30);
+    }
+
+    void stepFormula_staysWhereItIsWithinOnePercent() {
+        const auto equationOf = [](const RunSpec& spec) {
+            const ResolvedRun run = resolveRun(spec);
+            return QString::fromStdString(stepFormulaOf(run, predict(run)).value_or(StepFormula()).equation);
+        };
+        RunSpec server = shapeOnlyRun(ParameterServerAlgorithm{});
+        QVERIFY(equationOf(server).contains("2α + 2NS/β"));
+        server.cluster.overrides = {{.worker = 1, .gbitPerS = 1.001}};
+        QVERIFY(equationOf(server).contains("2α + 2NS/β"));
+        server.cluster.serverLink.gbitPerS = 10;
+        QCOMPARE(equationOf(server), QString());
+        QVERIFY(equationOf(shapeOnlyRun(AllReduceAlgorithm{})).contains("2(N−1)"));
+        const RunSpec tree = shapeOnlyRun(AllReduceAlgorithm{.collective = Collective::Tree}, 8);
+        QCOMPARE(equationOf(tree), QString());
+        QVERIFY(equationOf(withSharing(tree, LinkSharing::Fifo)).contains("log₂N"));
+    }
+
+    void changingAnyBandwidthByATenthOfAPercent_changesTheTimeByUnderOnePercent() {
+        Random random(static_cast<std::uint64_t>(chosenSeed().value_or(3)));
+        for (int trial = 0; trial < (exhaustive() ? 1000 : 60); ++trial) {
+            RunSpec spec = drawRunOnAnyNetwork(random);
+            const double before = secondsOfRun(spec);
+            for (double* bandwidth : bandwidthsIn(spec.cluster)) {
+                const double given =
+                    std::exchange(*bandwidth, *bandwidth * (random.below(2) == 0 ? 1.001 : 0.999));
+                const double change = secondsOfRun(spec) / before - 1;
+                QVERIFY2(std::abs(change) < 0.01,
+                         qPrintable(QString("%1: %2").arg(change).arg(toText(spec).c_str())));
+                *bandwidth = given;
+            }
+        }
     }
 
     void slowingALinkOrADevice_neverSpeedsUpASynchronousRun() {
         Random random(static_cast<std::uint64_t>(chosenSeed().value_or(1)));
-        double largestGain = 0, fastestSwitch = 1, slowestSwitch = 1;
         for (int trial = 0; trial < (exhaustive() ? 1500 : 100); ++trial) {
             const RunSpec equal = drawSynchronousRun(random);
             RunSpec slowed = equal;
@@ -142,20 +253,11 @@ class TestLinkSharing final : public QObject {
                 const double gain =
                     secondsOfRun(withSharing(equal, sharing)) / secondsOfRun(withSharing(slowed, sharing)) -
                     1;
-                largestGain = std::max(largestGain, gain);
                 QVERIFY2(gain <= 0.02, qPrintable(QString("%1% faster: %2")
                                                       .arg(100 * gain)
                                                       .arg(toText(withSharing(slowed, sharing)).c_str())));
             }
-            if (!slowsLink) continue;
-            own.gbitPerS = 0.999 * equal.cluster.link.gbitPerS;
-            slowed.cluster.link.autoSharing = true;
-            const double jump = secondsOfRun(slowed) / secondsOfRun(equal);
-            fastestSwitch = std::min(fastestSwitch, jump);
-            slowestSwitch = std::max(slowestSwitch, jump);
         }
-        qInfo("largest gain %.2f%%; where auto switches, a run takes %.2f to %.2f times as long",
-              100 * largestGain, fastestSwitch, slowestSwitch);
     }
 };
 

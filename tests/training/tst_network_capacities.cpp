@@ -69,9 +69,8 @@ class TestNetworkCapacities : public QObject {
             << kServer + kFair + kFastServer +
                    R"( workers=4 cluster.racks={"size":2,"gbit_per_s":0.001,"latency_us":0})"
             << 4.0;
-        QTest::newRow("an unlimited federated server") << kFedAvg << 2.0;
-        QTest::newRow("a federated server like its clients")
-            << kFedAvg + " cluster.server_link.gbit_per_s=0.001" << 6.0;
+        QTest::newRow("a federated server like its clients") << kFedAvg << 6.0;
+        QTest::newRow("the same with fifo") << kFedAvg + " cluster.link.sharing=fifo" << 4.0;
         QTest::newRow("a fast federated server") << kFedAvg + kFastServer << 2.0;
         QTest::newRow("120 clients") << kFedAvg + kFastServer + " algorithm.clients=120 batch=2" << 24.0;
         QTest::newRow("two clients on each worker")
@@ -124,6 +123,7 @@ class TestNetworkCapacities : public QObject {
 
     void treeAcrossRacks_takesTheTimeOfItsFormula() {
         const ResolvedRun run = runWith(
+            "cluster.link.sharing=fifo "
             R"(workers=8 algorithm.collective=tree cluster.racks={"size":4,"gbit_per_s":0.0002,"latency_us":0})");
         const std::string equation = stepFormulaOf(run, predict(run)).value().equation;
         QVERIFY2(equation.find("4(α + S/β) + 2(α' + S/β')") != std::string::npos, equation.c_str());
@@ -279,7 +279,7 @@ class TestNetworkCapacities : public QObject {
         measured.sortSites();
         const ResolvedRun run = runWith("run_on=class cluster={}");
         QCOMPARE(simulatedClass(run.spec(), measured).cluster.sites,
-                 (std::vector<SiteSpec>{{"Site 1", {1, 2}, 0.002}}));
+                 (std::vector<SiteSpec>{{"Site 1", {1, 2}, 0.002, 0}}));
         VERIFY_FACTS(predictOnClass({}, run, measured, {}).delay.value().cause,
                      "The 2 Mbit/s uplink to the switch of bo and …");
 

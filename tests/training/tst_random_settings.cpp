@@ -108,10 +108,7 @@ std::optional<RunSpec> drawRun(RandomRuns& random, const Focus& focus) {
         changed.describe(drawer);
         for (int number = 0; SiteSpec & site : changed.cluster.sites)
             site.name = "site " + std::to_string(number++);
-        if (!changed.cluster.sites.empty()) {
-            changed.cluster.link.autoSharing = true;
-            resolveSharing(changed);
-        }
+        if (!changed.cluster.sites.empty()) changed.cluster.link.sharing = LinkSharing::Fair;
         changed.stop = clientsOf(changed) ? StopSpec{.rounds = 3} : StopSpec{.steps = 6};
         // Otherwise the length of a cosine schedule would change with that of a run that is interrupted.
         if (changed.rateSchedule.kind == RateSchedule::Cosine && !changed.rateSchedule.decaySteps)
@@ -167,7 +164,6 @@ std::optional<RunSpec> onThreads(RunSpec spec) {
     if (traitsOf(spec).collective == Collective::Auto) return std::nullopt;
     spec.runOn = RunOn::Threads;
     spec.cluster = {.groups = {.size = spec.cluster.groups.size}, .sites = spec.cluster.sites};
-    spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.faults.clear();
     return spec;
 }

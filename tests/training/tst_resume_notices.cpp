@@ -29,7 +29,6 @@ RunSpec specWith(const QStringList& changes) {
         "cluster": {"compression_cost": 1}})");
     for (const QString& change : changes) settings = withAssignment(settings, change.toStdString()).value();
     RunSpec spec = runSpecFrom(settings).value();
-    if (clientsOf(spec)) spec.cluster.link.setSharing(LinkSharing::Fair);  // an unlimited server has a notice
     return spec;
 }
 
@@ -161,7 +160,8 @@ class TestResumeNotices : public QObject {
         longer.stop = {.steps = 10};
         const Report resumed = reportOf(longer, {.resume = saved}), whole = reportOf(longer, {});
         QCOMPARE(noticesOf(resumed), noticesOf(whole));
-        QCOMPARE(resumed.seconds, whole.seconds);
+        // The link of its federated server was infinite.
+        compareClosely(resumed.seconds, whole.seconds, clientsOf(longer) ? 1e-7 : 1e-12, "seconds");
         compareClosely(*resumed.updateL2, *whole.updateL2, 1e-4,
                        "update_l2");  // processors round differently
     }

@@ -70,6 +70,7 @@ class TestRunTopology : public QObject {
                  topology.description.c_str());
         QVERIFY(topology.links == used);
         QCOMPARE(predict(spec).sentPerStep, sent);
+        spec.cluster.link.sharing = LinkSharing::Fifo;
         QCOMPARE(communicationFormula(spec).empty(), used.empty());
         if (!used.empty()) QVERIFY(topologyOf(spec, used.size() - 1).links.empty());
     }

@@ -59,12 +59,6 @@ double compressingSeconds(const TracedRun& run, int rank) {
     return seconds;
 }
 
-bool admitsFreeCompression(const Report& report) {
-    return std::ranges::any_of(report.notices, [](const std::string& notice) {
-        return notice.find("take no time") != std::string::npos;
-    });
-}
-
 }  // namespace
 
 class TestSimulatedCosts final : public QObject {
@@ -109,12 +103,11 @@ class TestSimulatedCosts final : public QObject {
         RunSpec spec = compressedRun(strategy);
         const TracedRun charged(spec);
         const double predicted = predict(resolveRun(spec)).seconds.value_or(0);
-        spec.cluster.compressionCost.reset();
+        spec.cluster.compressionCost = 0;
         const TracedRun free(spec);
         QVERIFY(charged.report.seconds > 1.2 * free.report.seconds);
         compareClosely(predicted, charged.report.seconds, 1e-3, "prediction");
         QCOMPARE(charged.report.weightsSha256, free.report.weightsSha256);
-        QVERIFY(admitsFreeCompression(free.report) && !admitsFreeCompression(charged.report));
         if (clientsOf(spec)) return;  // a client's encoding is part of its training
         QCOMPARE(compressingSeconds(free, 0), 0);
         compareClosely(charged.report.timeSplit[0].compute - free.report.timeSplit[0].compute,
@@ -137,9 +130,9 @@ class TestSimulatedCosts final : public QObject {
         spec.runOn = RunOn::Threads;
         spec.cluster.passOverheadMs = 1;
         QCOMPARE(compressingSeconds(TracedRun(spec), 0), 0);
-        const std::string sent = boost::json::serialize(toJson(onMachines(spec).spec));
-        QVERIFY(sent.find("compression_cost") == std::string::npos &&
-                sent.find("overhead") == std::string::npos);
+        spec.cluster.compressionCost = 3;
+        const ClusterSpec sent = onMachines(spec).spec.cluster;
+        QVERIFY(sent.compressionCost == 1 && !sent.passOverheadMs);
     }
 };
 

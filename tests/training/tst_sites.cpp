@@ -70,7 +70,6 @@ RunSpec drawRun(RandomRuns& random, int strategy) {
 void drawSites(RandomRuns& random, RunSpec& spec) {
     ClusterSpec& cluster = spec.cluster;
     cluster.groups = {};
-    cluster.link.autoSharing = true;
     cluster.sites.resize(static_cast<std::size_t>(1 + random.below(4)));
     for (int number = 0; SiteSpec & site : cluster.sites) {
         site = {.name = "site " + std::to_string(number++), .gbitPerS = random.logUniform(1e-4, 0.1)};
@@ -83,7 +82,6 @@ void drawSites(RandomRuns& random, RunSpec& spec) {
     if (random.chance(0.5)) cluster.serverSite = cluster.sites.back().name;
     if (random.chance(0.3))
         cluster.overrides = {{.worker = random.below(spec.workers), .gbitPerS = random.logUniform(1e-4, 1)}};
-    resolveSharing(spec);
 }
 
 /// What the links of a report put on one site, worked out from the settings alone.
@@ -180,7 +178,8 @@ class TestSites : public QObject {
 
     void message_hasTheHighestLatencyOnItsPath() {
         const QString fast =
-            " cluster.sites.0.gbit_per_s=100 cluster.sites.1.gbit_per_s=100 cluster.link.latency_us=10000";
+            " cluster.sites.0.gbit_per_s=100 cluster.sites.1.gbit_per_s=100 cluster.link.latency_us=10000"
+            R"( data={"kind":"moons","train":240})";  // its model fits into the first window of slow start
         for (const QString& strategy : {kServer, kFedAvg}) {
             const auto seconds = [&](const char* more) {
                 return stepSeconds(train(specWith(strategy + fast + more)).report);
@@ -201,7 +200,7 @@ class TestSites : public QObject {
         QTest::addColumn<QString>("what");
         QTest::newRow("fifo") << "cluster.link.sharing=fifo"
                               << "cluster.link.sharing"
-                              << "use auto or fair";
+                              << "use fair";
         QTest::newRow("racks") << "cluster.groups.size=2"
                                << "cluster.groups.size"
                                << "racks cannot be combined";
@@ -265,9 +264,7 @@ class TestSites : public QObject {
             << "sites have no effect";
         QTest::newRow("fixed message times") << "cluster.link={} cluster.times.message_ms=1"
                                              << "sites have no effect while";
-        QTest::newRow("a federated server without a link") << kFedAvg + " cluster.sites=[]"
-                                                           << "server's link is unlimited";
-        QTest::newRow("a federated server with one") << kFedAvg << "";
+        QTest::newRow("clients") << kFedAvg << "";
     }
     void notices_sayWhatIsIgnored() {
         QFETCH(const QString, changes);
@@ -305,7 +302,9 @@ class TestSites : public QObject {
             << "uplink of north"
             << " cluster.sites.0.gbit_per_s=1000";
         QTest::newRow("one uplink costs less than the latency, and both cost more")
-            << kServer + " cluster.sites.1.gbit_per_s=0.0005 cluster.link.latency_us=600000"
+            << kServer +
+                   " cluster.sites.0.gbit_per_s=0.0001 cluster.sites.1.gbit_per_s=0.00005 "
+                   "cluster.link.latency_us=3000000"
             << "uplink of south and" << fastSouth + " cluster.sites.0.gbit_per_s=1000";
         QTest::newRow("clients") << kFedAvg + slowSouth << "uplink of south" << fastSouth;
         const QString laptop =
@@ -359,8 +358,8 @@ class TestSites : public QObject {
             const RunSpec spec = specWith(real + strategy);
             const QString sent =
                 QString::fromStdString(boost::json::serialize(toJson(settingsForWorkers(spec))));
-            for (const char* word : {"site", "laptop", "sharing"})
-                QVERIFY2(!sent.contains(word), qPrintable(sent));
+            QVERIFY2(!sent.contains("laptop"), qPrintable(sent));
+            QCOMPARE(sent.contains("site"), strategy.contains("auto"));  // the choice follows them
             QVERIFY(runSpecFrom(toJson(settingsForWorkers(spec))));
         }
         const RunSpec dealt = specWith(real + kHierarchical + kDealt);

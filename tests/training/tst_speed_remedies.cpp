@@ -44,7 +44,8 @@ class TestSpeedRemedies : public QObject {
         const QString free = "faster", hardware = "(needs other hardware)";
         QTest::newRow("Split the batch by speed") << "server-or-ring-straggler" << free;
         QTest::newRow("Use ring all-reduce") << "server-or-ring" << free;
-        QTest::newRow("Use tree all-reduce") << "simulated-ring-8 cluster.link.latency_us=5000" << free;
+        QTest::newRow("Use tree all-reduce")
+            << "simulated-ring-8 cluster.link.latency_us=5000 cluster.link.sharing=fifo" << free;
         QTest::newRow("Use halving-doubling") << "simulated-ring-8" << free;
         QTest::newRow("Use hierarchical all-reduce") << "two-racks algorithm.collective=ring" << free;
         QTest::newRow("Overlap with the backward pass")
@@ -99,7 +100,7 @@ class TestSpeedRemedies : public QObject {
         QTest::newRow("latency") << "top-k"
                                  << ""
                                  << "Double the bandwidth";
-        QTest::newRow("straggler") << "server-or-ring-straggler stop.steps=100"
+        QTest::newRow("straggler") << "server-or-ring-straggler stop.steps=100 cluster.overrides.0.speed=0.03"
                                    << "Split the batch by speed"
                                    << "Use ring all-reduce";
         QTest::newRow("racks") << "two-racks"
@@ -138,7 +139,7 @@ class TestSpeedRemedies : public QObject {
     void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised_data() {
         QTest::addColumn<double>("gbitPerS");
         QTest::addColumn<bool>("stragglerMatters");
-        QTest::newRow("the server's link is full") << 1.0 << false;
+        QTest::newRow("the server's link is full") << 0.1 << false;
         QTest::newRow("the workers set the pace") << 100.0 << true;
     }
     void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised() {
@@ -162,7 +163,8 @@ class TestSpeedRemedies : public QObject {
         QTest::newRow("first-run") << "compute + 2(N−1)(α + S/(Nβ)) =";
         QTest::newRow("simulated-ring-8 algorithm.bucket_mb=0.1")
             << "compute + 2(N−1)(α + S/(Nβ)) − overlap =";
-        QTest::newRow("server-or-ring") << "compute + 2α + (N·S/K + S)/β";
+        QTest::newRow("server-or-ring") << "compute + 2α + 2NS/β";
+        QTest::newRow("server-or-ring cluster.link.sharing=fifo") << "compute + 2α + (N·S/K + S)/β";
         QTest::newRow("pipeline-gpipe") << "(m + p − 1)·(F + B + W) =";
     }
     void theStepsFormula_endsInTheMeasuredTime() {

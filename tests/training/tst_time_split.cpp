@@ -125,7 +125,9 @@ class TestTimeSplit : public QObject {
     }
 
     void slowLink_transfersWhileTheOthersWait() {
-        const Report report = train(serverWithSlowLink()).report;
+        RunSpec spec = serverWithSlowLink();
+        spec.cluster.link.sharing = LinkSharing::Fifo;  // each message then has its links to itself
+        const Report report = train(spec).report;
         const double bytes = 4.0 * static_cast<double>(report.parameters), latency = 50e-6;
         COMPARE_SECONDS(report.timeSplit[0].transfer, 10 * 2 * (latency + bytes / 1.25e6), 1e-9);
         for (std::size_t rank = 1; rank < 6; ++rank) {
@@ -141,6 +143,8 @@ class TestTimeSplit : public QObject {
         RunSpec spec = timedRing(16);
         spec.algorithm = ParameterServerAlgorithm{};
         spec.stop = {.steps = 40};
+        QCOMPARE(train(spec).report.bottleneck.kind, BottleneckKind::Server);
+        spec.cluster.link.sharing = LinkSharing::Fifo;  // both directions are then busy at once
         QVERIFY(train(spec).report.bottleneck.text().starts_with(
             "The server's 1 Gbit/s link is saturated by 16 workers."));
         spec.cluster.overrides = {{.worker = 3, .speed = 0.015}};

@@ -52,7 +52,7 @@ class TestUnusedSettings final : public QObject {
         row("cluster.times.forward_ms=1", "cluster.device_gflops=1");
         row("seed=7", "cluster.groups.gbit_per_s=0.001");
         row("seed=7", "cluster.groups.size=3");
-        row("seed=7", R"(cluster.overrides=[{"worker":0,"gbit_per_s":10}])");
+        row(R"(cluster.link.sharing="fifo")", R"(cluster.overrides=[{"worker":0,"gbit_per_s":10}])");
         row("seed=7", R"(faults=[{"kind":"slow","worker":1,"at_step":3}])");
         row("algorithm.overlap=false", "algorithm.bucket_mb=0.001");
         row(server, "algorithm.staleness=4");

@@ -67,9 +67,17 @@ ValueSlider::Scale ValueSlider::Scale::count(int min, int max) {
 }
 
 ValueSlider::Scale ValueSlider::Scale::bandwidth() {
-    return scaleWithUnits({0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 25, 100, 400},
-                          {{" kbit/s", 1e-6}, {" Mbit/s", 1e-3}, {" Gbit/s", 1}},
-                          tr("Enter a bandwidth, such as 100 Mbit/s or 10 Gbit/s."));
+    Scale scale =
+        scaleWithUnits({0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 25, 100, 400},
+                       {{" kbit/s", 1e-6}, {" Mbit/s", 1e-3}, {" Gbit/s", 1}},
+                       tr("Enter a bandwidth, such as 100 Mbit/s or 2 GB/s."));
+    scale.parse = [inBits = scale.parse](QString text) {
+        static const QRegularExpression kBytes(QStringLiteral(R"((?<=[kKMG])B(/s|ps)\s*$)"));
+        if (!text.contains(kBytes)) return inBits(text);
+        const std::optional<double> value = inBits(text.replace(kBytes, QStringLiteral("bit/s")));
+        return value ? std::optional(8 * *value) : std::nullopt;
+    };
+    return scale;
 }
 
 ValueSlider::Scale ValueSlider::Scale::latency() {

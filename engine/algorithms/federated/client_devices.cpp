@@ -67,13 +67,12 @@ DeviceProfile profileOf(const ClusterSpec& cluster) {
 
 std::vector<DeviceProfile> profilesOfClients(const RunSpec& spec) {
     const auto clients = static_cast<int>(clientsOf(spec)->clients);
-    ClusterSpec cluster = clusterOfClients(spec);
+    const ClusterSpec cluster = clusterOfClients(spec);
     std::vector<DeviceProfile> profiles;
     for (const std::uint8_t device :
          dealDevices(spec.cluster, clients, static_cast<std::uint64_t>(spec.seed)))
         profiles.push_back(profileOf(spec.cluster.devices[device], spec.privacy));
     profiles.resize(static_cast<std::size_t>(clients), profileOf(cluster));
-    cluster.link.sharing = LinkSharing::Fair;
     const ClusterLinks links(cluster, clients, traitsOf(spec).siteRounds > 0);
     for (const WorkerOverride& own : cluster.overrides) {
         DeviceProfile& profile = profiles[static_cast<std::size_t>(own.worker)];
@@ -86,9 +85,8 @@ std::vector<DeviceProfile> profilesOfClients(const RunSpec& spec) {
     if (spec.cluster.clientsOnWorkers || !sitesHaveEffect(spec)) return profiles;
     const std::vector<Rank> servers = serversOfClients(spec);
     for (Rank client{0}; DeviceProfile & profile : profiles) {
-        for (const LinkDirection direction : links.path(client.value, servers[client.index()].value))
-            if (direction.link.kind == NetworkLink::Kind::Uplink)
-                profile.latency = std::max(profile.latency, links.terms(direction).latency);
+        profile.latency =
+            std::max(profile.latency, links.uplinkLatency(client.value, servers[client.index()].value));
         ++client.value;
     }
     return profiles;

@@ -9,6 +9,7 @@
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/virtual_time/shared_links.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -29,6 +30,11 @@ struct ClientTransfer {
     }
 };
 
+/// `owner` is a client, the worker that hosts it, or −1 minus the site of an aggregator.
+CongestionWindow& windowOf(CongestionWindows& windows, std::int64_t owner, bool upload) {
+    return windows[2 * owner + (upload ? 1 : 0)];
+}
+
 /// Racks have no effect on clients, and overrides only on those that the workers host.
 ClusterLinks linksForClients(const RunSpec& spec) {
     ClusterSpec cluster = spec.cluster;
@@ -43,9 +49,10 @@ ClusterLinks linksForClients(const RunSpec& spec) {
 class ClientNetwork::Round final : private SharedLinks::Sender {
   public:
     Round(const ClientNetwork& network, Picoseconds begin, std::span<const NewTask> tasks,
-          const ClientFaults& faults)
+          const ClientFaults& faults, CongestionWindows& windows)
         : network_(network),
           faults_(faults),
+          windows_(windows),
           tasks_(tasks.begin(), tasks.end()),
           scheduler_(nullptr, begin),
           server_(deviceOfRank(network.server_)) {}
@@ -85,8 +92,9 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
                 [&] {
                     const Device& site = serverOfSite(transfer.site);
                     const Route route = transfer.upload ? routeOf(site, server_) : routeOf(server_, site);
-                    carry(route, bytes);
-                    transfer.end = std::min(scheduler_.now() + picosecondsOf(route.latency), kLongestRun);
+                    carry(route, {{-1 - transfer.site, bytes}}, transfer.upload);
+                    transfer.end =
+                        std::min(scheduler_.now() + picosecondsOf(route.terms.latency), kLongestRun);
                 },
                 "aggregator");
         scheduler_.run();
@@ -96,7 +104,8 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     struct Device {
         int out, in;  ///< among links_
         double latency;
-        int rank;  ///< whose place in the network it has
+        double upPerSecond, downPerSecond;  ///< of one client, if the device stands for several
+        int rank;                           ///< whose place in the network it has
     };
 
     Rank homeOfTask(const NewTask& own) const {
@@ -111,7 +120,12 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
 
     Device deviceOfRank(int rank) {
         const LinkTerms out = network_.links_.nic(rank), in = network_.links_.terms({{.index = rank}, false});
-        return {links_.addLink(out.bytesPerSecond), links_.addLink(in.bytesPerSecond), out.latency, rank};
+        return {links_.addLink(out.bytesPerSecond),
+                links_.addLink(in.bytesPerSecond),
+                out.latency,
+                out.bytesPerSecond,
+                in.bytesPerSecond,
+                rank};
     }
     Picoseconds trainingOf(const ClientTask& task) const {
         const Picoseconds now = scheduler_.now();
@@ -132,20 +146,40 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     }
     struct Route {
         SharedLinks::Path path;
-        double latency;
+        LinkTerms terms;
     };
     Route routeOf(const Device& sender, const Device& receiver) {
-        Route route{{sender.out, receiver.in}, std::max(sender.latency, receiver.latency)};
+        const double uplinks = network_.links_.uplinkLatency(sender.rank, receiver.rank);
+        Route route{{sender.out, receiver.in},
+                    {std::max({sender.latency, receiver.latency, uplinks}),
+                     std::min(sender.upPerSecond, receiver.downPerSecond)}};
         for (const LinkDirection direction : network_.links_.path(sender.rank, receiver.rank)) {
             if (direction.link.kind == NetworkLink::Kind::Machine) continue;
             route.path.push_back(sharedLink(direction));
-            route.latency = std::max(route.latency, network_.links_.terms(direction).latency);
+            route.terms = LinkTerms::slower(route.terms, network_.links_.terms(direction));
         }
         return route;
     }
-    void carry(const Route& route, double bytes) {
+    struct OwnBytes {
+        std::int64_t owner;  ///< as in windowOf()
+        double bytes;
+    };
+    /// Sends the messages as one flow, and returns when the last byte of all has left.
+    void carry(const Route& route, const std::vector<OwnBytes>& messages, bool upload) {
+        const Picoseconds begin = scheduler_.now();
+        double bytes = 0;
+        for (const OwnBytes& message : messages) bytes += message.bytes;
         links_.start(route.path, bytes, *this, scheduler_.current());
         suspend();
+        if (!network_.isFair_ || !startsSlowly(route.terms.latency)) return;
+        Picoseconds sent = scheduler_.now();
+        for (const OwnBytes& message : messages) {
+            if (message.bytes == 0) continue;
+            CongestionWindow& window = windowOf(windows_, message.owner, upload);
+            sent = std::max(sent, window.send(begin, message.bytes, route.terms));
+            window.keepBusyUntil(scheduler_.now());
+        }
+        scheduler_.sleepUntil(sent, 0);
     }
 
     /// Returns the time that it took.
@@ -153,10 +187,12 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
         const Picoseconds begin = scheduler_.now();
         const Device& server = serverOfSite(network_.sites_[static_cast<std::size_t>(device.rank)]);
         const Route route = upload ? routeOf(device, server) : routeOf(server, device);
-        double bytes = 0;
-        for (const NewTask& own : alike) bytes += ClientTransfer(own, upload, route.latency).bytes;
-        carry(route, bytes);
-        sleep(ClientTransfer(alike.front(), upload, route.latency).delay);
+        std::vector<OwnBytes> messages;
+        for (const NewTask& own : alike)
+            messages.push_back({network_.speeds_.empty() ? own.task->client : device.rank,
+                                ClientTransfer(own, upload, route.terms.latency).bytes});
+        carry(route, messages, upload);
+        sleep(ClientTransfer(alike.front(), upload, route.terms.latency).delay);
         return scheduler_.now() - begin;
     }
     void flowEnded(std::uint32_t fiber, Picoseconds /*begin*/) override {
@@ -168,7 +204,10 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
         const DeviceProfile& each = *alike.front().device;
         const auto count = static_cast<double>(alike.size());
         const Device device{links_.addLink(count * each.upPerSecond),
-                            links_.addLink(count * each.downPerSecond), each.latency,
+                            links_.addLink(count * each.downPerSecond),
+                            each.latency,
+                            each.upPerSecond,
+                            each.downPerSecond,
                             homeOfTask(alike.front()).value};
         const Picoseconds download = transfer(alike, device, false);
         std::vector<Picoseconds> training;
@@ -215,6 +254,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
     };
     const ClientNetwork& network_;
     const ClientFaults& faults_;
+    CongestionWindows& windows_;
     std::vector<NewTask> tasks_;
     Scheduler scheduler_;
     SharedLinks links_{scheduler_, LinkSharing::Fair};
@@ -228,23 +268,46 @@ ClientNetwork::ClientNetwork(const RunSpec& spec)
     : links_(linksForClients(spec)),
       sites_(sitesOfWorkers(spec.cluster, spec.workers)),
       server_(static_cast<int>(spec.workers)),
-      clientsStay_(clientsRemember(spec) || usesSecureAggregation(spec.privacy)) {
+      clientsStay_(clientsRemember(spec) || usesSecureAggregation(spec.privacy)),
+      isFair_(sharesFairly(spec.cluster)) {
     if (!spec.cluster.clientsOnWorkers) return;
     speeds_.assign(static_cast<std::size_t>(spec.workers), 1);
     for (const WorkerOverride& own : spec.cluster.overrides)
         speeds_.at(static_cast<std::size_t>(own.worker)) = own.speed;
 }
 
-void ClientNetwork::share(std::span<const NewTask> tasks, const ClientFaults& faults) const {
+void ClientNetwork::share(std::span<const NewTask> tasks, const ClientFaults& faults,
+                          CongestionWindows& windows) const {
     if (tasks.empty()) return;
-    Round round(*this, tasks.front().task->begin, tasks, faults);
+    Round round(*this, tasks.front().task->begin, tasks, faults, windows);
     speeds_.empty() ? round.playOnOwnDevices() : round.playOnWorkers();
 }
 
-void ClientNetwork::exchange(std::span<SiteTransfer> transfers, double bytes) const {
+void ClientNetwork::exchange(std::span<SiteTransfer> transfers, double bytes,
+                             CongestionWindows& windows) const {
     if (transfers.empty()) return;
     const ClientFaults noFaults;
-    Round(*this, transfers.front().begin, {}, noFaults).playExchange(transfers, bytes);
+    Round(*this, transfers.front().begin, {}, noFaults, windows).playExchange(transfers, bytes);
+}
+
+void ClientNetwork::addSlowStart(std::span<const NewTask> tasks, CongestionWindows& windows) const {
+    if (!isFair_) return;
+    for (const NewTask& own : tasks) {
+        const double latency = std::max(own.device->latency, links_.nic(server_).latency);
+        if (!startsSlowly(latency)) continue;
+        TaskDurations& times = own.task->durations;
+        for (const bool upload : {false, true}) {
+            const ClientTransfer transfer(own, upload, own.device->latency);
+            if (transfer.bytes == 0) continue;
+            const Picoseconds begin =
+                own.task->begin + (upload ? times.download + times.training : Picoseconds{0});
+            const LinkTerms path{latency, upload ? own.device->upPerSecond : own.device->downPerSecond};
+            const Picoseconds sent =
+                windowOf(windows, own.task->client, upload).send(begin, transfer.bytes, path);
+            Picoseconds& duration = upload ? times.upload : times.download;
+            duration = std::max(duration, sent - begin + transfer.delay);
+        }
+    }
 }
 
 // A message holds the server's link during the last S/β of its transfer, so the tasks' own times say when the

@@ -7,6 +7,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -51,17 +52,19 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       secure_(secure),
       masks_(usesSecureAggregation(spec.privacy)),
       simulated_(spec.runOn == RunOn::Virtual),
+      takesTurns_(buffer_ > 0 || clients_.late != LateUpdates::Drop ||
+                  (!sharesFairly(spec.cluster) && !spec.cluster.clientsOnWorkers)),
       loads_(std::move(loads)),
       sitesOfWorkers_(sitesOfWorkers(spec.cluster, spec.workers)),
       aggregatingSites_(aggregatingSites(spec)) {
-    if (simulated_ && limitsFederatedServer(spec.cluster)) network_.emplace(spec);
+    if (simulated_) network_.emplace(spec);
     for (const DeviceProfile& device : profilesOfClients(spec))
         all_.push_back(
             {device, ClientAvailability(seed_, all_.size(), device.available), device.batteryJoules});
 }
 
 TimelineState ClientTimeline::state() const {
-    TimelineState state{now_, round_, draws_, {}, away_, {}, period_};
+    TimelineState state{now_, round_, draws_, {}, away_, {}, period_, windows_};
     for (std::int64_t number = 0; const Client& client : all_) {
         if (client.left < client.device.batteryJoules) state.batteries[number] = client.left;
         if (client.busy) state.busy.push_back(number);
@@ -76,6 +79,7 @@ void ClientTimeline::restore(const TimelineState& state) {
     draws_ = state.draws;
     away_ = state.away;
     period_ = state.sites;
+    windows_ = state.windows;
     // The devices may have changed.
     for (const auto& [number, joules] : state.batteries)
         if (Client& client = all_[static_cast<std::size_t>(number)]; std::isfinite(client.left))
@@ -188,16 +192,29 @@ void ClientTimeline::schedule(ClientTask& task) const {
     task.joules *= secondsOf(task.returned - task.begin) / secondsOf(ends.returned - task.begin);
 }
 
+ClientNetwork::NewTask ClientTimeline::newTaskOf(ClientTask& task) const {
+    return {&task, &all_[static_cast<std::size_t>(task.client)].device, &loadOf(task.client)};
+}
+
 void ClientTimeline::contend(std::span<ClientTask> begun) {
     if (!network_) return;
     std::vector<ClientNetwork::NewTask> tasks;
-    for (ClientTask& task : begun)
-        tasks.push_back({&task, &all_[static_cast<std::size_t>(task.client)].device, &loadOf(task.client)});
-    if (buffer_ > 0 || clients_.late != LateUpdates::Drop)
-        network_->queue(tasks, away_);
-    else
-        network_->share(tasks, faults_);
+    for (ClientTask& task : begun) tasks.push_back(newTaskOf(task));
+    if (contends_ && !takesTurns_) {
+        network_->share(tasks, faults_, windows_);
+    } else {
+        network_->addSlowStart(tasks, windows_);
+        if (contends_) network_->queue(tasks, away_);
+    }
     for (ClientTask& task : begun) schedule(task);
+}
+
+Picoseconds ClientTimeline::returnAlone(ClientTask task) const {
+    const ClientNetwork::NewTask alone = newTaskOf(task);
+    CongestionWindows cold;
+    network_->share({&alone, 1}, faults_, cold);
+    schedule(task);
+    return task.returned;
 }
 
 void ClientTimeline::finish(const ClientTask& task, RoundPlan& plan) {
@@ -237,16 +254,26 @@ RoundPlan ClientTimeline::nextRound() {
     else
         for (const std::int64_t client : chooseClients(awaitReady(), chosen_, seed_, round_))
             plan.begins.push_back(begin(client));
+    const Picoseconds deadline =
+        clients_.deadline ? now_ + picosecondsOf(*clients_.deadline) : Picoseconds::max();
+    const bool dropsLate = clients_.late == LateUpdates::Drop;
+    const bool judgesAlone = independently_ && clients_.deadline && dropsLate && network_;
+    const std::vector<ClientTask> uncontended = judgesAlone ? plan.begins : std::vector<ClientTask>();
+    if (judgesAlone) windows_.clear();
     contend(plan.begins);
-    plan.starts = plan.ends = now_;
-    for (const ClientTask& task : plan.begins) plan.ends = std::max(plan.ends, task.returned);
-    if (clients_.deadline) plan.ends = std::min(plan.ends, now_ + picosecondsOf(*clients_.deadline));
 
+    plan.starts = plan.ends = now_;
+    std::vector<bool> isLate;
+    for (const ClientTask& task : plan.begins) {
+        isLate.push_back((judgesAlone ? returnAlone(uncontended[isLate.size()]) : task.returned) > deadline);
+        plan.ends = std::max(plan.ends, isLate.back() ? deadline : task.returned);
+    }
     std::vector<ClientTask> away = std::exchange(away_, {});
-    for (ClientTask& task : plan.begins) {
-        if (task.returned > plan.ends && clients_.late == LateUpdates::Drop) {
+    for (std::size_t i = 0; i < plan.begins.size(); ++i) {
+        ClientTask& task = plan.begins[i];
+        if (isLate[i] && dropsLate) {
             task.outcome = Outcome::Late;
-            task.returned = plan.ends;
+            task.returned = deadline;
         }
         away.push_back(task);
     }
@@ -295,18 +322,25 @@ RoundPlan ClientTimeline::nextBuffer() {
     return plan;
 }
 
-std::vector<SiteTransfer> ClientTimeline::exchange(std::span<const int> sites, bool upload) const {
+std::vector<SiteTransfer> ClientTimeline::exchange(std::span<const int> sites, bool upload,
+                                                   CongestionWindows& windows) const {
     std::vector<SiteTransfer> transfers;
     for (const int site : sites) transfers.push_back({site, upload, now_, now_});
-    if (network_) network_->exchange(transfers, loads_.front().bytesDown);
+    if (network_ && contends_) network_->exchange(transfers, loads_.front().bytesDown, windows);
     return transfers;
+}
+
+std::vector<SiteTransfer> ClientTimeline::siteUploads() const {
+    if (period_.trained.empty()) return {};
+    CongestionWindows unchanged = windows_;
+    return exchange(period_.trained, true, unchanged);
 }
 
 RoundPlan ClientTimeline::nextSiteRound() {
     std::vector<SiteTransfer> transfers;
     if (!period_.haveModel) {
         awaitReady();
-        transfers = exchange(aggregatingSites_, false);
+        transfers = exchange(aggregatingSites_, false, windows_);
         now_ += durationOf(transfers, false);
         period_.haveModel = true;
     }
@@ -320,7 +354,7 @@ RoundPlan ClientTimeline::nextSiteRound() {
     plan.averagesSites = (round_ + 1) % siteRounds_ == 0;
     if (plan.averagesSites) {
         now_ = plan.ends;
-        std::ranges::copy(siteUploads(), std::back_inserter(transfers));
+        std::ranges::copy(exchange(trained, true, windows_), std::back_inserter(transfers));
         plan.ends += durationOf(transfers, true);
         period_ = {};
     }

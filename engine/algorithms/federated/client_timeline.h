@@ -74,6 +74,7 @@ struct TimelineState {
     std::vector<ClientTask> away;              ///< tasks in progress
     std::vector<std::int64_t> busy;            ///< clients that cannot be sampled because of them
     SitePeriod sites = {};
+    CongestionWindows windows = {};
 };
 
 /// Thrown if no client can be chosen any more.
@@ -83,7 +84,7 @@ struct NoClientsLeft final : std::runtime_error {
 
 /// Simulates the clients of a federated run: which of them take part in each round, and when they answer. It
 /// follows from devices, links, batteries, faults and the seed alone, so it is known before any training. The
-/// server's link is unlimited, unless the settings give it one (client_network.h).
+/// clients compete for the server's link (client_network.h).
 ///
 /// A round begins for all chosen clients at the same time and ends with the last answer or at the deadline.
 /// Late answers are lost, or count in the round in which they arrive. With a buffer (Nguyen et al. 2022) the
@@ -91,7 +92,8 @@ struct NoClientsLeft final : std::runtime_error {
 /// every K answers, each from a different client: a client that has answered starts again only once the model
 /// has changed. If no other client is left, a round ends with fewer answers. If no client is available, a
 /// round waits for the first one. With noise for privacy (private_round.h) each available client takes part
-/// by a draw of its own, so a round may also have none.
+/// by a draw of its own, so a round may also have none. One client's data must then not decide whether
+/// another misses the deadline, so each is judged by the time that it would take alone, on new connections.
 ///
 /// If the sites aggregate, all of them download the global model before the first of their k rounds. After
 /// the last one, those that have received an update upload their model. All sites wait for both exchanges.
@@ -113,7 +115,9 @@ class ClientTimeline {
     RoundPlan next();
     /// The uploads of a global average that begins now. A run that stops between two averages ends with
     /// these.
-    std::vector<SiteTransfer> siteUploads() const { return exchange(period_.trained, true); }
+    std::vector<SiteTransfer> siteUploads() const;
+    /// From now on, each client has its own link to the server, and shares no other. It is for what-ifs.
+    void removeContention() { contends_ = false; }
 
   private:
     struct Client {
@@ -134,6 +138,9 @@ class ClientTimeline {
     void schedule(ClientTask& task) const;
     /// Lets the tasks that have just begun compete for the server's link, with each other and with `away_`.
     void contend(std::span<ClientTask> begun);
+    ClientNetwork::NewTask newTaskOf(ClientTask& task) const;
+    /// When a task that has just begun would return if it had the network to itself.
+    Picoseconds returnAlone(ClientTask task) const;
     void finish(const ClientTask& task, RoundPlan& plan);
     /// Begins the tasks of a round under differential privacy. Who takes part must not depend on the time,
     /// which depends on the clients' data, so the round waits for a paused client instead of passing it over.
@@ -142,7 +149,8 @@ class ClientTimeline {
     RoundPlan nextBuffer();
     void fill(RoundPlan& plan);
     RoundPlan nextSiteRound();
-    std::vector<SiteTransfer> exchange(std::span<const int> sites, bool upload) const;
+    std::vector<SiteTransfer> exchange(std::span<const int> sites, bool upload,
+                                       CongestionWindows& windows) const;
 
     const ClientsSpec clients_;
     const std::int64_t buffer_, chosen_, siteRounds_;
@@ -150,12 +158,15 @@ class ClientTimeline {
     const bool hasRoundLimit_;
     const bool independently_;  ///< each client is drawn for itself
     const bool secure_, masks_, simulated_;
+    const bool takesTurns_;  ///< the server's link carries one message at a time
+    bool contends_ = true;
     const std::vector<ClientLoad> loads_;
     const std::vector<int> sitesOfWorkers_, aggregatingSites_;
     SitePeriod period_;
     std::vector<Client> all_;
     ClientFaults faults_;
-    std::optional<ClientNetwork> network_;
+    std::optional<ClientNetwork> network_;  ///< in a simulation
+    CongestionWindows windows_;
     std::vector<ClientTask> away_;  ///< tasks in progress
     Picoseconds now_{0};
     std::int64_t round_ = 0, draws_ = 0;

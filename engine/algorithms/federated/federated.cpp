@@ -99,8 +99,7 @@ double gflopPerSample(const ModelPlan& model) {
 }
 
 double gflopOfEncoding(const RunSpec& spec, const ModelPlan& model) {
-    return spec.cluster.compressionCost.value_or(0) * messageFlops(spec, model.trainedParameters()).encode /
-           1e9;
+    return spec.cluster.compressionCost * messageFlops(spec, model.trainedParameters()).encode / 1e9;
 }
 
 std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,

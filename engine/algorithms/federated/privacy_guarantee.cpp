@@ -34,8 +34,6 @@ constexpr std::string_view kDecidesRounds = "lets one client's data decide the n
                                "lets one client's data cancel a whole round of secure aggregation",
                            kTimesFault =
                                "lets other clients' data decide in which round a fault costs an update",
-                           kDelaysOthers =
-                               "lets one client's data decide whether other updates miss the deadline",
                            kNotAnalysed = "is not covered by the privacy accounting";
 
 bool neverHolds(const PrivateSetting&) {
@@ -93,10 +91,11 @@ std::vector<AccountingRule> accountingRules() {
         {"cluster.", "device_gflops memory_gb shaped paced medium_gbit_per_s clients_on_workers"},
         {"cluster.", "pass_overhead_ms compression_cost slow_motion"},
         {"cluster.gpu.", "kind tflops memory_gb_per_s nvlink_gb_per_s machine_gbit_per_s per_machine"},
-        {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us"},
+        {"cluster.link.", "latency_us gbit_per_s second_gbit_per_s jitter_us sharing"},
+        {"cluster.server_link.", "gbit_per_s latency_us down_gbit_per_s"},
         {"cluster.groups.", "size latency_us gbit_per_s"},
         {"cluster.", "server_site"},
-        {"cluster.sites.", "name workers gbit_per_s latency_us medium_gbit_per_s"},
+        {"cluster.sites.", "name workers gbit_per_s down_gbit_per_s latency_us medium_gbit_per_s"},
         {"cluster.overrides.", "worker name speed latency_us gbit_per_s memory_gb down_gbit_per_s relayed"},
         {"cluster.devices.",
          "kind fraction gflops down_mbit_per_s up_mbit_per_s joules_per_gflop joules_per_mb available "
@@ -117,11 +116,6 @@ std::vector<AccountingRule> accountingRules() {
          "lets one client's data decide how the other updates are compressed"},
         {"algorithm.", "deadline_seconds", updatesAreUnmasked, kCancelsRound},
         {"cluster.devices.", "battery_joules", updatesAreUnmasked, kCancelsRound},
-        {"cluster.server_link.", "gbit_per_s latency_us down_gbit_per_s",
-         [](Use use) { return !use.hasDeadline(); }, kDelaysOthers},
-        {"cluster.link.", "sharing",
-         [](Use use) { return use.spec.cluster.link.sharing == LinkSharing::Fifo || !use.hasDeadline(); },
-         kDelaysOthers},
         {"faults.", "at_second",
          [](Use use) { return !use.hasDeadline() && !losesClient(use.spec.faults[use.item]); }, kTimesFault},
         {"faults.", "for_seconds", [](Use use) { return !use.hasDeadline(); }, kTimesFault},

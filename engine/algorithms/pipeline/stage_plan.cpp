@@ -182,8 +182,7 @@ PartCosts::PartCosts(const RunSpec& spec, const ModelPlan& model, const StagePla
 
 PartCosts::Passes PartCosts::of(int part, Rank rank, std::int64_t samples, bool frozen) const {
     Passes passes = withoutOverhead(part, rank, samples, frozen);
-    if (!spec_.cluster.passOverheadMs || !stagesOf(spec_)) return passes;
-    const Picoseconds overhead = picosecondsOf(*spec_.cluster.passOverheadMs * 1e-3 / costs_.speedOf(rank));
+    const Picoseconds overhead = picosecondsOf(passOverheadMsOf(spec_) * 1e-3 / costs_.speedOf(rank));
     for (Picoseconds* pass : {&passes.forward, &passes.backwardInput, &passes.backwardWeight})
         if (pass->count() > 0) *pass += overhead;
     return passes;
@@ -242,7 +241,7 @@ std::int64_t parametersOf(const ModelPlan& model, const LayerRange& range) {
 StageTimes stageTimes(const RunSpec& spec, const ModelPlan& model, const StagePlan& plan) {
     if (const auto large = largeRunOf(spec)) return stageTimesOfLargeRun(*large);
     const PartCosts costs(spec, model, plan);
-    const ClusterLinks links(spec.cluster);
+    const ClusterLinks links = ClusterLinks::of(spec);
     const std::int64_t samples = microSamples(spec, plan);
     StageTimes times;
     const bool frozen = plan.frozenAt(Step{0});

@@ -5,6 +5,7 @@
 
 #include "engine/comm/link_loads.h"
 #include "engine/comm/sub_communicator.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -94,7 +95,8 @@ LinkTerms termsOfHierarchical(const ClusterLinks& links, std::span<const Directe
 
 CollectivePlan::CollectivePlan(Collective chosen, const ClusterSpec& cluster, int workers)
     : chosen_(chosen), network_(networkTermsOf(cluster, workers)) {
-    const bool choosesBySites = chosen == Collective::Auto && cluster.link.sharing == LinkSharing::Fair;
+    const bool choosesBySites = chosen == Collective::Auto && sharesFairly(cluster);
+    if (choosesBySites && hasUplinks(cluster) && network_.grouped()) estimateOnSites(cluster);
     if (!sitesGroupWorkers(cluster) || (chosen != Collective::Hierarchical && !choosesBySites)) return;
     network_.groupSize = groupsOfSites(cluster, workers).size;
     if (std::vector<Rank> order = workersBySite(cluster, workers); !std::ranges::is_sorted(order))
@@ -111,7 +113,7 @@ void CollectivePlan::estimateOnSites(const ClusterSpec& cluster) {
     estimates_ = {{Collective::Ring, termsOfRing(all, ranks)},
                   {Collective::HalvingDoubling, {termsOfHalvingDoubling(all, ranks)}},
                   {Collective::Tree, {termsOfTree(all, ranks)}}};
-    if (!network_.grouped() || network_.groupSize == 1) return;
+    if (!network_.grouped() || network_.groupSize == 1 || ranks % network_.groupSize != 0) return;
     const auto pairs = links(Collective::Hierarchical, std::numeric_limits<std::size_t>::max());
     estimates_.push_back(
         {Collective::Hierarchical, {termsOfHierarchical(all, pairs, ranks, network_.groupSize)}});

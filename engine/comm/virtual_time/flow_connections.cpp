@@ -4,14 +4,21 @@
 
 namespace rondo {
 
+namespace {
+
+std::uint64_t connectionKey(Rank from, Rank to, bool afterRelay) {
+    return from.index() << 32 | to.index() << 1 | (afterRelay ? 1 : 0);
+}
+
+}  // namespace
+
 void FlowConnections::send(Rank from, Rank to, std::int64_t bytes, std::uint32_t message) {
     enqueue(from, to, {message, bytes});
 }
 
 void FlowConnections::enqueue(Rank from, Rank to, const Waiting& message) {
-    const auto [entry, added] =
-        indices_.try_emplace(from.index() << 32 | to.index() << 1 | (message.onward ? 1 : 0),
-                             static_cast<std::uint32_t>(connections_.size()));
+    const auto [entry, added] = indices_.try_emplace(connectionKey(from, to, message.onward.has_value()),
+                                                     static_cast<std::uint32_t>(connections_.size()));
     if (added) connections_.push_back({from, to});
     Connection& connection = connections_[entry->second];
     connection.waiting.push_back(message);
@@ -28,12 +35,39 @@ void FlowConnections::happen(std::uint32_t index) {
     if (route.opens > scheduler_.now())
         return scheduler_.callAt(route.opens, connection.from.value, *this, index);
     connection.latency = route.latency;
+    connection.longPath = route.longPath;
     connection.flow = routes_.links().start(route.path, static_cast<double>(first.bytes), *this, index);
+}
+
+// The sender does not wait for it, because its socket buffers the message.
+Picoseconds FlowConnections::slowStartDelay(const Connection& connection, Picoseconds begin) {
+    if (!connection.longPath) return {};
+    const Waiting& message = connection.waiting.front();
+    CongestionWindow& window =
+        windows_[connection.from.value][2 * connection.to.value + (message.onward ? 1 : 0)];
+    window.send(begin, static_cast<double>(message.bytes), *connection.longPath);
+    window.keepBusyUntil(scheduler_.now());
+    return std::max(Picoseconds{0}, window.lastSent - scheduler_.now());
+}
+
+Picoseconds FlowConnections::expectedEnd(Rank from, Rank to) const {
+    const Connection& connection = connections_[indices_.at(connectionKey(from, to, false))];
+    return connection.flow ? routes_.links().expectedEnd(*connection.flow) : Picoseconds{0};
+}
+
+CongestionWindows FlowConnections::windowsOf(Rank from) const {
+    const auto found = windows_.find(from.value);
+    return found == windows_.end() ? CongestionWindows() : found->second;
+}
+
+void FlowConnections::setWindows(Rank from, CongestionWindows windows) {
+    windows_[from.value] = std::move(windows);
 }
 
 void FlowConnections::flowEnded(std::uint32_t index, Picoseconds begin) {
     Connection& connection = connections_[index];
     const Waiting ended = connection.waiting.front();
+    connection.latency += slowStartDelay(connection, begin);
     if (ended.onward) begin = ended.departed;
     connection.waiting.erase(connection.waiting.begin());
     connection.flow.reset();

@@ -28,6 +28,11 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
     bool overlapsSends() const { return routes_.overlapsSends(); }
     /// Drops all messages that have not left.
     void cancel();
+    /// When the message that is leaving for `to` is expected to have left; 0 if there is none.
+    Picoseconds expectedEnd(Rank from, Rank to) const;
+    /// Of the connections on which this rank sends.
+    CongestionWindows windowsOf(Rank from) const;
+    void setWindows(Rank from, CongestionWindows windows);
 
   private:
     struct Waiting {  // NOLINT(bugprone-exception-escape): paths have equal capacities, so moving one fits
@@ -43,10 +48,13 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
         std::vector<Waiting> waiting = {};
         std::optional<SharedLinks::FlowId> flow = {};
         Picoseconds latency{0}, lastArrival{0};
+        std::optional<LinkTerms> longPath = {};
     };
     void enqueue(Rank from, Rank to, const Waiting& message);
     /// Sends the connection's first message, or waits until its route opens.
     void happen(std::uint32_t connection) override;
+    /// How much longer than its flow, which ends now, slow start holds back the first message.
+    Picoseconds slowStartDelay(const Connection& connection, Picoseconds begin);
     void flowEnded(std::uint32_t connection, Picoseconds begin) override;
     void flowCarried(std::uint32_t connection, Picoseconds begin, double bytesPerSecond) override;
 
@@ -54,7 +62,8 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
     FlowRoutes& routes_;
     const OnMessage onSent_, onLastHop_;
     std::vector<Connection> connections_;
-    std::unordered_map<std::uint64_t, std::uint32_t> indices_;  ///< by both ranks and the hop
+    std::unordered_map<std::uint64_t, std::uint32_t> indices_;     ///< by both ranks and the hop
+    std::unordered_map<std::int32_t, CongestionWindows> windows_;  ///< by sender, and by receiver and hop
 };
 
 }  // namespace rondo

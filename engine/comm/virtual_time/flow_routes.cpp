@@ -6,6 +6,7 @@
 
 #include "engine/base/random.h"
 #include "engine/comm/cluster_links.h"
+#include "engine/comm/slow_start.h"
 
 namespace rondo {
 
@@ -57,6 +58,8 @@ class FairRoutes final : public FlowRoutes {
             route.path.push_back(first_[static_cast<std::size_t>(link.kind)] + 2 * link.index +
                                  (outgoing ? 0 : 1));
         if (slowness != 1) route.path.push_back(degradedLink(from, to, terms.bytesPerSecond / slowness));
+        if (startsSlowly(terms.latency))
+            route.longPath = {terms.latency * slowness, terms.bytesPerSecond / slowness};
         return route;
     }
 

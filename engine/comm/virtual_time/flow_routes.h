@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "engine/comm/links.h"
+#include "engine/comm/network_terms.h"
 #include "engine/comm/virtual_time/shared_links.h"
 
 namespace rondo {
@@ -15,6 +16,7 @@ class FlowRoutes {
         SharedLinks::Path path;
         Picoseconds latency{0};
         Picoseconds opens{0};  ///< later than now if a link is cut; LinkState::kNeverOpen if it stays cut
+        std::optional<LinkTerms> longPath = {};  ///< the path's terms, if it needs slow start
     };
     virtual ~FlowRoutes() = default;
     virtual SharedLinks& links() = 0;
@@ -28,7 +30,7 @@ class FlowRoutes {
     virtual void carried(Rank /*from*/, Rank /*to*/, Picoseconds /*begin*/, double /*bytesPerSecond*/) {}
 };
 
-/// The network of a single run with `cluster.link.sharing: fair`. The last `servers` ranks are servers.
+/// The network of a single run with fair sharing. The last `servers` ranks are servers.
 /// `faults` may be null, and must outlive the routes.
 std::unique_ptr<FlowRoutes> makeFairRoutes(Scheduler& scheduler, const ClusterSpec& cluster, int ranks,
                                            std::uint64_t seed, const LinkState* faults, int servers);

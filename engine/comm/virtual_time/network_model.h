@@ -9,6 +9,7 @@
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/communicator.h"
 #include "engine/comm/links.h"
+#include "engine/comm/slow_start.h"
 #include "engine/spec/run_spec.h"
 
 namespace rondo {
@@ -16,6 +17,7 @@ namespace rondo {
 /// When a network card is free again in each direction.
 struct CardTimes {
     Picoseconds send{0}, receive{0};
+    CongestionWindows windows = {};  ///< of its long connections, with fair sharing
     bool operator==(const CardTimes&) const = default;
 };
 

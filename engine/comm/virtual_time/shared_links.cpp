@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <queue>
+#include <stdexcept>
 #include <utility>
 
 namespace rondo {
@@ -29,7 +30,13 @@ SharedLinks::FlowId SharedLinks::start(const Path& path, double bytes, Sender& s
         flow.slots.push_back(links_[link].flows.size());
         links_[link].flows.push_back(id);
     }
-    changed(path);
+    if (!isAlone(path, 1)) {
+        changed(path);
+        return id;
+    }
+    double rate = std::numeric_limits<double>::infinity();
+    for (const int link : path) rate = std::min(rate, links_[link].bytesPerSecond);
+    continueAt(id, rate);
     return id;
 }
 
@@ -45,7 +52,11 @@ void SharedLinks::cancel(FlowId id) {
         others.pop_back();
     }
     unused_.push_back(id);
-    changed(flow.path);
+    if (!isAlone(flow.path, 0)) changed(flow.path);
+}
+
+bool SharedLinks::isAlone(const Path& path, std::size_t ownFlows) const {
+    return std::ranges::all_of(path, [&](int link) { return links_[link].flows.size() == ownFlows; });
 }
 
 void SharedLinks::changed(const Path& path) {
@@ -56,10 +67,11 @@ void SharedLinks::changed(const Path& path) {
 
 void SharedLinks::happen(std::uint32_t id) {
     if (id == kRecomputeRates) return recompute();
-    const Flow flow = flows_[id];
+    const Flow& flow = flows_[id];
     if (!flow.sender || flow.rate == 0 || flow.end != scheduler_.now()) return;  // its rate has changed since
+    Sender& sender = *flow.sender;
     cancel(id);
-    flow.sender->flowEnded(flow.label, flow.begin);
+    sender.flowEnded(flow.label, flow.begin);
 }
 
 void SharedLinks::setRate(Flow& flow, double rate) {
@@ -140,12 +152,25 @@ void SharedLinks::shareInTurns() {
 void SharedLinks::recompute() {
     findAffected();
     sharing_ == LinkSharing::Fair ? shareFairly() : shareInTurns();
-    for (const FlowId id : affected_) {
-        Flow& flow = flows_[id];
-        if (flow.newRate == flow.rate) continue;
-        setRate(flow, flow.newRate);
-        flow.end = scheduler_.now() + picosecondsOf(flow.bytes / flow.rate);
-        scheduler_.callAt(flow.end, 0, *this, id);
+    for (const FlowId id : affected_)
+        if (const Flow& flow = flows_[id]; flow.newRate != flow.rate) continueAt(id, flow.newRate);
+    assertCapacities();
+}
+
+void SharedLinks::continueAt(FlowId id, double rate) {
+    Flow& flow = flows_[id];
+    setRate(flow, rate);
+    flow.end = scheduler_.now() + picosecondsOf(flow.bytes / flow.rate);
+    scheduler_.callAt(flow.end, 0, *this, id);
+}
+
+void SharedLinks::assertCapacities() const {
+    constexpr double kRounding = 1 + 1e-6;
+    for (const int index : touched_) {
+        double carried = 0;
+        for (const FlowId id : links_[index].flows) carried += flows_[id].rate;
+        if (carried > kRounding * links_[index].bytesPerSecond)
+            throw std::logic_error("a simulated link carries more than its capacity");
     }
 }
 

@@ -13,7 +13,8 @@ namespace rondo {
 ///
 /// With LinkSharing::Fair, rates are max-min fair: no flow can get more without taking it from one that has
 /// less. With LinkSharing::Fifo, a flow waits until all of its links are free. Rates are recomputed once per
-/// instant, and only for the flows that are connected to a changed one. Thread: the scheduler's.
+/// instant, and only for the flows that are connected to a changed one. A flow that shares no link needs no
+/// such computation. Thread: the scheduler's.
 class SharedLinks final : private Scheduler::Target {
   public:
     using Path = boost::container::static_vector<int, 8>;
@@ -41,6 +42,8 @@ class SharedLinks final : private Scheduler::Target {
     FlowId start(const Path& path, double bytes, Sender& sender, std::uint32_t label);
     /// Removes a flow that has not ended.
     void cancel(FlowId id);
+    /// When a flow ends if its rate stays as it is; 0 if it has none yet.
+    Picoseconds expectedEnd(FlowId id) const { return flows_[id].end; }
 
   private:
     struct Link {
@@ -63,12 +66,17 @@ class SharedLinks final : private Scheduler::Target {
     };
 
     void happen(std::uint32_t flow) override;
+    /// True if each link of the path has only this many flows.
+    bool isAlone(const Path& path, std::size_t ownFlows) const;
     void changed(const Path& path);
     void recompute();
     void findAffected();
     void shareFairly();
     void shareInTurns();
     void setRate(Flow& flow, double rate);
+    /// Also schedules the flow's end.
+    void continueAt(FlowId id, double rate);
+    void assertCapacities() const;
 
     Scheduler& scheduler_;
     const LinkSharing sharing_;

@@ -31,6 +31,7 @@ class VirtualCommunicator final : public Communicator,
 
     TransferLog& openTransferLog(Picoseconds now) override {
         transfers_.open(now, TransferLog::Unreported::Waiting);
+        openedAt_ = now;
         // Earlier messages may still be leaving or arriving.
         transfers_.sent(now, network_.model_.sendFree(rank_), Rank{kNone});
         transfers_.received(now, receivingUntil_, Rank{kNone});
@@ -41,6 +42,13 @@ class VirtualCommunicator final : public Communicator,
         return network_.enterRing(rank_, lane_, firstBytes);
     }
     TransferLog& transfers() { return transfers_; }
+    /// When its latest flow has left, or is expected to.
+    Picoseconds sendingUntil() const {
+        Picoseconds until = sentAt_;
+        for (const auto& [ticket, to] : flowing_)
+            until = std::max(until, network_.flows_->expectedEnd(rank_, to));
+        return std::min(until, kLongestRun);
+    }
 
     SendTicket beginSend(Rank to, const Parcel& parcel) override {
         Scheduler& scheduler = network_.scheduler_;
@@ -83,7 +91,11 @@ class VirtualCommunicator final : public Communicator,
 
     /// Called when the last byte of a flow has left.
     void flowSent(std::uint32_t id, Rank to, const NetworkModel::Departure& departure) {
-        transfers_.sent(departure.begin, departure.begin + wireTimeOf(departure), to);
+        // As in openTransferLog(), a message from before this exchange counts only until it has left.
+        const bool isEarlier = departure.begin < openedAt_;
+        transfers_.sent(departure.begin,
+                        isEarlier ? departure.freed : departure.begin + wireTimeOf(departure), to);
+        sentAt_ = departure.freed;
         const std::uint64_t ticket = flowTickets_.extract(id).mapped();
         flowing_.erase(ticket);
         buffered_.erase(ticket);
@@ -283,7 +295,8 @@ class VirtualCommunicator final : public Communicator,
     std::unordered_map<std::uint64_t, Rank> flowing_;               ///< receivers by ticket
     std::set<std::uint64_t> buffered_;                              ///< tickets that nobody holds
     std::uint64_t flowsBegun_ = 0, awaitedFlow_ = 0;
-    bool hasRequest_ = false;  ///< receiveAny() was called after the last sendBuffered()
+    Picoseconds openedAt_{0}, sentAt_{0};  ///< of the latest exchange, and the end of the latest flow
+    bool hasRequest_ = false;              ///< receiveAny() was called after the last sendBuffered()
 };
 
 VirtualNetwork::VirtualNetwork(Scheduler& scheduler, NetworkModel model, int worldSize, FlowRoutes* routes)
@@ -314,6 +327,16 @@ VirtualNetwork::~VirtualNetwork() = default;
 void VirtualNetwork::startAt(Rank rank, const CardTimes& times) {
     model_.startAt(rank, times);
     taken_[rank.index()] = times.receive;
+    if (flows_ && !times.windows.empty()) flows_->setWindows(rank, times.windows);
+}
+
+CardTimes VirtualNetwork::card(Rank rank) const {
+    CardTimes times{model_.sendFree(rank), taken_[rank.index()]};
+    if (!flows_) return times;
+    // A resumed run does not send these flows again, but counts their time as the rank's transfer.
+    times.send = std::max(times.send, endOf(rank, Lane::Compute).sendingUntil());
+    times.windows = flows_->windowsOf(rank);
+    return times;
 }
 
 void VirtualNetwork::forEachInFlight(FunctionRef<void(Rank, Rank, ReceivedBytes)> visit) const {

@@ -31,7 +31,7 @@ class VirtualNetwork final : private Scheduler::Target {
     const TrafficMeter& meter(Rank rank, Lane lane) const;
     void observe(Rank rank, Lane lane, DeliveryObserver* observer);
     /// When the rank's card is free again. For receiving: after the last message that the rank has taken.
-    CardTimes card(Rank rank) const { return {model_.sendFree(rank), taken_[rank.index()]}; }
+    CardTimes card(Rank rank) const;
     /// Sets when a rank's card is free. Call it before the first message.
     void startAt(Rank rank, const CardTimes& times);
     /// Visits the `Data` messages that have been sent and not yet received.

@@ -7,6 +7,7 @@
 #include "engine/base/shared_work.h"
 #include "engine/comm/virtual_time/flow_routes.h"
 #include "engine/comm/virtual_time/virtual_network.h"
+#include "engine/spec/link_sharing.h"
 
 namespace rondo {
 
@@ -84,7 +85,7 @@ class FiberRuntime final : public GuestRuntime {
           control_(&control),
           ownScheduler_(std::in_place, &control, start.now),
           scheduler_(*ownScheduler_),
-          ownRoutes_(cluster.link.sharing == LinkSharing::Fair
+          ownRoutes_(sharesFairly(cluster)
                          ? makeFairRoutes(scheduler_, cluster, worldSize, seed, links, start.servers)
                          : nullptr),
           network_(scheduler_, NetworkModel(cluster, worldSize, seed, links, start.servers), worldSize,

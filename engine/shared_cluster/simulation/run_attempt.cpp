@@ -13,7 +13,6 @@ namespace {
 
 RunSpec specOnDevices(const JobsPlan& plan, int job, const Placement& placement) {
     RunSpec spec = withoutSiteLinks(plan.jobs[job].run->spec());
-    spec.cluster.link.setSharing(LinkSharing::Fair);  // rings must send messages, whatever the links do
     for (std::size_t worker = 0; worker < placement.size(); ++worker)
         spec.cluster.overrides.push_back(
             {.worker = static_cast<std::int64_t>(worker),
@@ -52,7 +51,8 @@ RunAttempt::RunAttempt(SharedResources& shared, int job, Placement placement, co
       steps_{.first = from.done,
              .count = job_.work - from.done,
              .samples = sharedDataSlices(spec_, job_.run->data().trainSamples),
-             .host = this},
+             .host = this,
+             .sendsRings = true},
       runtime_(makeGuestRuntime(scheduler_, job_.devices + traits_.servers, *this)),
       ranks_(spec_, job_.run->model(), algorithm_, steps_, *runtime_,
              std::numeric_limits<std::int64_t>::max()) {

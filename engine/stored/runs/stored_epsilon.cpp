@@ -5,8 +5,10 @@
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/base/json/read_json.h"
+#include "engine/base/version.h"
 #include "engine/results/report.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/stored/stored_settings.h"
 
 namespace rondo {
 
@@ -23,6 +25,15 @@ std::optional<RunSpec> recordedPrivateSettings(const RunStarted& started) {
     return spec;
 }
 
+/// Up to Rondo 0.8, the wait for a shared link counted towards a client's deadline.
+bool judgedDeadlineWithContention(const RunStarted& started, const RunSpec& spec) {
+    const ServerLinkSpec& server = spec.cluster.serverLink;
+    const bool wasUnlimited =
+        spec.cluster.link.sharing == LinkSharing::Fifo && server.gbitPerS == kFormerServerGbitPerS;
+    return clientsOf(spec) && clientsOf(spec)->deadline && !wasUnlimited &&
+           !readJson(started.spec).value.as_object().contains(kVersionKey);
+}
+
 }  // namespace
 
 DataSchema recordedSchema(const RunEnded& ended) {
@@ -34,6 +45,7 @@ std::string StoredEpsilonCheck::flawShownBy(const Event& event) {
     if (const auto* started = std::get_if<RunStarted>(&event)) {
         *this = {};
         spec_ = recordedPrivateSettings(*started);
+        hadContention_ = spec_ && judgedDeadlineWithContention(*started, *spec_);
     }
     if (const auto* notice = std::get_if<Notice>(&event); notice && notice->text.starts_with(kNoGuarantee))
         spec_.reset();
@@ -41,7 +53,9 @@ std::string StoredEpsilonCheck::flawShownBy(const Event& event) {
     if (const auto* fault = std::get_if<FaultHappened>(&event)) faults_.push_back(*fault);
     if (const auto* trust = std::get_if<TrustMeasured>(&event);
         trust && std::isfinite(trust->epsilon) && !std::exchange(hasEpsilon_, true))
-        return whyEpsilonIsVoid(*spec_);
+        return hadContention_ ? "the server's link let one client's data decide whether other updates missed "
+                                "the deadline"
+                              : whyEpsilonIsVoid(*spec_);
     const auto* ended = std::get_if<RunEnded>(&event);
     return ended && hasEpsilon_ ? whyEpsilonIsVoid(*spec_, recordedSchema(*ended), faults_) : "";
 }

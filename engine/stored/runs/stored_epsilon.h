@@ -25,7 +25,7 @@ class StoredEpsilonCheck {
     std::string flawShownBy(const Event& event);
 
     std::optional<RunSpec> spec_;  ///< empty once the run needs no more checks
-    bool hasEpsilon_ = false;
+    bool hasEpsilon_ = false, hadContention_ = false;
     std::vector<FaultHappened> faults_;
     std::string warning_;
 };

@@ -136,10 +136,10 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     if (!spec) return Problem{file, "the recorded settings cannot run here: " + spec.error()};
 
     if (!changedCostsNotice(settings, *spec).empty())
-        return Problem{
-            file,
-            "its compression was simulated with slower codecs, so its steps cannot be repeated. Run "
-            "its settings again, and branch from the new run"};
+        return Problem{file,
+                       "its network or codecs were simulated with other costs than today's, so its steps "
+                       "cannot be repeated. Run "
+                       "its settings again, and branch from the new run"};
 
     const Lineage whole{forksOf(reader.branches), *spec, reader.started->unixMilliseconds};
     RunPast past{whole.upTo(step),         {},           std::move(reader.events), reader.firstStepBegan,

@@ -76,9 +76,13 @@ class FederatedFields {
         (*this)(client, round, outcome, broken, begin, received, trained, returned, joules, download,
                 training, upload, plannedJoules);
     }
-    /// The sites' period is part of SitesState.
+    void fields(In<Io, CongestionWindow>& window) {
+        auto& [bytes, lastSent] = window;
+        (*this)(bytes, lastSent);
+    }
+    /// The sites' period is part of SitesState, and the windows have an entry of their own.
     void fields(In<Io, TimelineState>& timeline) {
-        auto& [now, round, draws, batteries, away, busy, sites] = timeline;
+        auto& [now, round, draws, batteries, away, busy, sites, windows] = timeline;
         (*this)(now, round, draws, batteries, away, busy);
     }
     /// Masked updates are never in flight, and measured times mean nothing in another run.
@@ -260,6 +264,17 @@ std::optional<FederatedState> readFederatedState(const RankState& from, std::int
     auto state = unpackEntry<FederatedState>(from, kFederatedState);
     if (state) FederatedStateCheck(clients, from.stepsDone)(*state);
     return state;
+}
+
+void saveClientWindows(const CongestionWindows& windows, RankState& into) {
+    if (!windows.empty()) packEntry(windows, kClientWindows, into);
+}
+
+CongestionWindows readClientWindows(const RankState& from) {
+    auto windows = unpackEntry<CongestionWindows>(from, kClientWindows).value_or(CongestionWindows());
+    for (const auto& [connection, window] : windows)
+        if (!window.isPossible()) refuseEntry(kClientWindows, "contains an invalid congestion window");
+    return windows;
 }
 
 void saveSitesState(const SitesState& state, RankState& into) {

@@ -41,6 +41,12 @@ void saveFederatedState(const FederatedState& state, RankState& into);
 /// run with `clients` clients.
 std::optional<FederatedState> readFederatedState(const RankState& from, std::int64_t clients);
 
+/// The congestion windows of a simulation with long links. Other runs have no such entry.
+inline constexpr std::string_view kClientWindows = "windows";
+void saveClientWindows(const CongestionWindows& windows, RankState& into);
+/// Throws BadInput if the entry is malformed.
+CongestionWindows readClientWindows(const RankState& from);
+
 /// What hierarchical FedAvg keeps between rounds. Runs without it have no such entry.
 struct SitesState {
     std::vector<std::string> names;      ///< of the sites that the numbers below refer to

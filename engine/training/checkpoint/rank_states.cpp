@@ -1,8 +1,11 @@
 #include "engine/training/checkpoint/rank_states.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstring>
 #include <iterator>
+
+#include "engine/base/result.h"
 
 namespace rondo {
 
@@ -75,6 +78,35 @@ RankState RankStates::of(Rank rank) const {
     state.floats.insert(state.floats.end(), mine.floats.begin(), mine.floats.end());
     state.counts.insert(state.counts.end(), mine.counts.begin(), mine.counts.end());
     return state;
+}
+
+void addCard(RankState& state, const CardTimes& card) {
+    state.counts.emplace_back(kSendFree, card.send.count());
+    state.counts.emplace_back(kReceiveFree, card.receive.count());
+    for (const auto& [connection, window] : card.windows) {
+        state.counts.emplace_back(std::string(kWindowBytes) + std::to_string(connection), window.bytes);
+        state.counts.emplace_back(std::string(kWindowSent) + std::to_string(connection),
+                                  window.lastSent.count());
+    }
+}
+
+CongestionWindows windowsIn(const RankState& state) {
+    CongestionWindows windows;
+    for (const auto& [name, count] : state.counts) {
+        const bool isSize = name.starts_with(kWindowBytes);
+        if (!isSize && !name.starts_with(kWindowSent)) continue;
+        std::int64_t connection = 0;
+        const auto read =
+            std::from_chars(name.data() + name.rfind('.') + 1, name.data() + name.size(), connection);
+        CongestionWindow& window = windows[connection];
+        if (isSize)
+            window.bytes = count;
+        else
+            window.lastSent = Picoseconds{count};
+        if (read.ec != std::errc() || !window.isPossible())
+            throw BadInput(Problem{name, std::to_string(count) + " is impossible for a congestion window"});
+    }
+    return windows;
 }
 
 }  // namespace rondo

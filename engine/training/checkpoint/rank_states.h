@@ -50,9 +50,11 @@ RankStates together(std::vector<RankState> states, int workers);
 inline constexpr const char *kSendFree = "own.card.send_ps", *kReceiveFree = "own.card.receive_ps",
                             *kServerGoesOn = "own.goes_on_ps";
 
-inline void addCard(RankState& state, const CardTimes& card) {
-    state.counts.emplace_back(kSendFree, card.send.count());
-    state.counts.emplace_back(kReceiveFree, card.receive.count());
-}
+/// The congestion window of connection 6 is "own.window_bytes.6" and "own.window_sent_ps.6".
+inline constexpr std::string_view kWindowBytes = "own.window_bytes.", kWindowSent = "own.window_sent_ps.";
+
+void addCard(RankState& state, const CardTimes& card);
+/// The windows that addCard() has added. Throws BadInput for an impossible one.
+CongestionWindows windowsIn(const RankState& state);
 
 }  // namespace rondo

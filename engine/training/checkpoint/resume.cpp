@@ -214,10 +214,7 @@ Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec) {
 std::vector<SettingChange> changedSettings(const Checkpoint& checkpoint, const RunSpec& spec) {
     RunSpec now = withItsPath(spec, checkpoint);
     now.name = checkpoint.spec.name;
-    // Neither the slow-motion factor nor the way in which the same link sharing was chosen changes a run.
-    const ClusterSpec& saved = checkpoint.spec.cluster;
-    now.cluster.slowMotion = saved.slowMotion;
-    if (now.cluster.link.sharing == saved.link.sharing) now.cluster.link.autoSharing = saved.link.autoSharing;
+    now.cluster.slowMotion = checkpoint.spec.cluster.slowMotion;  // it does not change a run
     std::vector<SettingChange> changes;
     addChanges({}, toStandardJson(checkpoint.spec), toStandardJson(now), changes);
     return changes;

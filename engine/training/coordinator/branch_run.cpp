@@ -59,8 +59,6 @@ RunSpec settingsToRepeat(const Fork& fork) {
     spec.runOn = RunOn::Threads;
     spec.cluster.shaped = spec.cluster.paced = false;
     spec.cluster.times = {};
-    spec.cluster.link.setSharing(LinkSharing::Fifo);
-    spec.cluster.link.autoSharing = !spec.cluster.sites.empty();
     spec.stop.seconds.reset();
     return spec;
 }

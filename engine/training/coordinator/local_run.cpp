@@ -46,13 +46,8 @@ std::optional<Picoseconds> timeIn(const RankState& state, const char* name) {
 /// True if all traffic goes round one ring of all ranks, one collective at a time, over equal links.
 bool hasUniformRing(const RunSpec& spec) {
     const ClusterSpec& cluster = spec.cluster;
-    const AlgorithmTraits traits = traitsOf(spec);
-    // ZeRO sums the norm for clipping along a tree.
-    const bool rings = traits.sharding ? traits.sharding->ranks == spec.workers && !spec.clipNorm
-                                       : traits.collective == Collective::Ring;
-    return rings && std::holds_alternative<NoCompression>(spec.compression) && spec.faults.empty() &&
-           !hasUnequalNics(cluster) && cluster.groups.size == 0 && cluster.link.jitterUs == 0 &&
-           cluster.link.sharing != LinkSharing::Fair;
+    return sharesNoLink(spec) && spec.faults.empty() && !hasUnequalNics(cluster) &&
+           cluster.groups.size == 0 && cluster.link.jitterUs == 0;
 }
 
 /// A run with all ranks in this process.
@@ -143,11 +138,15 @@ void LocalRun::makeRuntime(bool replays) {
     if (origin_) {
         start.now = startOf(Rank{0});
         for (int rank = 1; rank < ranks_; ++rank) start.now = std::min(start.now, startOf(Rank{rank}));
+        // A server's replies may all have left before the first of them arrives.
+        for (int rank = ranks_; rank < all; ++rank)
+            if (const Picoseconds own = startOf(Rank{rank}); own.count() > 0)
+                start.now = std::min(start.now, own);
     }
     if (origin_ && continuesWorld(*origin_, ranks_, servers_))
         for (const RankState& state : origin_->states.own)
             start.cards.push_back({timeIn(state, kSendFree).value_or(Picoseconds{0}),
-                                   timeIn(state, kReceiveFree).value_or(Picoseconds{0})});
+                                   timeIn(state, kReceiveFree).value_or(Picoseconds{0}), windowsIn(state)});
     // A new seed, or the jitter of the first steps would be repeated.
     const std::uint64_t ownSeed =
         origin_ ? seedFor(seed, "goes on", static_cast<std::uint64_t>(origin_->stepsDone)) : seed;

@@ -26,7 +26,6 @@
 #include "engine/data/same_data.h"
 #include "engine/data/schema_text.h"
 #include "engine/diagnosis/diagnosis.h"
-#include "engine/estimate/fifo_warning.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/model/language_model_plan.h"
@@ -509,20 +508,6 @@ void RunFrame::failed(std::string why) {
     result_.report.error = std::move(why);
 }
 
-std::string RunFrame::fifoWarningFor(const RunSpec& spec) const {
-    return fifoWarning({spec, {data_->train.shape, data_->train.size()}});
-}
-
-/// The sharing was resolved before the user injected any fault.
-void RunFrame::warnOfFifoAfterFaults() {
-    if (result_.report.faults.empty() || spec_.cluster.link.sharing != LinkSharing::Fifo) return;
-    RunSpec asRun = withLiveFaults(spec_, result_.report.faults);
-    if (asRun.faults.size() == spec_.faults.size() || !fifoWarningFor(spec_).empty()) return;
-    asRun.cluster.link.setSharing(LinkSharing::Fifo);
-    if (std::string fifo = fifoWarningFor(asRun); !fifo.empty())
-        noticeFromOutside(Notice::Kind::Warning, std::move(fifo));
-}
-
 TrainingResult RunFrame::end() {
     if (options_.live)
         options_.live->finish({static_cast<std::int32_t>(result_.report.steps), result_.weights});
@@ -531,7 +516,6 @@ TrainingResult RunFrame::end() {
         noticeFromOutside(Notice::Kind::Warning,
                           "No weights can be saved, because the run failed before a complete model was "
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
-    warnOfFifoAfterFaults();
     result_.report.signs = sink_.signs();
     files_.reset();  // after an error, its thread may still be writing
     if (guard_) guard_->conclude(result_.report, first_.value);
@@ -615,13 +599,7 @@ void RunFrame::publishStart() {
     };
     if (options_.phones && !isFromFiles(spec_.data))
         inform("The test accuracy is measured on generated digits, not on real handwriting.");
-    if (traits_.hasClients() && hasModelledLinks(spec_) && !limitsFederatedServer(spec_.cluster))
-        inform(
-            "The server's link is unlimited in this run. To give the server a link like a worker's, set "
-            "cluster.link.sharing to fair.");
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
-    if (std::string fifo = fifoWarningFor(spec_); !fifo.empty())
-        notice(Notice::Kind::Warning, std::move(fifo));
     if (!prediction_.memory->fits) notice(Notice::Kind::Warning, memoryWarning(*prediction_.memory));
     if (const auto large = largeRunOf(spec_); large && passesPerSpan(large->plan) > 1)
         notice(

@@ -108,8 +108,6 @@ class RunFrame {
     void publishResumeNotices();
     std::string withKilledWorkers(const std::string& why) const;
     void failed(std::string why);
-    std::string fifoWarningFor(const RunSpec& spec) const;
-    void warnOfFifoAfterFaults();
     TrainingResult end();
 
     std::optional<std::chrono::steady_clock::time_point> began_;

@@ -300,6 +300,7 @@ void ClientRegistry::describe(RankFigures& figures) const {
 void ClientRegistry::save(RankState& into) const {
     for (const auto& [name, floats] : remembered_) into.floats.emplace_back(kRemembered + name, floats);
     saveFederatedState(state_, into);
+    saveClientWindows(state_.rounds.timeline.windows, into);
     if (traitsOf(shared_.spec).siteRounds > 0)
         saveSitesState({sites_.names, sites_.traffic, state_.rounds.timeline.sites, sites_.models}, into);
     if (const std::lock_guard lock(mutex_); machineClients_ > 0)
@@ -330,6 +331,7 @@ void ClientRegistry::restore(const RankState& from) {
         if (!answer.control.empty()) requireSize("federated.control", answer.control);
     }
     state_ = *std::move(state);
+    state_.rounds.timeline.windows = readClientWindows(from);
     accountant_ = accountantOf(shared_.spec, state_.privacy);
     if (data_.clock) data_.clock->startAt(state_.rounds.timeline.now);
     if (auto sites = readSitesState(from, parameters_)) restoreSites(*std::move(sites));

@@ -23,6 +23,7 @@ RunSpec fourClients(std::vector<FaultSpec> faults, FederatedAlgorithm algorithm 
     spec.cluster.deviceGflops = 1;
     spec.cluster.link.latencyUs = 0;
     spec.cluster.link.gbitPerS = 8;
+    spec.cluster.serverLink.gbitPerS = 1e15;  // no client waits for another
     spec.faults = std::move(faults);
     return spec;
 }

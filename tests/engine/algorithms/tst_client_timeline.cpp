@@ -47,7 +47,10 @@ class TestClientTimeline : public QObject {
     }
 
     void round_takesAsLongAsDeviceAndLinks() {
-        ClientTimeline timeline(specWith({phone()}), {kLoad});
+        RunSpec spec = specWith({phone()});
+        spec.cluster.link.sharing = LinkSharing::Fifo;  // without slow start
+        spec.cluster.serverLink.gbitPerS = 1e15;
+        ClientTimeline timeline(spec, {kLoad});
         std::set<std::int64_t> seen;
         for (int round = 0; round < 20; ++round) {
             const RoundPlan plan = timeline.next();

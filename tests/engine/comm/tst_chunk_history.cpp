@@ -128,7 +128,8 @@ class TestChunkHistory : public QObject {
         QFETCH(int, collective);
         QFETCH(int, ranks);
         const auto kind = static_cast<Collective>(collective);
-        const ClusterSpec cluster = kind == Collective::Hierarchical ? grouped(2) : ClusterSpec{};
+        ClusterSpec cluster = kind == Collective::Hierarchical ? grouped(2) : ClusterSpec{};
+        cluster.link.sharing = LinkSharing::Fifo;
         constexpr std::int64_t even = 1 << 20;  // a whole number of every chunk
         const auto history = chunkHistory(kind, even, ranks, cluster);
         const double theory = secondsOf(kind, 4.0 * even, networkTermsOf(cluster, ranks));

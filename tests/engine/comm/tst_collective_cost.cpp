@@ -30,7 +30,8 @@ struct Measured {
     std::vector<DirectedLink> links;
 };
 
-Measured measure(Collective collective, int ranks, std::size_t elements, const ClusterSpec& cluster) {
+Measured measure(Collective collective, int ranks, std::size_t elements, ClusterSpec cluster) {
+    cluster.link.sharing = LinkSharing::Fifo;  // the α-β model
     RunControl control(ranks, true);
     const auto runtime = makeVirtualRuntime(ranks, cluster, 1, control);
     Measured measured;

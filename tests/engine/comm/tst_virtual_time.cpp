@@ -20,7 +20,7 @@ namespace {
 
 ClusterSpec cluster(double latencyUs, double gbitPerS) {
     ClusterSpec spec;
-    spec.link = {latencyUs, gbitPerS, 0};
+    spec.link = {latencyUs, gbitPerS, 0, {}, LinkSharing::Fifo};
     return spec;
 }
 

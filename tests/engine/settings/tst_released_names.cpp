@@ -140,7 +140,12 @@ class TestReleasedNames : public QObject {
         int count = 0;
         for (std::string line; std::getline(file, line); ++count) {
             const RunSpec spec = readSpec(json::parse(line));
-            QCOMPARE(json::serialize(toJson(spec)), line);
+            // These two defaults are written out, because readers must not assume the former ones.
+            json::value written = toJson(spec);
+            json::object& cluster = written.at("cluster").as_object();
+            cluster.stable_erase("compression_cost");
+            cluster.at("link").as_object().stable_erase("sharing");
+            QCOMPARE(json::serialize(written), line);
             QVERIFY2(readSpec(toStandardJson(spec)) == spec, line.c_str());
         }
         QCOMPARE(count, 49);

@@ -22,13 +22,21 @@ class TestStoredSettings : public QObject {
     void formerDefault_isWrittenOut_data() {
         QTest::addColumn<QByteArray>("stored");
         QTest::addColumn<QString>("sharing");
-        QTest::newRow("no version") << QByteArray("{}") << "fifo";
+        QTest::newRow("no version") << QByteArray(R"({"run_on": "virtual"})") << "fifo";
+        QTest::newRow("real links") << QByteArray(R"({"run_on": "lab"})") << "";
+        const QByteArray automatic = R"({"run_on": "virtual", "cluster": {"link": {"sharing": "auto"})";
+        QTest::newRow("auto on equal links") << automatic + "}}"
+                                             << "fifo";
+        QTest::newRow("auto on unequal links") << automatic + R"(, "overrides": [{"gbit_per_s": 2}]}})"
+                                               << "auto";
         QTest::newRow("given") << QByteArray(R"({"cluster": {"link": {"sharing": "fair"}}})") << "fair";
-        QTest::newRow("sites were fair") << QByteArray(R"({"cluster": {"sites": []}})") << "";
-        QTest::newRow("0.9") << QByteArray(R"({"rondo_version": "0.9.0"})") << "";
-        QTest::newRow("0.10") << QByteArray(R"({"rondo_version": "0.10.1"})") << "";
-        QTest::newRow("a damaged version") << QByteArray(R"({"rondo_version": 9})") << "fifo";
-        QTest::newRow("a damaged group") << QByteArray(R"({"cluster": 3})") << "";
+        QTest::newRow("sites were fair")
+            << QByteArray(R"({"run_on": "virtual", "cluster": {"sites": []}})") << "";
+        QTest::newRow("0.9") << QByteArray(R"({"run_on": "virtual", "rondo_version": "0.9.0"})") << "";
+        QTest::newRow("0.10") << QByteArray(R"({"run_on": "virtual", "rondo_version": "0.10.1"})") << "";
+        QTest::newRow("a damaged version")
+            << QByteArray(R"({"run_on": "virtual", "rondo_version": 9})") << "fifo";
+        QTest::newRow("a damaged group") << QByteArray(R"({"run_on": "virtual", "cluster": 3})") << "";
         QTest::newRow("no object") << QByteArray("[1]") << "";
     }
     void formerDefault_isWrittenOut() {
@@ -38,7 +46,7 @@ class TestStoredSettings : public QObject {
     }
 
     void report_namesTheVersionOfItsSettings() {
-        boost::json::object report{{"spec", toJson(RunSpec{})}};
+        boost::json::object report{{"spec", {{"run_on", "virtual"}}}};
         QCOMPARE(sharingOf(settingsOfReport(report)), "fifo");
         report["rondo_version"] = "0.9.0";
         QCOMPARE(sharingOf(settingsOfReport(report)), "");

@@ -94,7 +94,8 @@ class TestSharedLinks : public QObject {
     }
 
     void aGroup_hasOneUplinkOnlyIfSharingIsFair() {
-        ClusterSpec cluster{.link = {.latencyUs = 0}, .groups = {.size = 2, .latencyUs = 0, .gbitPerS = 1}};
+        ClusterSpec cluster{.link = {.latencyUs = 0, .sharing = LinkSharing::Fifo},
+                            .groups = {.size = 2, .latencyUs = 0, .gbitPerS = 1}};
         QCOMPARE(arrivals(cluster, 4, {{0, 2}, {1, 3}}), (std::vector<double>{1, 1}));
         cluster.link.sharing = LinkSharing::Fair;
         QCOMPARE(arrivals(cluster, 4, {{0, 2}, {1, 3}}), (std::vector<double>{2, 2}));

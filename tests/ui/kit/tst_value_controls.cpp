@@ -26,8 +26,10 @@ class tst_value_controls : public QObject {
         const Scale bandwidth = Scale::bandwidth(), latency = Scale::latency();
         for (const char* text : {"10 Mbit/s", "10M", " 10 mbps ", "0.01", "1e4 k"})
             QCOMPARE(bandwidth.parse(text).value_or(0), 0.01);
-        for (const char* text : {"", "fast", "-1", "0", "10 MB/s", "10 MB", "1,5", "1e999", "nan"})
+        for (const char* text : {"", "fast", "-1", "0", "10 mb/s", "10 MB", "1,5", "1e999", "nan"})
             QVERIFY2(!bandwidth.parse(text), text);
+        for (const char* text : {"250 MB/s", "0.25GB/s", "250 MBps", "2 Gbps"})
+            QCOMPARE(bandwidth.parse(text).value_or(0), 2.0);
         QCOMPARE(latency.parse("2 ms").value_or(0), 2000.0);
         QCOMPARE(latency.parse("50us").value_or(0), 50.0);
         QCOMPARE(latency.parse("0").value_or(1), 0.0);

@@ -3,6 +3,7 @@
 #include <QRegularExpression>
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <vector>
 
 #include "engine/base/typed_input.h"
@@ -327,6 +328,20 @@ QString singularOf(const QString& unit) {
     return unit == u"sequences" || unit == u"tokens" ? unit.chopped(1) : unit;
 }
 
+/// If `unit` is that of a bandwidth, removes any such unit from the end of `text`. Returns the factor from it
+/// to `unit`.
+double takeBandwidthUnit(QString& text, const QString& unit) {
+    static const std::map<QString, double> kMegabits{
+        {"Mbit/s", 1}, {"Gbit/s", 1e3}, {"MB/s", 8}, {"GB/s", 8e3}};
+    if (!kMegabits.contains(unit)) return 1;
+    for (const auto& [typed, megabits] : kMegabits) {
+        if (!text.endsWith(typed)) continue;
+        text = text.chopped(typed.size()).trimmed();
+        return megabits / kMegabits.at(unit);
+    }
+    return 1;
+}
+
 }  // namespace
 
 Result<PlanValue> PlanField::parse(const QString& typed) const {
@@ -335,6 +350,7 @@ Result<PlanValue> PlanField::parse(const QString& typed) const {
     };
     QString text = typed.trimmed();
     if (optional && tr("Auto").startsWith(text, Qt::CaseInsensitive)) return PlanValue();
+    const double factor = takeBandwidthUnit(text, unit);
     for (const QString& written : {unit, singularOf(unit)})
         if (text.endsWith(written)) text = text.chopped(written.size()).trimmed();
     static const QRegularExpression currency(
@@ -347,7 +363,7 @@ Result<PlanValue> PlanField::parse(const QString& typed) const {
     if (!number.other.empty())
         return refused(tr("This could mean %1 or %2. Enter it without a thousands separator.")
                            .arg(QString::fromStdString(number.plain), QString::fromStdString(number.other)));
-    const double value = number.value();
+    const double value = factor * number.value();
     if (value >= low && value <= high && (!whole || value == std::floor(value))) return PlanValue(value);
     if (tokens) return refused(tr("Enter a number of tokens, such as 300B or 15T."));
     return refused((whole ? tr("Enter a whole number from %1 to %2.") : tr("Enter a number from %1 to %2."))

@@ -195,47 +195,12 @@ void switchModelSize(const RunSpec& before, RunSpec& next) {
         enterLargeModel(next);
 }
 
-/// With fifo, every worker has its rack's whole uplink, and a link that is faster than its peers' gains
-/// nothing.
-void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string& path) {
-    ClusterSpec& cluster = next.cluster;
-    const AlgorithmTraits traits = traitsOf(next);
-    if (next.runOn != RunOn::Virtual || !traits.trains || traits.hasClients() || traits.represented ||
-        cluster.times.messageMs)
-        return;
-    // An example's control must change only its own setting.
-    const bool editsRacks = path == "cluster.groups.size" && cluster.groups.size > 0 &&
-                            cluster.groups.size != before.cluster.groups.size;
-    const auto isNewAndFaster = [&](const WorkerOverride& own) {
-        const auto old = std::ranges::find(before.cluster.overrides, own.worker, &WorkerOverride::worker);
-        return own.gbitPerS > cluster.link.gbitPerS &&
-               (old == before.cluster.overrides.end() || old->gbitPerS != own.gbitPerS);
-    };
-    const bool speedsLinkUp = !cluster.link.autoSharing && isWithin(path, "cluster.overrides") &&
-                              std::ranges::any_of(cluster.overrides, isNewAndFaster);
-    if (editsRacks || speedsLinkUp) cluster.link.setSharing(LinkSharing::Fair);
-}
-
 /// Without sites or overrides, the window does not show the workers of a federated run, so slowed processes
 /// follow the clients.
 void giveClientsTheirProcesses(RunSpec& next, const std::string& path) {
     if (next.runOn == RunOn::Processes && isSlowed(next) && clientsOf(next) && path != "workers" &&
         !hasOwnMachines(next.cluster))
         next.workers = std::clamp<std::int64_t>(processesForClients(next), 1, RunLimits::workers);
-}
-
-/// A class has real costs, so only a simulation needs these.
-void keepSimulatedCostsFromClass(const RunSpec& before, RunSpec& next) {
-    if (next.runOn == RunOn::Lab)
-        next.cluster.passOverheadMs = next.cluster.compressionCost = std::nullopt;
-    else if (before.runOn == RunOn::Lab && !next.cluster.compressionCost)
-        next.cluster.compressionCost = 1;
-}
-
-/// Without a cost, compression would look better in an example than in a new experiment.
-void chargeNewCompression(const RunSpec& before, RunSpec& next) {
-    const bool isNew = before.compression == CompressionSpec{} && next.compression != CompressionSpec{};
-    if (isNew && hasModelledCompute(next) && !next.cluster.compressionCost) next.cluster.compressionCost = 1;
 }
 
 /// The first time that a user types is that of the present batch or micro-batch.
@@ -258,8 +223,7 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     continueGraph(before, next);
     continuePipeline(old, next);
     if (path == "model.kind") switchModelSize(before, next);
-    keepSimulatedCostsFromClass(before, next);
-    chargeNewCompression(before, next);
+    if (next.runOn == RunOn::Lab) resetSimulatedCosts(next.cluster);
     if (path == "run_on") followPlaceWithThreads(before, next);
     tieTimesToSamples(before, next, path);
     giveClientsTheirProcesses(next, path);
@@ -267,7 +231,6 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
         return followsFromEdit(spec, changed, path);
     };
     next = withRemedies(next, follows, old.problems).run.spec();
-    shareLinksIfNeeded(before, next, path);
     giveClientsTheirProcesses(next, path);
     return next;
 }

@@ -117,14 +117,6 @@ void OwnSettings::adoptEdits(const ResolvedRun& now) {
         const bool namesClients = clientsOf(spec) && now.data().clients > 0;
         splitOfClients_ = namesClients ? std::optional(spec.split) : std::nullopt;
     }
-    const auto sharingOf = [](const RunSpec& run) {
-        return run.cluster.link.autoSharing ? std::nullopt : std::optional(run.cluster.link.sharing);
-    };
-    if (!derived || sharingOf(spec) != sharingOf(*derived)) {
-        linkBeforeClients_.reset();
-        if (clientsOf(spec))
-            keepsServerUnlimited_ = hasModelledLinks(spec) && !limitsFederatedServer(spec.cluster);
-    }
     if (!serves(spec) || !derived)
         std::tie(paced_, shaped_) = std::tie(spec.cluster.paced, spec.cluster.shaped);
     if (!languageModelOf(spec.model) && strategyOf(spec) != Strategy::LargeModel) trained_ = spec;
@@ -189,20 +181,6 @@ void OwnSettings::derivePlace(RunSpec& next) const {
                                   : clientHosts_.value_or(workers_);
 }
 
-void OwnSettings::deriveSharing(RunSpec& next) {
-    LinkSpec& link = next.cluster.link;
-    if (const auto before = std::exchange(linkBeforeClients_, std::nullopt)) {
-        link.sharing = before->sharing;
-        link.autoSharing = before->autoSharing;
-    }
-    resolveSharing(next);
-    if (!clientsOf(next) || !hasModelledLinks(next) || next.cluster.times.messageMs ||
-        keepsServerUnlimited_ || limitsFederatedServer(next.cluster))
-        return;
-    linkBeforeClients_ = link;
-    link.setSharing(LinkSharing::Fair);
-}
-
 void OwnSettings::deriveNetwork(const RunSpec& now, RunSpec& next) {
     if (hasModelledLinks(now)) simulatedClass_.reset();
     if (!hasModelledLinks(next) && simulatesClass(now)) {
@@ -243,7 +221,6 @@ RunSpec OwnSettings::derive(const ResolvedRun& now, Strategy strategy,
     next = withOptionsFitted(next);
     next.runOn = now.spec().runOn;
     derivePlace(next);
-    deriveSharing(next);
     followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;
@@ -272,7 +249,6 @@ RunSpec OwnSettings::withPlace(const ResolvedRun& now, RunOn place, bool slowed)
     next.runOn = place;
     derivePlace(next);
     deriveNetwork(now.spec(), next);
-    deriveSharing(next);
     followPlaceWithThreads(now.spec(), next);
     derived_ = {next, samplesInStepOf(next, now.data())};
     return next;

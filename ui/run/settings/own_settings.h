@@ -44,8 +44,6 @@ class OwnSettings {
     void deriveOptions(RunSpec& next, Strategy strategy, const DataFacts& data) const;
     void deriveLength(const DataFacts& data, RunSpec& next) const;
     void derivePlace(RunSpec& next) const;
-    /// Keeps a federated server's link limited, as that of a parameter server is.
-    void deriveSharing(RunSpec& next);
     /// Real links replace those of a simulated class, which return when the links are simulated again.
     void deriveNetwork(const RunSpec& now, RunSpec& next);
 
@@ -58,9 +56,6 @@ class OwnSettings {
     std::optional<ClientsSpec> clients_;       ///< shared by FedAvg and FedSGD
     std::optional<SplitSpec> splitOfClients_;  ///< if the user chose it for data that names its clients
     std::optional<std::int64_t> clientHosts_;  ///< the workers of a federated run that was loaded
-    std::optional<LinkSpec>
-        linkBeforeClients_;              ///< has the sharing that deriveSharing() has replaced by fair
-    bool keepsServerUnlimited_ = false;  ///< the user's own federated settings do not limit it
     std::optional<RunSpec> trained_;
     std::optional<ClusterSpec> simulatedClass_;  ///< while the run uses real links
     std::optional<Sized> derived_;  ///< the result of the last click; whatever differs from it is an edit

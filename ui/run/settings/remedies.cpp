@@ -74,13 +74,7 @@ constexpr Remedy simulate = runOn<RunOn::Virtual>, noCompression = reset<&RunSpe
 // Network
 
 void fairLinks(RunSpec& spec, Facts) {
-    spec.cluster.link.setSharing(LinkSharing::Fair);
-}
-
-void automaticSharing(RunSpec& spec, Facts) {
-    spec.cluster.link.autoSharing = true;
-    spec.cluster.mediumGbitPerS.reset();
-    for (WorkerOverride& own : spec.cluster.overrides) own.relayed = false;
+    spec.cluster.link.sharing = LinkSharing::Fair;
 }
 
 void fullSpeed(RunSpec& spec, Facts) {
@@ -405,8 +399,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"privacy.kind", {noPrivacy}},
         {"privacy.delta", {usualDelta}},
         {"cluster.groups.size", {racksOfEqualSize, ring, clear<cluster, &ClusterSpec::groups>}},
-        {"cluster.link.sharing",
-         {realLinks, fairLinks, automaticSharing, simulate, clear<cluster, &ClusterSpec::times>}},
+        {"cluster.link.sharing", {fairLinks}},
         {"cluster.clients_on_workers",
          {realLinks, clear<cluster, &ClusterSpec::clientsOnWorkers>, simulate,
           clear<cluster, &ClusterSpec::devices>}},

@@ -11,14 +11,6 @@ namespace rondo::ui {
 
 namespace {
 
-/// Sites rule out racks, and cannot be fifo.
-void makeRoomForSites(RunSpec& spec) {
-    ClusterSpec& cluster = spec.cluster;
-    cluster.groups = {};
-    if (cluster.link.sharing == LinkSharing::Fifo) cluster.link.autoSharing = true;
-    resolveSharing(spec);
-}
-
 /// Its uplink has a tenth of a machine's bandwidth, so that it makes a difference.
 void addSite(RunSpec& spec) {
     std::vector<SiteSpec>& sites = spec.cluster.sites;
@@ -27,7 +19,7 @@ void addSite(RunSpec& spec) {
     while (std::ranges::count(sites, nameOfNumber(number), &SiteSpec::name) > 0) ++number;
     sites.push_back(
         {.name = nameOfNumber(number), .gbitPerS = std::max(1e-6, spec.cluster.link.gbitPerS / 10)});
-    makeRoomForSites(spec);
+    spec.cluster.groups = {};  // sites rule out racks
 }
 
 }  // namespace
@@ -48,14 +40,17 @@ RunSpec withRacksAsSites(RunSpec spec) {
             cluster.sites.push_back({"Rack " + std::to_string(cluster.sites.size()),
                                      {},
                                      given.groups.gbitPerS,
-                                     given.groups.latencyUs});
+                                     given.groups.latencyUs / 2});
         return cluster.sites[static_cast<std::size_t>(rack)];
     };
     for (int worker = 0; worker < spec.workers; ++worker)
         siteOf(links.siteOf(worker)).workers.push_back(worker);
     if (const int rack = links.siteOf(static_cast<int>(spec.workers)); serversOf(spec) > 0 && rack != kNone)
         cluster.serverSite = siteOf(rack).name;
-    makeRoomForSites(spec);
+    else if (serversOf(spec) > 0)  // its messages cross only one uplink, but have the latency between racks
+        cluster.serverLink.latencyUs =
+            std::max(given.serverLink.latencyUs.value_or(given.link.latencyUs), given.groups.latencyUs);
+    cluster.groups = {};
     return spec;
 }
 
@@ -82,18 +77,7 @@ RunSpec withoutSite(RunSpec spec, int site) {
     if (site < 0 || site >= std::ssize(spec.cluster.sites)) return spec;
     if (siteOfServers(spec.cluster) == site) spec.cluster.serverSite.clear();
     spec.cluster.sites.erase(spec.cluster.sites.begin() + site);
-    resolveSharing(spec);
     return spec;
-}
-
-QString changeOfSharing(const RunSpec& before, const RunSpec& after) {
-    if (before.cluster.link.sharing == LinkSharing::Fair || after.cluster.link.sharing != LinkSharing::Fair ||
-        !before.cluster.sites.empty() || after.cluster.sites.empty())
-        return {};
-    return hasUplinks(before.cluster) && !clientsOf(before)
-               ? tr("The racks are now sites. Their machines share each uplink fairly, instead of having one "
-                    "each.")
-               : tr("With sites, messages share each link fairly instead of taking turns.");
 }
 
 bool ringEntersEachSiteOnce(const RunSpec& spec) {

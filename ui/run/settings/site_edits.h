@@ -15,8 +15,8 @@ namespace rondo::ui {
 /// False for a class, whose sites are measured, and where the links of sites could have no effect.
 bool canHaveSites(const RunSpec& spec);
 
-/// The same network with a site for each rack or switch, and with the servers where they were. Sites share
-/// their uplinks, so fifo becomes auto. Other settings come back as they are.
+/// The same network with a site for each rack, and with the servers where they were. Each site has half of
+/// the latency between two racks. Other settings come back as they are.
 RunSpec withRacksAsSites(RunSpec spec);
 
 /// Machines that go to another place.
@@ -29,9 +29,6 @@ struct SiteMove {
 RunSpec withMove(RunSpec spec, const SiteMove& move);
 /// Its machines return to the switch.
 RunSpec withoutSite(RunSpec spec, int site);
-
-/// A sentence if the links of `after` are shared fairly, and those of `before` were not; otherwise empty.
-QString changeOfSharing(const RunSpec& before, const RunSpec& after);
 
 /// True if the ring enters each site once, and each site has at least two machines.
 bool ringEntersEachSiteOnce(const RunSpec& spec);

@@ -33,9 +33,7 @@ RunSpec newExperiment() {
     // Adam has state for ZeRO to shard.
     spec.optimizer = AdamOptimizer{.learningRate = 0.002};
     spec.cluster.deviceGflops = 1;  // compute and transfers both show on the timeline
-    spec.cluster.compressionCost = 1;
-    spec.cluster.link.autoSharing = true;
-    spec.stop.steps = 240;  // four epochs, which an asynchronous server needs
+    spec.stop.steps = 240;          // four epochs, which an asynchronous server needs
     spec.evaluateEvery = 20;
     return spec;
 }

@@ -46,7 +46,6 @@ std::optional<PlannedTimes> plannedTimesOf(const ResolvedRun& run) {
     // Equal shards are close enough, and need no data.
     RunSpec even = asSimulation(spec);
     even.name.clear();
-    even.cluster.link.autoSharing = false;
     even.split = IidSplit{};
     even.quantitySkew = 0;
     even.faults.clear();

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/results/simulated_class.h"
+#include "engine/spec/link_sharing.h"
 #include "engine/spec/sites.h"
 
 namespace rondo::ui {
@@ -31,11 +32,9 @@ LinkCapacities::LinkCapacities(const RunSpec& spec, MeasuredClass measured)
         cluster_ = clusterOfClients(spec);
         // Hosted clients have the link of whichever worker is free.
         known_ = known_ && (given.overrides.empty() || !given.clientsOnWorkers);
-        knowsServer_ = limitsFederatedServer(given);
     } else if (known_) {
         cluster_ = shapedClusterOf(spec);
-        knowsServer_ = !clientsOf(spec);
-        takesTurns_ = cluster_.link.sharing == LinkSharing::Fifo;
+        takesTurns_ = !sharesFairly(cluster_);
     } else if (measured_.hasLinks()) {
         cluster_ = simulatedClass(spec, measured_).cluster;
         cluster_.groups.size = 0;  // racks only group its workers

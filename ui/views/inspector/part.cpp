@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/spec/link_sharing.h"
@@ -19,11 +18,11 @@ bool canShapeLinks(const RunSpec& spec) {
     return (spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab) && !clientsOf(spec);
 }
 
-void makeLinksModelled(RunSpec& spec, bool ofServer) {
+void makeLinksModelled(RunSpec& spec) {
     spec.cluster.times.messageMs.reset();
     if (canShapeLinks(spec) && (spec.cluster.sites.empty() || spec.runOn == RunOn::Processes))
         spec.cluster.shaped = true;
-    else if (!spec.cluster.shaped || ofServer)  // only a simulation can limit a federated server's link
+    else if (!spec.cluster.shaped)
         spec = asSimulation(spec);
 }
 
@@ -79,7 +78,7 @@ void setMemoryOfWorker(RunSpec& spec, int worker, double gigabytes) {
 
 template <class Link>
 auto& valueOfLink(Link& link, PartSetting quantity) {
-    return quantity == PartSetting::Bandwidth ? link.gbitPerS : link.latencyUs;
+    return quantity == PartSetting::Latency ? link.latencyUs : link.gbitPerS;
 }
 
 }  // namespace
@@ -213,19 +212,13 @@ double Part::valueIn(const RunSpec& spec, PartSetting quantity) const {
         return hasSite ? spec.cluster.sites[*site].mediumGbitPerS.value_or(kNoMedium) : kNoMedium;
     if (hasSite) {
         const SiteSpec& own = spec.cluster.sites[*site];
+        if (quantity == PartSetting::Download) return own.downGbitPerS.value_or(own.gbitPerS);
         return quantity == PartSetting::Bandwidth ? own.gbitPerS
                                                   : own.latencyUs.value_or(spec.cluster.link.latencyUs);
     }
     if (kind == Kind::Uplink) return valueOfLink(spec.cluster.groups, quantity);
     const double standard = valueOfLink(spec.cluster.link, quantity);
-    if (kind == Kind::ServerLink) {
-        // An unlimited link is as good as those of all clients of a round together.
-        const bool unlimited =
-            clientsOf(spec) && !limitsFederatedServer(spec.cluster) && quantity == PartSetting::Bandwidth;
-        return valueOfLink(spec.cluster.serverLink, quantity)
-            .value_or(unlimited ? standard * static_cast<double>(chosenPerRound(*clientsOf(spec)))
-                                : standard);
-    }
+    if (kind == Kind::ServerLink) return valueOfLink(spec.cluster.serverLink, quantity).value_or(standard);
     const WorkerOverride own = overrideOfWorker(spec, worker);
     return hasOwner() ? valueOfLink(own, quantity).value_or(standard) : standard;
 }
@@ -239,17 +232,19 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
     }
     // A server with a link of its own would leave its rack.
     if (site || kind == Kind::ServerLink) spec = withRacksAsSites(std::move(spec));
-    makeLinksModelled(spec, kind == Kind::ServerLink);
+    makeLinksModelled(spec);
     if (site && quantity == PartSetting::Medium) {
         spec.cluster.sites.at(*site).mediumGbitPerS = value < kNoMedium ? std::optional(value) : std::nullopt;
     } else if (site && quantity == PartSetting::Bandwidth) {
         spec.cluster.sites.at(*site).gbitPerS = value;
+    } else if (site && quantity == PartSetting::Download) {
+        SiteSpec& own = spec.cluster.sites.at(*site);
+        own.downGbitPerS = value == own.gbitPerS ? std::nullopt : std::optional(value);
     } else if (site) {
         spec.cluster.sites.at(*site).latencyUs = value;
     } else if (kind == Kind::Uplink) {
         valueOfLink(spec.cluster.groups, quantity) = value;
     } else if (kind == Kind::ServerLink) {
-        if (clientsOf(spec)) spec.cluster.serverLink.gbitPerS = valueIn(spec, PartSetting::Bandwidth);
         valueOfLink(spec.cluster.serverLink, quantity) = value;
         if (quantity == PartSetting::Bandwidth) spec.cluster.serverLink.downGbitPerS.reset();
     } else if (hasOwner()) {

@@ -9,8 +9,8 @@
 
 namespace rondo::ui {
 
-/// In the units of the settings: a factor, Gbit/s, µs, GB, Gbit/s and rounds.
-enum class PartSetting { Speed, Bandwidth, Latency, Memory, Medium, SiteRounds };
+/// In the units of the settings: a factor, Gbit/s twice, µs, GB, Gbit/s and rounds.
+enum class PartSetting { Speed, Bandwidth, Download, Latency, Memory, Medium, SiteRounds };
 /// The value of PartSetting::Memory for a device without a capacity. It is more than the settings accept.
 inline constexpr double kUnlimitedMemoryGb = 1e7;
 /// The value of PartSetting::Medium for a site without one.

@@ -50,7 +50,8 @@ ValueSlider::Scale inspectorScale(PartSetting quantity, const RunSpec& spec) {
     if (quantity == PartSetting::SiteRounds) return siteRoundsScale();
     if (quantity == PartSetting::Speed)
         return scaleWithin(ValueSlider::Scale::speed(), 1e-3, hasModelledCompute(spec) ? 1e3 : 1);
-    if (quantity == PartSetting::Bandwidth) return scaleWithin(ValueSlider::Scale::bandwidth(), 1e-6, 1e5);
+    if (quantity == PartSetting::Bandwidth || quantity == PartSetting::Download)
+        return scaleWithin(ValueSlider::Scale::bandwidth(), 1e-6, 1e5);
     return scaleWithin(ValueSlider::Scale::latency(), 0, 1e9);
 }
 
@@ -61,10 +62,8 @@ QString scopeOfPart(const Part& part, const RunSpec& spec) {
     if (part.kind == Part::Kind::ServerLink && traitsOf(spec).trainsLocally() && !spec.cluster.sites.empty())
         return tr("With site rounds, each site aggregates its own clients between two global averages.");
     if (part.kind == Part::Kind::ServerLink)
-        return clientsOf(spec) && !limitsFederatedServer(spec.cluster)
-                   ? tr("This link is unlimited until you change it.")
-               : serversOf(spec) > 1 ? tr("Applies to the link of each server.")
-                                     : tr("All traffic of the server shares this link.");
+        return serversOf(spec) > 1 ? tr("Applies to the link of each server.")
+                                   : tr("All traffic of the server shares this link.");
     if (part.site) return tr("All traffic into and out of this site shares its uplink.");
     if (part.kind == Part::Kind::Uplink) return tr("Applies to the uplink of every rack.");
     if (part.kind == Part::Kind::AllClients) return tr("The link settings apply to all clients.");
@@ -209,7 +208,8 @@ void PartEditor::refresh() {
 
 bool PartEditor::hasSlider(PartSetting quantity) const {
     const RunSpec& spec = context_.document.validSpec();
-    if (quantity == PartSetting::Medium) return part_->site && part_->isInMap;
+    if (quantity == PartSetting::Medium || quantity == PartSetting::Download)
+        return part_->site && part_->isInMap;
     if (quantity == PartSetting::SiteRounds)
         return part_->kind == Part::Kind::ServerLink && traitsOf(spec).trainsLocally() &&
                !spec.cluster.sites.empty();
@@ -297,9 +297,7 @@ void PartEditor::changeSettings(PartSetting quantity, double value) {
     if (!beforeDrag_) beforeDrag_ = context_.document.validSpec();
     RunSpec next = *beforeDrag_;
     if (value != part_->valueIn(next, quantity)) part_->setIn(next, quantity, value);
-    const QString sharing = changeOfSharing(context_.document.validSpec(), next);
     context_.document.changeTo(next, part_->pathIn(*beforeDrag_, quantity), true);
-    if (!sharing.isEmpty()) showToast(*this, sharing);
 }
 
 void PartEditor::changeRun(PartSetting quantity, double value) {
@@ -355,10 +353,10 @@ void PartEditor::rename(const QString& name) {
     RunSpec next = context_.document.validSpec();
     if (!part_ || part_->nameIn(next).value_or(name) == name) return;
     const QString whyNot = part_->renameIn(next, name);
-    const QString said = whyNot.isEmpty() ? changeOfSharing(context_.document.validSpec(), next) : whyNot;
     if (whyNot.isEmpty())
         context_.document.changeTo(next, part_->site ? "cluster.sites" : "cluster.overrides");
-    if (!said.isEmpty()) showToast(*this, said);
+    else
+        showToast(*this, whyNot);
     refresh();
 }
 

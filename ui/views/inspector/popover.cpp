@@ -45,6 +45,7 @@ Popover::Popover(QWidget* picture)
     setCursor(Qt::ArrowCursor);
     sliders_ = {new ValueSlider(tr("Compute speed"), ValueSlider::Scale::speed(), this),
                 new ValueSlider(tr("Bandwidth"), ValueSlider::Scale::bandwidth(), this),
+                new ValueSlider(tr("Download"), ValueSlider::Scale::bandwidth(), this),
                 new ValueSlider(tr("Latency"), ValueSlider::Scale::latency(), this),
                 new ValueSlider(tr("Memory"), memoryScale(true), this),
                 new ValueSlider(tr("Shared Wi-Fi"), mediumScale(), this),

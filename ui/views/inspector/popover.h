@@ -26,9 +26,9 @@ class Popover final : public Themed<QWidget> {
     static constexpr std::array kActions{Action::Pause,        Action::Kill,       Action::StartAgain,
                                          Action::Cut,          Action::RemoveEdge, Action::Devices,
                                          Action::RemoveWorker, Action::RemoveSite, Action::Reset};
-    static constexpr std::array kQuantities{PartSetting::Speed,   PartSetting::Bandwidth,
-                                            PartSetting::Latency, PartSetting::Memory,
-                                            PartSetting::Medium,  PartSetting::SiteRounds};
+    static constexpr std::array kQuantities{
+        PartSetting::Speed,  PartSetting::Bandwidth, PartSetting::Download,  PartSetting::Latency,
+        PartSetting::Memory, PartSetting::Medium,    PartSetting::SiteRounds};
 
     explicit Popover(QWidget* picture);
 

@@ -20,10 +20,7 @@ std::optional<GossipAlgorithm> gossipEdgesOf(const RunSpec& spec) {
 /// It works on settings with a problem too, so that a second move can repair what the first has unbalanced.
 void editSites(SettingsDocument& document, const std::string& path,
                const std::function<RunSpec(RunSpec)>& edit) {
-    const RunSpec before = document.readable().spec();
     document.modify(path, [&](RunSpec& spec) { spec = edit(spec); });
-    if (const QString sharing = changeOfSharing(before, document.readable().spec()); !sharing.isEmpty())
-        showToast(document, sharing);
 }
 
 }  // namespace

@@ -342,15 +342,10 @@ class FederatedDiagram final : public Diagram {
         const QString rule = aggregationName(scene_.spec());
         QStringList names{tr("Server · %1").arg(rule), rule};
         const MeasuredMachine* host = scene_.machineOf(scene_.workers());
-        if (limitsFederatedServer(scene_.cluster()) &&
-            (host ? host->mbitPerS().has_value() : scene_.spec().runOn == RunOn::Virtual)) {
+        if (host ? host->mbitPerS().has_value() : hasModelledLinks(scene_.spec())) {
             const QString link = host ? QString::fromStdString(host->bandwidthText())
                                       : bandwidthText(scene_.links().nic(scene_.workers()).bytesPerSecond);
             names = QStringList{tr("%1 · %2").arg(names.first(), link), tr("Server · %1").arg(link)} + names;
-        } else if (hasModelledLinks(scene_.spec()) && !limitsFederatedServer(scene_.cluster())) {
-            names = QStringList{tr("%1 · unlimited link").arg(names.first()),
-                                tr("%1 · unlimited link").arg(rule)} +
-                    names;
         }
         labels.paint(painter, scene_.theme, {names, serverLine(0), {LabelSide::Right}, LabelTone::Strong});
         if (round.results.empty()) return;

@@ -58,7 +58,8 @@ void MapModel::findSites() {
                           QString::fromStdString(site.name),
                           {},
                           rateOf(site.gbitPerS),
-                          rateOf(site.mediumGbitPerS)});
+                          rateOf(site.mediumGbitPerS),
+                          rateOf(site.downGbitPerS)});
     for (const int site : aggregatingSites(spec))
         sites_[static_cast<std::size_t>(site) + 1].aggregates = true;
     const std::vector<int> homes = sitesOfWorkers(spec.cluster, spec.workers);

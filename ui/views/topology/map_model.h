@@ -18,6 +18,7 @@ struct MapSite {
     std::vector<int> seats = {};  ///< the ranks of its machines, and the first server's if it is here
     // In bytes per second. They are empty if the run's links are not known.
     std::optional<double> uplink = {}, medium = {};
+    std::optional<double> download = {};  ///< if it differs from the uplink's other direction
     bool aggregates = false;
 };
 

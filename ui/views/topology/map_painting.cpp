@@ -141,7 +141,9 @@ void MapDiagram::paintUplinks(QPainter& painter, LabelPlacer& labels) const {
         const MapSite& site = siteOf(box);
         QStringList wordings;
         if (site.uplink) {
-            const QString rate = bandwidthText(*site.uplink);
+            const QString rate =
+                site.download ? tr("↑%1 ↓%2").arg(bandwidthText(*site.uplink), bandwidthText(*site.download))
+                              : bandwidthText(*site.uplink);
             const bool isShared = spec.cluster.link.sharing == LinkSharing::Fair || spec.runOn == RunOn::Lab;
             wordings =
                 rateWordings(isShared ? rate : tr("%1 each").arg(rate), model().uplinkUtilisation(site));
@@ -182,9 +184,6 @@ void MapDiagram::paintServerOnSwitch(QPainter& painter, LabelPlacer& labels) con
     if (const MeasuredMachine* host = scene_.machineOf(server); host && host->mbitPerS()) {
         if (host->atLeast) busy.reset();
         wordings = rateWordings(QString::fromStdString(host->bandwidthText()), busy);
-    } else if (hasModelledLinks(spec) && clientsOf(spec) && !limitsFederatedServer(spec.cluster)) {
-        busy.reset();
-        wordings << tr("unlimited");
     } else if (hasModelledLinks(spec) && !spec.cluster.times.messageMs) {
         wordings = rateWordings(
             bandwidthText(ClusterLinks::of(spec).nic(static_cast<int>(spec.workers)).bytesPerSecond), busy);

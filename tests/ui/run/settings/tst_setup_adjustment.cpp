@@ -194,14 +194,13 @@ class TestSetupAdjustment final : public QObject {
         QCOMPARE(document_->adjustment(), QString("Rondo also cleared After step."));
     }
 
-    void compressionCost_isMentioned_onlyWithCompression() {
-        document_->change("run_on", "class", false);
-        document_->change("run_on", "simulated", false);
-        QCOMPARE(document_->adjustment(), QString());
+    void compressionCost_needsNoAdjustment() {
         document_->change("compression.kind", "top_k", false);
-        document_->change("run_on", "class", false);
-        document_->change("run_on", "simulated", false);
-        QCOMPARE(document_->adjustment(), QString("Rondo also set Compression cost to 1."));
+        for (const char* place : {"class", "simulated"}) {
+            document_->change("run_on", place, false);
+            QCOMPARE(document_->adjustment(), QString());
+        }
+        QVERIFY(chargesCompression(document_->validSpec()));
     }
 
     void newExperiment_hasALayerForEachStage_andComputesMoreThanItWaits() {

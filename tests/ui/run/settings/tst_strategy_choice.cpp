@@ -41,14 +41,6 @@ QString differencesBetween(const QStringList& a, const QStringList& b) {
     return lines.join(' ');
 }
 
-/// The simulated cluster stays as it is, except that fair sharing keeps a federated server's link limited.
-ClusterSpec clusterAfterClick(const RunSpec& before, const RunSpec& after) {
-    ClusterSpec cluster = asSimulation(before).cluster;
-    if (clientsOf(after) && hasModelledLinks(after) && !limitsFederatedServer(cluster))
-        cluster.link.setSharing(LinkSharing::Fair);
-    return cluster;
-}
-
 class TestStrategyChoice final : public QObject {
     Q_OBJECT
     std::unique_ptr<SettingsDocument> document_;
@@ -103,7 +95,7 @@ class TestStrategyChoice final : public QObject {
             document_->chooseStrategy(static_cast<Strategy>(i));
             QCOMPARE(document_->problemText(), QString());
             QVERIFY(spec().data == ring.data && spec().split == ring.split && spec().model == ring.model);
-            QVERIFY(spec().optimizer == ring.optimizer && spec().cluster == clusterAfterClick(ring, spec()));
+            QVERIFY(spec().optimizer == ring.optimizer && spec().cluster == asSimulation(ring).cluster);
             const std::int64_t batches =
                 clientsOf(spec()) ? chosenPerRound(*clientsOf(spec())) : meshOf(spec()).data;
             QCOMPARE(batches * spec().batch, 128);
@@ -203,7 +195,7 @@ class TestStrategyChoice final : public QObject {
             QVERIFY(spec().data == before.data && spec().model == before.model &&
                     spec().optimizer == before.optimizer);
             QVERIFY(spec().compression == before.compression && spec().faults == before.faults);
-            QVERIFY(asSimulation(spec()).cluster == clusterAfterClick(before, spec()) &&
+            QVERIFY(asSimulation(spec()).cluster == asSimulation(before).cluster &&
                     spec().runOn == before.runOn);
             if (document_->problems().empty()) continue;
             const FormOffer offer = document_->offer();

@@ -23,11 +23,9 @@ RunSpec withSites(RunSpec spec, int workers, int sites) {
     spec.workers = workers;
     spec.batch = 1;
     spec.data = DigitsData{.train = 8192, .test = 10};
-    spec.cluster.link.autoSharing = true;
     for (int site = 0; site < sites; ++site) spec.cluster.sites.push_back({"S" + std::to_string(site)});
     for (int worker = 0; sites > 0 && worker < workers; ++worker)
         spec.cluster.sites[static_cast<std::size_t>(worker % sites)].workers.push_back(worker);
-    resolveSharing(spec);
     return spec;
 }
 
@@ -298,11 +296,12 @@ class TestMap : public QObject {
         rename("Home");
         lab_->type(PartSetting::Medium, "50 Mbit/s");
         lab_->type(PartSetting::Bandwidth, "5 Mbit/s");
+        lab_->type(PartSetting::Download, "5 MB/s");
         lab_->click(3);
         QVERIFY(isClear());
         rename("old laptop");
         lab_->type(PartSetting::Speed, "0.5");
-        spec.cluster.sites[0] = {"Home", {0, 2, 4}, 0.005, {}, 0.05};
+        spec.cluster.sites[0] = {"Home", {0, 2, 4}, 0.005, {}, 0.05, 0.04};
         spec.cluster.serverSite = "Home";
         spec.cluster.overrides = {{.worker = 3, .speed = 0.5, .name = "old laptop"}};
         QVERIFY(lab_->spec().cluster == spec.cluster);
@@ -358,7 +357,7 @@ class TestMap : public QObject {
                                                            : AllReduceAlgorithm{});
             racks.workers = 2 + static_cast<std::int64_t>(9 * random.uniform());
             racks.stop.steps = 3;
-            racks.cluster.link.setSharing(LinkSharing::Fair);
+            racks.cluster.link.sharing = LinkSharing::Fair;
             racks.cluster.groups = {1 + static_cast<std::int64_t>(5 * random.uniform()),
                                     900 * random.uniform(), 0.01 + random.uniform()};
             if (i % 3 == 0) racks.cluster.serverLink.gbitPerS = 0.3;
@@ -382,7 +381,6 @@ class TestMap : public QObject {
         lab_->type(PartSetting::Bandwidth, "500 Mbit/s");
         QCOMPARE(lab_->spec().cluster.serverSite, "Rack 1");
         QVERIFY(!lab_->picture.map() && lab_->spec().cluster.link.sharing == LinkSharing::Fair);
-        QVERIFY(changeOfSharing(racks, lab_->spec()).contains("fairly"));
         lab_->undoStack().undo();
         QVERIFY(lab_->spec().cluster.groups == racks.cluster.groups);
     }

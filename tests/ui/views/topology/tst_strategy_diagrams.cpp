@@ -149,7 +149,7 @@ class TestStrategyDiagrams final : public QObject {
     void federated_marksAttackers_unlessTheyAreHidden() {
         std::vector<Event> events = test::madeLiars();
         store_->apply(events);
-        QVERIFY(texts().contains("Server · Multi-Krum · unlimited link"));
+        QVERIFY(text().simplified().contains("Server · Multi-Krum · 1 Gbit/s"));
         QVERIFY(texts().contains("5 of 10 updates aggregated"));
         QVERIFY(text().contains("4 Byzantine clients"));
         QVERIFY2(
@@ -303,9 +303,9 @@ class TestStrategyDiagrams final : public QObject {
         spec.cluster.link.gbitPerS = 0.0001;
         preview(spec);
         QTRY_VERIFY(view_->utilisation({0, 6}));
-        // A step takes (N/K + 1) S/β, of which each direction of a worker's link takes S/β.
+        // A step takes 2NS/(Kβ), of which each direction of a worker's link takes S/β.
         QVERIFY2(text().contains(
-                     QRegularExpression("per worker.*25% ", QRegularExpression::DotMatchesEverythingOption)),
+                     QRegularExpression("per worker.*17% ", QRegularExpression::DotMatchesEverythingOption)),
                  qPrintable(text()));
     }
 
@@ -328,6 +328,7 @@ class TestStrategyDiagrams final : public QObject {
             view_->grab();
             const double before = layout().nodeOf(3)->box.center().x();
             store_->apply(std::vector<Event>{FaultHappened{{.rank = Rank{1}, .at = at(0.5)}, FaultKind::Kill},
+                                             WorkersPlaced{{}, {0, 2, 3}, {1, 3, 4}, {0, 0, 0}},
                                              WorldChanged{{.at = at(1)}, 1, 5, 3}});
             view_->grab();
             QCOMPARE(layout().nodes.size(), std::size_t{4});

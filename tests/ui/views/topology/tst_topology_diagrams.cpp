@@ -135,7 +135,9 @@ class tst_topology_diagrams : public QObject {
         QFETCH(QString, strategy);
         QFETCH(int, workers);
         RunStore store;
-        store.apply(previewStep(resolveRun(clusterOf(strategy, workers))));
+        RunSpec spec = clusterOf(strategy, workers);
+        spec.cluster.link.sharing = LinkSharing::Fifo;  // otherwise a tree sends several rounds at once
+        store.apply(previewStep(resolveRun(spec)));
         const ExchangePlan plan = ExchangePlan::of(store.resolved(), workers);
         std::vector<Message> messages = store.messages();
         std::ranges::stable_sort(messages, {}, &Message::begin);
