@@ -48,12 +48,12 @@ target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE} -ffunction-s
 # A new version recompiles only this source.
 set_source_files_properties(base/version.cpp PROPERTIES COMPILE_DEFINITIONS RONDO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
 # These options let the compiler vectorise the pen's loops. They change no result.
-set_source_files_properties(data/digits.cpp PROPERTIES COMPILE_OPTIONS "-fno-math-errno;-fno-trapping-math" SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(data/generated/digits.cpp PROPERTIES COMPILE_OPTIONS "-fno-math-errno;-fno-trapping-math" SKIP_PRECOMPILE_HEADERS ON)
 # stb_image relies on signed integers that wrap around.
-set_source_files_properties(data/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(data/images/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
 # These libraries' headers define macros with common names, which must not reach other sources.
 set_source_files_properties(base/platform/tcp_state.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # <linux/tcp.h> clashes with glibc
-set_source_files_properties(data/image_jpeg.cpp data/image_png.cpp outside/profiler/trace_stream.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(data/images/image_jpeg.cpp data/images/image_png.cpp outside/profiler/trace_stream.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Headers of LibTorch that nothing else needs.
 set_source_files_properties(training/tensors/torch_script.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

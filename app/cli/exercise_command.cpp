@@ -12,7 +12,7 @@
 #include "engine/base/scratch_folder.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
-#include "engine/data/class_download.h"
+#include "engine/data/folders/class_download.h"
 #include "engine/outside/exercise/exercise_check.h"
 #include "engine/outside/exercise/homework.h"
 #include "engine/outside/exercise/submissions.h"

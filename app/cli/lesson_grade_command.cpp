@@ -10,7 +10,7 @@
 #include "engine/base/resources.h"
 #include "engine/base/scratch_folder.h"
 #include "engine/base/text.h"
-#include "engine/data/class_download.h"
+#include "engine/data/folders/class_download.h"
 #include "engine/events/recording.h"
 #include "engine/lessons/answers/gradebook.h"
 #include "engine/lessons/stored_run.h"

@@ -7,9 +7,9 @@
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/base/user_path.h"
-#include "engine/data/client_tables.h"
-#include "engine/data/overview.h"
-#include "engine/data/row_reader.h"
+#include "engine/data/cells/row_reader.h"
+#include "engine/data/sources/overview.h"
+#include "engine/data/tables/client_tables.h"
 
 namespace rondo::cli {
 

@@ -12,7 +12,7 @@
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
 #include "engine/comm/control/progress_rule.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/model/layer_outline.h"
 #include "engine/results/metrics.h"
 #include "engine/settings/outside_settings.h"

@@ -13,7 +13,7 @@
 #include "engine/base/join_code.h"
 #include "engine/base/typed_input.h"
 #include "engine/base/version.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/lesson.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"

@@ -18,7 +18,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/platform/priority.h"
 #include "engine/comm/control/world_settings.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/settings/run_spec_json.h"

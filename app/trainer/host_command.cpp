@@ -14,7 +14,7 @@
 #include "app/trainer/run_files.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"

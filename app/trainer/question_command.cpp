@@ -7,7 +7,7 @@
 #include "app/trainer/sweep_runs.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text_columns.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/conclusions.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/answer.h"

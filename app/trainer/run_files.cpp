@@ -12,7 +12,7 @@
 #include "app/trainer/trained_model.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/quantization/fused_layers.h"
 #include "engine/results/demo_file.h"
 #include "engine/settings/quick_start.h"

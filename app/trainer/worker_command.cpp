@@ -6,7 +6,7 @@
 #include "app/command_line/program.h"
 #include "app/room/worker_session.h"
 #include "app/trainer/commands.h"
-#include "engine/data/private_data.h"
+#include "engine/data/sources/private_data.h"
 
 namespace rondo::cli {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/comm/communicator.h"
-#include "engine/data/batch_shares.h"
+#include "engine/data/batches/batch_shares.h"
 
 namespace rondo {
 

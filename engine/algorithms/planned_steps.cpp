@@ -6,7 +6,7 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/private_round.h"
-#include "engine/data/batch_shares.h"
+#include "engine/data/batches/batch_shares.h"
 
 namespace rondo {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/base/functions.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/spec/run_spec.h"
 
 namespace rondo {

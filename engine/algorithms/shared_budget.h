@@ -4,7 +4,7 @@
 #include <optional>
 #include <span>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/spec/run_spec.h"
 
 // Asynchronous workers can share the run's steps: N workers and `stop.steps` = S make N × S worker steps, and

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "engine/data/column_guess.h"
+#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 

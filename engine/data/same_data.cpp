@@ -5,7 +5,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/data/row_reader.h"
+#include "engine/data/cells/row_reader.h"
 
 namespace rondo {
 

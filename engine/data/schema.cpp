@@ -6,7 +6,7 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
-#include "engine/data/row_reader.h"
+#include "engine/data/cells/row_reader.h"
 
 namespace rondo {
 

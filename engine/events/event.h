@@ -662,7 +662,8 @@ struct PreviewClassified {
     static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.classes); }
     bool operator==(const PreviewClassified&) const = default;
 };
-/// Once in a run whose workers or clients keep their own samples: how much these differ (data/data_skew.h).
+/// Once in a run whose workers or clients keep their own samples: how much these differ
+/// (data/batches/data_skew.h).
 struct SkewMeasured {
     static constexpr EventFacts facts{.is = EventClass::Transition};
     Stamp stamp;

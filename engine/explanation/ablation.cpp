@@ -6,7 +6,7 @@
 
 #include "engine/algorithms/run_size.h"
 #include "engine/base/result.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
 #include "engine/results/learning_checks.h"

@@ -22,8 +22,8 @@ struct DataFacts {
 };
 
 /// A run's settings with everything that follows from them: the data's shape and the model's plan.
-/// `resolveRun()` in data/data_files.h creates one, and is the only step that reads files. The settings need
-/// not be valid. Immutable, and safe to share between threads.
+/// `resolveRun()` in data/sources/data_files.h creates one, and is the only step that reads files. The
+/// settings need not be valid. Immutable, and safe to share between threads.
 class ResolvedRun {
   public:
     ResolvedRun() : ResolvedRun({}, {DigitsData{}.shape(), DigitsData{}.train}) {}  ///< the default settings

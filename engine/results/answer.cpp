@@ -8,7 +8,7 @@
 #include "engine/algorithms/pipeline/pipeline_theory.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/fair_check.h"
 #include "engine/results/learning_checks.h"

@@ -4,7 +4,7 @@
 #include <bitset>
 #include <cmath>
 
-#include "engine/data/column_guess.h"
+#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <span>
 
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/results/report.h"
 
 namespace rondo {

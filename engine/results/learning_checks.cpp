@@ -7,7 +7,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/answer.h"
 #include "engine/results/lost_updates.h"
 

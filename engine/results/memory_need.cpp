@@ -11,7 +11,7 @@
 #include "engine/base/platform/memory.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/results/report.h"
 

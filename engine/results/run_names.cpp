@@ -12,7 +12,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/model/named_models.h"
 #include "engine/settings/setting_differences.h"
 #include "engine/settings/setting_words.h"

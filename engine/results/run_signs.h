@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/text.h"
-#include "engine/data/data_skew.h"
+#include "engine/data/batches/data_skew.h"
 #include "engine/events/event.h"
 
 namespace rondo {

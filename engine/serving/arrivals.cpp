@@ -13,7 +13,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/base/user_path.h"
-#include "engine/data/cell_number.h"
+#include "engine/data/cells/cell_number.h"
 
 namespace rondo {
 

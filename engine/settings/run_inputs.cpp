@@ -4,8 +4,8 @@
 #include <type_traits>
 
 #include "engine/base/user_path.h"
-#include "engine/data/idx.h"
-#include "engine/data/picture.h"
+#include "engine/data/images/idx.h"
+#include "engine/data/images/picture.h"
 
 namespace rondo {
 

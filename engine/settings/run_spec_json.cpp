@@ -12,7 +12,7 @@
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
 #include "engine/base/version.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/described.h"
 #include "engine/settings/large_model_rules.h"
 #include "engine/settings/validate.h"

@@ -1,7 +1,7 @@
 #include "engine/settings/validate.h"
 
 #include "engine/algorithms/robustness/data_poisoning.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/stage_traffic.h"
 #include "engine/model/cost_model.h"
 #include "engine/serving/serving_costs.h"

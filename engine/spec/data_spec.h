@@ -179,8 +179,9 @@ struct CsvData {
     static constexpr std::string_view expectedPath = "a CSV file or a spreadsheet";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    std::string label = {};     ///< name of its column, or its number from 1 on; empty: found (data/csv.cpp)
-    double test = 0.2;          ///< rows held back: below 1 their share, from 1 on their number
+    std::string label =
+        {};             ///< name of its column, or its number from 1 on; empty: found (data/tables/csv.cpp)
+    double test = 0.2;  ///< rows held back: below 1 their share, from 1 on their number
     std::string testPath = {};  ///< a table of its own with the rows held back; `test` is then without effect
     std::int64_t train = 0;     ///< at most so many rows; 0 = all
     bool standardise = true;    ///< number columns to mean 0 and variance 1
@@ -208,7 +209,7 @@ struct CsvData {
     void describe(SpecVisitor&);
     bool operator==(const CsvData&) const = default;
 };
-/// Pictures of any size in folders named after what they show (data/image_folder.h).
+/// Pictures of any size in folders named after what they show (data/images/image_folder.h).
 struct ImagesData {
     static constexpr std::string_view kind = "images";
     static constexpr std::string_view expectedPath = "a folder with one subfolder of images per class";
@@ -232,7 +233,7 @@ struct ImagesData {
     void describe(SpecVisitor&);
     bool operator==(const ImagesData&) const = default;
 };
-/// Arrays of NumPy's, as Keras and many courses hand them out (data/arrays.cpp).
+/// Arrays of NumPy's, as Keras and many courses hand them out (data/arrays/arrays.cpp).
 struct NpyData {
     static constexpr std::string_view kind = "npy";
     static constexpr std::string_view expectedPath = "an .npz file, or a folder with .npy files";
@@ -253,7 +254,7 @@ struct NpyData {
     void describe(SpecVisitor&);
     bool operator==(const NpyData&) const = default;
 };
-/// The binary version of CIFAR-10 or CIFAR-100 (data/cifar.cpp).
+/// The binary version of CIFAR-10 or CIFAR-100 (data/images/cifar.cpp).
 struct CifarData {
     static constexpr std::string_view kind = "cifar";
     static constexpr std::string_view expectedPath =

@@ -6,12 +6,12 @@
 #include <set>
 
 #include "engine/base/typed_input.h"
-#include "engine/data/categories.h"
-#include "engine/data/column_guess.h"
-#include "engine/data/npy.h"
-#include "engine/data/pixel_guess.h"
+#include "engine/data/arrays/npy.h"
+#include "engine/data/cells/categories.h"
 #include "engine/data/same_data.h"
-#include "engine/data/table_rows.h"
+#include "engine/data/tables/column_guess.h"
+#include "engine/data/tables/pixel_guess.h"
+#include "engine/data/tables/table_rows.h"
 
 namespace rondo {
 

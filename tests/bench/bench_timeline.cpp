@@ -14,7 +14,7 @@
 #include <functional>
 #include <vector>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/preview/step_preview.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"

@@ -3,7 +3,7 @@
 #include <zlib.h>
 
 #include "engine/data/dataset.h"
-#include "engine/data/idx.h"
+#include "engine/data/images/idx.h"
 #include "tests/fuzz/targets.h"
 
 namespace fuzz_idx {

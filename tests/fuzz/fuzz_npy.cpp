@@ -2,7 +2,7 @@
 #include <unistd.h>
 
 #include "engine/base/result.h"
-#include "engine/data/npy.h"
+#include "engine/data/arrays/npy.h"
 #include "tests/fuzz/targets.h"
 #include "tests/support/samples/zip_file.h"
 

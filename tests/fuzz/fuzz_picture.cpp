@@ -2,7 +2,7 @@
 #include <unistd.h>
 
 #include "engine/base/result.h"
-#include "engine/data/picture.h"
+#include "engine/data/images/picture.h"
 #include "tests/fuzz/targets.h"
 
 #define STB_IMAGE_WRITE_IMPLEMENTATION

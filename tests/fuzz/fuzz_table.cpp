@@ -1,7 +1,7 @@
 #include "engine/base/result.h"
 #include "engine/base/text_file.h"
-#include "engine/data/arff.h"
-#include "engine/data/table.h"
+#include "engine/data/cells/arff.h"
+#include "engine/data/cells/table.h"
 #include "tests/fuzz/targets.h"
 
 namespace fuzz_table {

@@ -4,7 +4,7 @@
 #include <QDir>
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/demo_file.h"
 #include "tests/support/exhaustive.h"

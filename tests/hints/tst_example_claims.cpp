@@ -7,7 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <set>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/conclusions.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/quantization/model_footprint.h"

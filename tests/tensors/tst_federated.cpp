@@ -7,7 +7,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/random.h"
 #include "engine/comm/local/local_runtime.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/ranks/torch_clients.h"
 #include "engine/training/tensors/batch.h"

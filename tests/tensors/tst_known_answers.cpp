@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/random.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/training/tensors/replica.h"
 #include "tests/support/exhaustive.h"

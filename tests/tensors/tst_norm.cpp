@@ -3,7 +3,7 @@
 
 #include <QTest>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/model/running_statistics.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/tensors/batch.h"

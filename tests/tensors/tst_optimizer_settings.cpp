@@ -10,8 +10,8 @@
 #include <numbers>
 
 #include "engine/algorithms/doubts.h"
-#include "engine/data/batch_plan.h"
-#include "engine/data/data_files.h"
+#include "engine/data/batches/batch_plan.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/exports/run_export.h"
 #include "engine/model/accumulation.h"

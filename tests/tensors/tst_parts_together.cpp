@@ -2,7 +2,7 @@
 // layers that freeze on the way, against plain loops of one worker.
 #include <QTest>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
 #include "tests/support/exhaustive.h"

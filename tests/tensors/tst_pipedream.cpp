@@ -3,7 +3,7 @@
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
 #include "tests/support/exhaustive.h"

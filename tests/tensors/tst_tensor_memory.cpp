@@ -4,7 +4,7 @@
 #include <QTest>
 #include <numeric>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/model/saved_activations.h"
 #include "engine/training/tensors/machine.h"

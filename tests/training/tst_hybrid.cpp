@@ -1,7 +1,7 @@
 // Layers shared by tensor ranks, and replicas of pipelines of them: the weights of the model in one piece.
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/stage_traffic.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/small_runs.h"

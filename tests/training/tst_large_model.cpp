@@ -8,7 +8,7 @@
 #include "engine/algorithms/representative.h"
 #include "engine/algorithms/unused_settings.h"
 #include "engine/base/random.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/model/named_models.h"

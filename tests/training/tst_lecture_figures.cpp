@@ -3,7 +3,7 @@
 #include <QTest>
 #include <set>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/estimate/predict.h"
 #include "engine/model/bucket_plan.h"
 #include "tests/support/exhaustive.h"

@@ -4,7 +4,7 @@
 #include "engine/algorithms/doubts.h"
 #include "engine/base/random.h"
 #include "engine/comm/cluster_links.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/results/step_formula.h"
 #include "engine/spec/link_sharing.h"

@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "engine/algorithms/outer_optimizer.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/preview/step_preview.h"
 #include "engine/results/predicted_report.h"

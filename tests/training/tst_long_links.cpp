@@ -3,7 +3,7 @@
 #include <QTest>
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"

@@ -4,7 +4,7 @@
 #include <boost/json/parse.hpp>
 
 #include "engine/base/random.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/runs/small_runs.h"

@@ -6,7 +6,7 @@
 #include "engine/algorithms/pipeline/schedule_check.h"
 #include "engine/algorithms/pipeline/schedule_edits.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/preview/step_preview.h"
 #include "tests/support/exhaustive.h"

@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/shard_label.h"
 #include "engine/algorithms/updates/client_choice.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/coordinated.h"

@@ -1,7 +1,7 @@
 // A lesson's view reads the same numbers from a preview as from the run.
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/figure.h"
 #include "engine/lessons/run_metrics.h"
 #include "tests/support/runs/every_algorithm.h"

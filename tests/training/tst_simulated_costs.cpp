@@ -3,7 +3,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/algorithms/compression/compression_cost.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/settings/validate.h"
 #include "tests/support/runs/traced_run.h"

@@ -1,7 +1,7 @@
 // Compute, transfer and waiting in the spans and in the report, and the preview that predicts them.
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/preview/step_preview.h"
 #include "engine/results/time_shares.h"
 #include "tests/support/runs/every_algorithm.h"

@@ -6,7 +6,7 @@
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/unused_settings.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"

@@ -6,7 +6,7 @@
 
 #include "engine/base/quantity.h"
 #include "engine/base/random.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/preview/step_preview.h"
 #include "engine/results/learning_checks.h"
 #include "engine/results/verdict.h"

@@ -8,7 +8,7 @@
 #include "engine/algorithms/shard_label.h"
 #include "engine/algorithms/shard_plan.h"
 #include "engine/algorithms/topology.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/preview/step_preview.h"

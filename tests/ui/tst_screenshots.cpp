@@ -18,7 +18,7 @@
 #include <QWidget>
 #include <numeric>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/samples/made_answers.h"
 #include "tests/support/samples/made_events.h"

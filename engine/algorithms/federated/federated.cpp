@@ -9,7 +9,7 @@
 #include "engine/algorithms/federated/masked_round.h"
 #include "engine/algorithms/federated/round.h"
 #include "engine/algorithms/updates/client_choice.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 
 namespace rondo {
 

@@ -5,8 +5,8 @@
 
 #include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/base/quantity.h"
-#include "engine/data/centred_digits.h"
-#include "engine/data/digits.h"
+#include "engine/data/generated/centred_digits.h"
+#include "engine/data/generated/digits.h"
 
 namespace rondo {
 

@@ -3,7 +3,7 @@
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/ports/remote_clients.h"
 #include "engine/base/result.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/data/dataset.h"
 #include "engine/model/model_plan.h"
 

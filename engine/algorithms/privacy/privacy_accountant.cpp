@@ -5,7 +5,7 @@
 #include <limits>
 #include <numbers>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 
 namespace rondo {
 

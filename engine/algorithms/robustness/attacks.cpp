@@ -8,7 +8,7 @@
 #include "engine/algorithms/compression/tally.h"
 #include "engine/base/functions.h"
 #include "engine/base/random.h"
-#include "engine/data/portable_math.h"
+#include "engine/data/generated/portable_math.h"
 
 namespace rondo {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/data/class_download.h"
+#include "engine/data/folders/class_download.h"
 
 namespace rondo {
 

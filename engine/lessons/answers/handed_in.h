@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/data/submitters.h"
+#include "engine/data/folders/submitters.h"
 #include "engine/lessons/answers/answers_file.h"
 
 namespace rondo {

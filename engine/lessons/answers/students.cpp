@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "engine/base/plain_words.h"
-#include "engine/data/categories.h"
+#include "engine/data/cells/categories.h"
 #include "engine/lessons/answers/lesson_grade.h"
 
 namespace rondo {

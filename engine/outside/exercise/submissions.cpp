@@ -9,7 +9,7 @@
 
 #include "engine/base/scratch_folder.h"
 #include "engine/base/typed_input.h"
-#include "engine/data/class_download.h"
+#include "engine/data/folders/class_download.h"
 #include "engine/outside/exercise/exercise_check.h"
 #include "engine/outside/script/script_file.h"
 

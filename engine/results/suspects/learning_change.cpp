@@ -6,7 +6,7 @@
 #include "engine/algorithms/run_size.h"
 #include "engine/base/format_text.h"
 #include "engine/base/typed_input.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/setting_words.h"
 #include "engine/stored/released_names.h"

@@ -8,7 +8,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/result.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/suspects/plain_twin.h"
 #include "engine/settings/setting_words.h"
 

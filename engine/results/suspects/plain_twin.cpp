@@ -7,7 +7,7 @@
 #include "engine/algorithms/run_size.h"
 #include "engine/algorithms/unused_settings.h"
 #include "engine/base/names.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/setting_words.h"
 
 namespace rondo {

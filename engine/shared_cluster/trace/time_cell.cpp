@@ -5,8 +5,8 @@
 #include <charconv>
 #include <cmath>
 
-#include "engine/data/cell_number.h"
-#include "engine/data/local_date.h"
+#include "engine/data/cells/cell_number.h"
+#include "engine/data/cells/local_date.h"
 
 namespace rondo {
 

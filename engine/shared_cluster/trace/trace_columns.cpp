@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "engine/base/typed_input.h"
-#include "engine/data/cell_number.h"
+#include "engine/data/cells/cell_number.h"
 #include "engine/shared_cluster/trace/sacct.h"
 #include "engine/shared_cluster/trace/time_cell.h"
 #include "engine/shared_cluster/trace/trace_values.h"

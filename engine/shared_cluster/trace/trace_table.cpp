@@ -5,7 +5,7 @@
 
 #include "engine/base/json/json_fault.h"
 #include "engine/base/text_file.h"
-#include "engine/data/row_reader.h"
+#include "engine/data/cells/row_reader.h"
 #include "engine/shared_cluster/trace/sacct.h"
 #include "engine/shared_cluster/trace/trace_columns.h"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/data/table_file.h"
+#include "engine/data/tables/table_file.h"
 
 namespace rondo {
 

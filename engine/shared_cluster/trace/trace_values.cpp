@@ -7,8 +7,8 @@
 #include <set>
 
 #include "engine/base/typed_input.h"
-#include "engine/data/cell_number.h"
-#include "engine/data/local_date.h"
+#include "engine/data/cells/cell_number.h"
+#include "engine/data/cells/local_date.h"
 #include "engine/shared_cluster/trace/sacct.h"
 #include "engine/shared_cluster/trace/time_cell.h"
 

@@ -10,7 +10,7 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/base/text.h"
 #include "engine/comm/control/world_settings.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/checkpoint/resume.h"

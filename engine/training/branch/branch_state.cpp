@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "engine/base/functions.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/diagnosis/diagnosis.h"
 #include "engine/training/branch/branch.h"
 #include "engine/training/checkpoint/federated_state.h"

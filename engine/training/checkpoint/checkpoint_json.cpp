@@ -9,7 +9,7 @@
 
 #include "engine/base/json/json_fields.h"
 #include "engine/base/version.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/results/worker_numbers.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/stored_settings.h"

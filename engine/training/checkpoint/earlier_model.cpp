@@ -6,8 +6,8 @@
 
 #include "engine/base/atomic_file.h"
 #include "engine/base/platform/cores.h"
-#include "engine/data/data_files.h"
 #include "engine/data/same_data.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/answer.h"
 
 namespace rondo {

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/training/checkpoint/checkpoint.h"
 
 namespace rondo {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <filesystem>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/training/checkpoint/match_tensors.h"
 #include "engine/training/checkpoint/weights_file.h"
 

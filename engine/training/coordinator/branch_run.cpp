@@ -10,7 +10,7 @@
 
 #include "engine/base/format_text.h"
 #include "engine/base/text.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/data/same_data.h"
 #include "engine/model/worker_threads.h"
 #include "engine/results/memory_need.h"

@@ -4,7 +4,7 @@
 #include <stop_token>
 #include <string>
 
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/model/model_plan.h"
 #include "engine/results/report.h"
 

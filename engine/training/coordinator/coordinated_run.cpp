@@ -7,7 +7,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/phrases.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/branch/branch.h"

@@ -7,7 +7,7 @@
 #include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
-#include "engine/data/private_data.h"
+#include "engine/data/sources/private_data.h"
 #include "engine/model/worker_threads.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"

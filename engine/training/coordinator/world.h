@@ -13,7 +13,7 @@
 #include "engine/algorithms/shard_layout.h"
 #include "engine/comm/control/run_control.h"
 #include "engine/comm/control/standstill_watch.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/events/event_sink.h"
 #include "engine/results/measured.h"
 #include "engine/results/step_meters.h"

@@ -1,7 +1,7 @@
 // Who trains in the next world: the survivors, successors for lost workers, and members that have joined.
 #include <algorithm>
 
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/settings/validate.h"
 #include "engine/training/coordinator/world.h"
 

@@ -7,8 +7,8 @@
 
 #include "engine/algorithms/visible_updates.h"
 #include "engine/base/text.h"
-#include "engine/data/data_files.h"
-#include "engine/data/image_transforms.h"
+#include "engine/data/images/image_transforms.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/start_weights.h"
 #include "engine/training/gradient_inversion/reconstruction.h"

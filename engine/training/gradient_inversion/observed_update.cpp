@@ -12,7 +12,7 @@
 #include "engine/algorithms/updates/aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/secure_aggregator.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/training/ranks/torch_clients.h"
 #include "engine/training/tensors/batch.h"
 

@@ -6,7 +6,7 @@
 #include <exception>
 
 #include "engine/base/text.h"
-#include "engine/data/sequence_text.h"
+#include "engine/data/text/sequence_text.h"
 #include "engine/training/tensors/inference.h"
 #include "engine/training/tensors/machine.h"
 

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include "engine/base/functions.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 
 namespace rondo {
 

@@ -127,7 +127,7 @@ struct BeginWorld {
     bool keepsState = false;   ///< it continues with its state of the world before
     std::optional<RankState> state;  ///< else with this one (or stateOfInitial); none: as the seed makes it
     Normalisation normalisation;     ///< of the model's plan
-    std::string schema;              ///< JSON, for a worker that reads its own data (data/private_data.h)
+    std::string schema;  ///< JSON, for a worker that reads its own data (data/sources/private_data.h)
     bool operator==(const BeginWorld&) const = default;
 };
 /// The rank may begin steps up to `upTo`; with `end` the run is over after that step. `stoodStill`: pauses

@@ -13,7 +13,7 @@
 #include "engine/algorithms/privacy/privacy_accountant.h"
 #include "engine/base/rank_state.h"
 #include "engine/comm/lane_recorder.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/events/event.h"
 #include "engine/model/model_plan.h"
 #include "engine/results/rank_figures.h"

@@ -6,7 +6,7 @@
 
 #include "engine/base/shape_words.h"
 #include "engine/base/text.h"
-#include "engine/data/image_transforms.h"
+#include "engine/data/images/image_transforms.h"
 #include "engine/data/same_data.h"
 #include "engine/results/memory_need.h"
 #include "engine/training/checkpoint/model_data.h"

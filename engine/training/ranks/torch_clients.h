@@ -12,7 +12,7 @@
 #include "engine/comm/control/run_control.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/comm/local/local_runtime.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "engine/data/dataset.h"
 #include "engine/events/event_sink.h"
 #include "engine/model/learning_rates.h"

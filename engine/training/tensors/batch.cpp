@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/random.h"
-#include "engine/data/image_transforms.h"
+#include "engine/data/images/image_transforms.h"
 
 namespace rondo {
 

@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/robustness_theory.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/memory_need.h"
 #include "engine/settings/run_spec_json.h"

@@ -5,7 +5,7 @@
 
 #include "engine/base/random.h"
 #include "engine/base/result.h"
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "tests/support/test_main.h"
 
 namespace tst_batch_plan {

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "engine/base/result.h"
-#include "engine/data/client_split.h"
+#include "engine/data/batches/client_split.h"
 #include "tests/support/test_main.h"
 
 namespace tst_client_split {

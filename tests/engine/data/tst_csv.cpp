@@ -5,10 +5,10 @@
 #include <cmath>
 #include <set>
 
-#include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
-#include "engine/data/overview.h"
 #include "engine/data/samples_codec.h"
+#include "engine/data/sources/data_files.h"
+#include "engine/data/sources/overview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"

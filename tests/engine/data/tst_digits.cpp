@@ -4,7 +4,7 @@
 #include <set>
 
 #include "engine/data/dataset.h"
-#include "engine/data/digits.h"
+#include "engine/data/generated/digits.h"
 #include "tests/support/test_main.h"
 
 namespace tst_digits {

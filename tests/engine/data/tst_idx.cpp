@@ -8,9 +8,9 @@
 #include <array>
 #include <memory>
 
-#include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
-#include "engine/data/idx.h"
+#include "engine/data/images/idx.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/validate.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/places.h"

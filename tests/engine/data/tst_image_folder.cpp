@@ -12,11 +12,11 @@
 #include <memory>
 #include <new>
 
-#include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
-#include "engine/data/image_folder.h"
-#include "engine/data/overview.h"
-#include "engine/data/picture.h"
+#include "engine/data/images/image_folder.h"
+#include "engine/data/images/picture.h"
+#include "engine/data/sources/data_files.h"
+#include "engine/data/sources/overview.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/samples/zip_file.h"
 #include "tests/support/test_main.h"

@@ -8,10 +8,10 @@
 #include <functional>
 #include <memory>
 
-#include "engine/data/data_files.h"
+#include "engine/data/arrays/npy.h"
 #include "engine/data/dataset.h"
-#include "engine/data/npy.h"
-#include "engine/data/overview.h"
+#include "engine/data/sources/data_files.h"
+#include "engine/data/sources/overview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/samples/zip_file.h"

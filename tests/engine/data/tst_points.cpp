@@ -3,7 +3,7 @@
 #include <map>
 
 #include "engine/data/dataset.h"
-#include "engine/data/portable_math.h"
+#include "engine/data/generated/portable_math.h"
 #include "tests/support/test_main.h"
 
 namespace tst_points {

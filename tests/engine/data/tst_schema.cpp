@@ -4,10 +4,10 @@
 #include <boost/json/parse.hpp>
 #include <functional>
 
-#include "engine/data/client_split.h"
-#include "engine/data/local_date.h"
-#include "engine/data/overview.h"
-#include "engine/data/table_samples.h"
+#include "engine/data/batches/client_split.h"
+#include "engine/data/cells/local_date.h"
+#include "engine/data/sources/overview.h"
+#include "engine/data/tables/table_samples.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/earlier_readings.h"

@@ -2,8 +2,8 @@
 #include <QTest>
 #include <algorithm>
 
-#include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/test_main.h"
 
 namespace tst_sequences {

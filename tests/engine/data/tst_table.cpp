@@ -4,10 +4,10 @@
 #include <cmath>
 
 #include "engine/base/result.h"
-#include "engine/data/cell_number.h"
+#include "engine/data/cells/cell_number.h"
+#include "engine/data/cells/table.h"
 #include "engine/data/dataset.h"
-#include "engine/data/private_data.h"
-#include "engine/data/table.h"
+#include "engine/data/sources/private_data.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"
 

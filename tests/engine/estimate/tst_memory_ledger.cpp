@@ -2,7 +2,7 @@
 #include <QTest>
 #include <algorithm>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/memory/memory_curve.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/estimate/predict.h"

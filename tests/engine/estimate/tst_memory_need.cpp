@@ -2,7 +2,7 @@
 #include <QTest>
 #include <new>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/memory_need.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"

@@ -1,7 +1,7 @@
 #include <QTest>
 #include <cmath>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/model/bucket_plan.h"
 #include "engine/model/cost_model.h"

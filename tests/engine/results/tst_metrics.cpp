@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/results/metrics.h"
 #include "tests/support/test_main.h"

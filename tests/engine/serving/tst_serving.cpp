@@ -4,7 +4,7 @@
 #include <cmath>
 #include <fstream>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/serving/arrivals.h"
 #include "engine/serving/dispatcher.h"
 #include "engine/serving/queue_theory.h"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/data/batch_plan.h"
+#include "engine/data/batches/batch_plan.h"
 #include "engine/data/dataset.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/optimizer.h"

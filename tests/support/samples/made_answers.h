@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "engine/data/digits.h"
+#include "engine/data/generated/digits.h"
 #include "engine/events/event.h"
 
 namespace rondo::test {

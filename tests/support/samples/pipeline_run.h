@@ -7,7 +7,7 @@
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/events/event.h"
 #include "engine/settings/run_spec_json.h"
 

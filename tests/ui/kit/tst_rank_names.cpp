@@ -4,7 +4,7 @@
 #include <QTest>
 #include <QToolTip>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"

@@ -6,7 +6,7 @@
 #include <QTableView>
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"

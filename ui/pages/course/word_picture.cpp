@@ -7,7 +7,7 @@
 
 #include "engine/algorithms/topology.h"
 #include "engine/comm/collectives/chunk_history.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/serving/queue_theory.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/number_text.h"

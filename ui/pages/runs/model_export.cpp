@@ -3,7 +3,7 @@
 #include <QDir>
 #include <utility>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/save_file.h"
 #include "ui/run/sources/recordings.h"

@@ -11,7 +11,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/functions.h"
 #include "engine/base/user_path.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/model/language_model.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"

@@ -3,7 +3,7 @@
 #include <QTableWidget>
 #include <memory>
 
-#include "engine/data/overview.h"
+#include "engine/data/sources/overview.h"
 #include "engine/spec/run_spec.h"
 #include "ui/kit/themed.h"
 

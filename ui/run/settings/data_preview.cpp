@@ -14,7 +14,7 @@
 #include <algorithm>
 
 #include "engine/base/user_path.h"
-#include "engine/data/image_transforms.h"
+#include "engine/data/images/image_transforms.h"
 #include "engine/data/schema_text.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/sample_picture.h"

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "engine/algorithms/run_size.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/model/named_models.h"
 #include "engine/settings/setting_words.h"
 #include "engine/settings/validate.h"

@@ -3,7 +3,7 @@
 #include <QHBoxLayout>
 #include <algorithm>
 
-#include "engine/data/batch_shares.h"
+#include "engine/data/batches/batch_shares.h"
 #include "engine/spec/sites.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"

@@ -3,7 +3,7 @@
 #include <QObject>
 #include <memory>
 
-#include "engine/data/overview.h"
+#include "engine/data/sources/overview.h"
 #include "ui/kit/side_job.h"
 
 namespace rondo::ui {

@@ -6,7 +6,7 @@
 
 #include "engine/algorithms/shared_budget.h"
 #include "engine/base/json/read_json.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/model/named_models.h"
 #include "engine/results/demo_file.h"
 #include "engine/results/metrics.h"

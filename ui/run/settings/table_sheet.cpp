@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "engine/base/user_path.h"
-#include "engine/data/row_reader.h"
+#include "engine/data/cells/row_reader.h"
 #include "engine/settings/quick_start.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"

@@ -4,8 +4,8 @@
 #include <functional>
 #include <optional>
 
-#include "engine/data/overview.h"
-#include "engine/data/table_file.h"
+#include "engine/data/sources/overview.h"
+#include "engine/data/tables/table_file.h"
 #include "ui/kit/themed.h"
 
 class QComboBox;

@@ -4,8 +4,8 @@
 #include <exception>
 #include <span>
 
-#include "engine/data/overview.h"
-#include "engine/data/sequence_text.h"
+#include "engine/data/sources/overview.h"
+#include "engine/data/text/sequence_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/data/picture.h"
+#include "engine/data/images/picture.h"
 
 namespace rondo::ui {
 

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "engine/base/result.h"
-#include "engine/data/picture.h"
+#include "engine/data/images/picture.h"
 #include "ui/kit/strokes.h"
 
 namespace rondo::ui {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "engine/data/batch_shares.h"
+#include "engine/data/batches/batch_shares.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/store/run_store.h"
 #include "ui/tr.h"

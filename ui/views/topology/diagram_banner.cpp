@@ -2,7 +2,7 @@
 
 #include <QTextBoundaryFinder>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
 

@@ -6,8 +6,8 @@
 
 #include "engine/algorithms/robustness/attacks.h"
 #include "engine/algorithms/robustness/robust_aggregation.h"
-#include "engine/data/client_split.h"
-#include "engine/data/planned_labels.h"
+#include "engine/data/batches/client_split.h"
+#include "engine/data/batches/planned_labels.h"
 #include "engine/lessons/view_kinds.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"

@@ -1,7 +1,7 @@
 // The stage's timeline: what its notes point at, what it shows before a run, and that it stays legible.
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/lessons/view_kinds.h"
 #include "tests/support/test_main.h"

@@ -1,7 +1,7 @@
 // The Lab's pictures of a large model, drawn from the events of its previewed step.
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/preview/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"

@@ -6,7 +6,7 @@
 #include <QTest>
 #include <QWidget>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/layer_measurement.h"

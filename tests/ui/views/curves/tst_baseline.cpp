@@ -2,7 +2,7 @@
 #include <QTest>
 
 #include "engine/algorithms/updates/client_choice.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "tests/support/places.h"

@@ -4,7 +4,7 @@
 #include <QTest>
 #include <QToolButton>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"

@@ -10,7 +10,7 @@
 #include <QTest>
 #include <cmath>
 
-#include "engine/data/digits.h"
+#include "engine/data/generated/digits.h"
 #include "tests/support/test_main.h"
 #include "ui/views/inference/pad.h"
 

@@ -1,5 +1,5 @@
 // The Memory view: its bars, the chart over a step, and the remedies for a run that does not fit.
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/results/predicted_report.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/inspected_window.h"

@@ -1,6 +1,6 @@
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/places.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"

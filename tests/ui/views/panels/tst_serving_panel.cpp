@@ -6,7 +6,7 @@
 #include <QTest>
 #include <cmath>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/settings/validate.h"
 #include "tests/support/samples/served_run.h"
 #include "tests/support/test_main.h"

@@ -2,7 +2,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/base/random.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/preview/step_preview.h"
 #include "engine/spec/link_sharing.h"

@@ -1,6 +1,6 @@
 #include <QTest>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/test_main.h"
 #include "ui/kit/number_text.h"
 #include "ui/views/topology/message_words.h"

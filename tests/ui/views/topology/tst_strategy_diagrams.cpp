@@ -7,7 +7,7 @@
 #include <set>
 
 #include "engine/algorithms/federated/client_timeline.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/pipeline_run.h"

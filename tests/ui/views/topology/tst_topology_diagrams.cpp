@@ -5,7 +5,7 @@
 #include <numeric>
 #include <set>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/preview/step_preview.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"

@@ -5,7 +5,7 @@
 #include <QTest>
 #include <QToolButton>
 
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "ui/views/topology/topology_view.h"

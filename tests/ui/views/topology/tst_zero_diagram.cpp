@@ -4,7 +4,7 @@
 #include <set>
 
 #include "engine/algorithms/shard_plan.h"
-#include "engine/data/data_files.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/exports/run_export.h"
 #include "engine/preview/step_preview.h"

@@ -5,7 +5,7 @@
 #include <numeric>
 
 #include "engine/algorithms/robustness/attacks.h"
-#include "engine/data/planned_labels.h"
+#include "engine/data/batches/planned_labels.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/plot_frame.h"
 #include "ui/views/charts/trust_marks.h"

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "engine/data/arrays/npy.h"
+#include "engine/data/schema.h"
+
+// What the values of an array of images mean.
+
+namespace rondo {
+
+/// How stored values become pixels.
+struct PixelLevels {
+    ImageSchema schema;
+    bool exact = true;  ///< whole numbers from 0 to 255, or these divided by 255
+    bool dim = false;   ///< the values are so small, such as 0 to 16, that the largest one was taken as white
+    std::optional<double> broken = {};   ///< a value that is not finite or far too large
+    std::optional<double> outlier = {};  ///< a held-out value that lies far beyond black or white
+
+    std::uint8_t byteOf(double value) const;
+    /// Empty if the values are the usual ones.
+    std::string note() const;
+};
+
+/// Looks at all values. Floats of about unit size keep their values, and other ranges are cut into 256
+/// levels. A given `white` level or `keep` overrides the guess. The `heldOut` arrays do not affect it.
+PixelLevels guessLevels(std::span<const NpyArray> arrays, std::span<const NpyArray> heldOut,
+                        std::optional<double> white, std::optional<bool> keep);
+
+/// True for an array of (samples, time, sensors) or (samples, sensors, time): it is much narrower than an
+/// image, or its sensors have very different ranges.
+bool looksLikeTimeSeries(const NpyArray& array);
+
+}  // namespace rondo

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstddef>
+
+#include "engine/data/dataset.h"
+#include "engine/data/images/image_folder.h"
+#include "engine/data/images/picture.h"
+
+namespace rondo {
+
+/// Everything that is decided about an image folder before its pixels are loaded.
+struct ImagePlan {
+    ImageFolder folder;  ///< `train` and `test` list the chosen images, in the order of the samples
+    PictureFormat format;
+    Dataset data;       ///< has the shapes, labels and schema, but no pixels
+    bool whole = true;  ///< false if the white level was guessed from only some of the images
+};
+
+/// Opens at most `maxProbed` images to guess the white level of 16-bit files. Throws like loadDataset().
+ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::size_t maxProbed);
+
+}  // namespace rondo

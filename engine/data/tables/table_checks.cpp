@@ -1,0 +1,234 @@
+#include "engine/data/tables/table_checks.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+#include <numeric>
+#include <set>
+
+#include "engine/base/text.h"
+#include "engine/base/typed_input.h"
+#include "engine/data/cells/categories.h"
+#include "engine/data/cells/row_reader.h"
+#include "engine/data/class_coverage.h"
+#include "engine/data/tables/column_guess.h"
+
+namespace rondo {
+
+namespace {
+
+using LabelledValue = std::pair<double, std::uint8_t>;
+
+/// How well a lookup table from a column's value to its most frequent label does.
+struct LookupFit {
+    std::size_t values = 0, errors = 0;
+    std::size_t runs = 0;  ///< of equal labels, in order of the values
+
+    explicit LookupFit(std::vector<LabelledValue> pairs) {
+        std::ranges::sort(pairs);
+        std::size_t best = 0, same = 0;
+        for (std::size_t i = 0; i < pairs.size(); ++i) {
+            if (i == 0 || pairs[i].first != pairs[i - 1].first) ++values, best = 0;
+            if (i == 0 || pairs[i].second != pairs[i - 1].second) ++runs;
+            same = i > 0 && pairs[i] == pairs[i - 1] ? same + 1 : 1;
+            if (same > best)
+                best = same;
+            else
+                ++errors;
+        }
+    }
+};
+
+/// The squared correlation between a numeric column and the target of a regression.
+double explainedVariance(const TableRows& rows, std::size_t column, const SampleNumbers& chosen) {
+    double count = 0, meanX = 0, meanY = 0, xx = 0, yy = 0, xy = 0;
+    for (const std::uint32_t row : chosen) {
+        if (rows.isMissing(column, row)) continue;
+        const double x = rows.cells()[column].number(row), y = rows.target(row), dx = x - meanX,
+                     dy = y - meanY;
+        meanX += dx / ++count;
+        meanY += dy / count;
+        xx += dx * (x - meanX);
+        yy += dy * (y - meanY);
+        xy += dx * (y - meanY);
+    }
+    return count >= kFewRows && xx * yy > 0 ? xy * xy / (xx * yy) : 0;
+}
+
+/// The fraction of the column's variance that its `few` most extreme rows have; 0 for a column of codes.
+double varianceOfExtremes(const TableColumn& cells, const SampleNumbers& chosen, std::size_t few) {
+    std::vector<double> values;
+    std::set<double> different;
+    for (const std::uint32_t row : chosen) {
+        if (std::isnan(cells.number(row))) continue;
+        values.push_back(cells.number(row));
+        if (different.size() <= kFewClasses) different.insert(values.back());
+    }
+    if (different.size() <= kFewClasses || values.size() <= few) return 0;
+    const double mean =
+        std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size());
+    for (double& value : values) value = (value - mean) * (value - mean);
+    const auto end = values.begin() + static_cast<std::ptrdiff_t>(few);
+    std::ranges::nth_element(values, end, std::greater());
+    return std::accumulate(values.begin(), end, 0.0) / std::accumulate(values.begin(), values.end(), 0.0);
+}
+
+}  // namespace
+
+void warnOfExtremeValues(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
+    // With normal errors, the most extreme 0.5% of the rows have 5% of the variance. A feature has to be
+    // worse than the label, because the model need not rely on it.
+    constexpr std::size_t kMinRows = 50, kRowsPerExtreme = 200;
+    constexpr double kOfLabel = 0.5, kOfFeature = 0.9;
+    if (!schema.target || schema.image || chosen.size() < kMinRows) return;
+    const std::size_t few = std::max<std::size_t>(1, chosen.size() / kRowsPerExtreme);
+    const std::string some = few == 1 ? "one row has" : std::to_string(few) + " rows have";
+    std::vector<std::string> features;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        const bool isLabel = column.role == ColumnRole::Label;
+        if (column.type != ColumnType::Number || (!isLabel && column.role != ColumnRole::Feature)) continue;
+        const double fraction = varianceOfExtremes(rows.cells()[i], chosen, few);
+        if (!isLabel && fraction >= kOfFeature) features.push_back(column.title());
+        if (isLabel && fraction >= kOfLabel)
+            schema.warnings.push_back(
+                "The label " + plainCell(column.title()) + " has extreme values: " + some + ' ' +
+                std::to_string(std::lround(100 * fraction)) +
+                "% of its variance, so the score depends on which rows are tested. Predict its "
+                "logarithm instead, or remove the outliers");
+    }
+    if (!features.empty())
+        schema.warnings.push_back(
+            "A few rows have extreme values in " + listOfNames(features, 3) +
+            ", so a single prediction can decide the score. Check these rows, or list the "
+            "column in data.ignore");
+}
+
+std::optional<std::size_t> likelyClientColumn(const DataSchema& schema, const TableRows& rows) {
+    constexpr std::size_t kMinRowsPerClient = 10;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        const auto isCalled = [&](const char* owner) {
+            return std::ranges::any_of(std::array{"", " id", " name"}, [&](const char* ending) {
+                return sameName(column.name, std::string(owner) + ending);
+            });
+        };
+        constexpr std::array kOwners{"client",  "site",        "hospital", "clinic",  "centre",
+                                     "center",  "institution", "user",     "subject", "device",
+                                     "station", "school",      "store",    "farm"};
+        if (column.role == ColumnRole::Label || std::ranges::none_of(kOwners, isCalled)) continue;
+        const TableColumn& cells = rows.cells()[i];
+        std::set<double> owners;
+        for (std::size_t row = 0; row < cells.size(); ++row)
+            if (!std::isnan(cells.value(row))) owners.insert(cells.value(row));
+        if (owners.size() > 1 && kMinRowsPerClient * owners.size() <= cells.size()) return i;
+    }
+    return std::nullopt;
+}
+
+void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
+    constexpr std::size_t kMaxRows = 5000, kMaxCells = 1'000'000, kMinRows = 40;
+    const std::size_t limit = std::clamp(kMaxCells / schema.columns.size(), kMinRows, kMaxRows);
+    if (schema.image || chosen.size() < kMinRows) return;
+    SampleNumbers some;  // in the order of the file
+    for (std::size_t i = 0; i < std::min(limit, chosen.size()); ++i) some.push_back(chosen[i]);
+    std::ranges::sort(some);
+    std::vector<LabelledValue> pairs;
+    for (const std::uint32_t row : some) pairs.emplace_back(0, rows.label(row).value_or(0));
+    const LookupFit baseline(pairs);
+    if (!schema.target && baseline.errors < 10) return;
+
+    std::vector<std::string> copies, counters, separating;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature) continue;
+        const TableColumn& cells = rows.cells()[i];
+        if (schema.target) {
+            constexpr double kNearlyAll = 0.999;
+            const bool hasOtherColumns = schema.columns.size() > 2;
+            if (hasOtherColumns && !cells.hasWords() && explainedVariance(rows, i, some) > kNearlyAll)
+                copies.push_back(column.title());
+            continue;
+        }
+        for (std::size_t k = 0; k < some.size(); ++k)
+            pairs[k].first = rows.isMissing(i, some[k]) ? -std::numeric_limits<double>::infinity()
+                             : cells.hasWords()         ? rows.category(i, some[k])
+                                                        : cells.number(some[k]);
+        const LookupFit fit(pairs);
+        const bool separates = !cells.hasWords() && fit.errors == 0 && fit.runs == baseline.runs;
+        const bool increases =
+            std::ranges::adjacent_find(pairs, std::greater_equal(), &LabelledValue::first) == pairs.end();
+        if (5 * fit.values <= some.size() && 20 * fit.errors <= baseline.errors)
+            copies.push_back(column.title());
+        else if (separates)
+            (increases ? counters : separating).push_back(column.title());
+    }
+    if (!copies.empty())
+        schema.warnings.push_back(
+            "Possible label leakage: " + listOfNames(copies) +
+            (copies.size() == 1 ? " alone predicts" : " each predict") +
+            " the label in nearly every row. List columns that are unknown at prediction "
+            "time in data.ignore");
+    if (!counters.empty())
+        schema.warnings.push_back(
+            "Possible label leakage: the rows are sorted by label, and their order can be read "
+            "from " +
+            listOfNames(counters) + ". List row numbers in data.ignore");
+    if (!separating.empty())
+        schema.notes.push_back("The classes are separated perfectly by " + listOfNames(separating) +
+                               ". If the label was computed from a column, list that column in data.ignore");
+}
+
+void warnOfUnseenValues(DataSchema& schema, const TableRows& train, const SampleNumbers& trainRows,
+                        const TableRows& test, const SampleNumbers& testRows) {
+    const auto labelsOf = [](const TableRows& table, const SampleNumbers& rows) {
+        std::vector<std::uint8_t> labels;
+        for (const std::uint32_t row : rows) labels.push_back(table.label(row).value_or(0));
+        return labels;
+    };
+    warnOfUnseenClasses(schema, labelsOf(train, trainRows), labelsOf(test, testRows));
+
+    std::vector<std::string> shifted;
+    for (std::size_t i = 0; i < schema.columns.size() && &train != &test; ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature || column.type != ColumnType::Category) continue;
+        std::vector<bool> seen(column.categories.size());
+        for (const std::uint32_t row : trainRows)
+            if (const std::int32_t index = train.category(i, row); index >= 0)
+                seen[static_cast<std::size_t>(index)] = true;
+        const auto isNew = [&](std::uint32_t row) {
+            const std::int32_t index = test.category(i, row);
+            return index >= 0 && !seen[static_cast<std::size_t>(index)];
+        };
+        if (5 * std::ranges::count_if(testRows, isNew) > std::ssize(testRows))
+            shifted.push_back(column.title());
+    }
+    if (!shifted.empty())
+        schema.warnings.push_back("In " + listOfNames(shifted) +
+                                  ", many test rows have categories that never occur in training. Check that "
+                                  "both files spell them the same way");
+}
+
+void warnOfUnknownCategories(const DataSchema& schema, const TableRows& rows,
+                             std::vector<std::string>& warnings) {
+    std::vector<std::string> examples;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature || column.type != ColumnType::Category) continue;
+        for (std::size_t row = 0; row < rows.size(); ++row) {
+            if (rows.category(i, row) != kUnknownCategory) continue;
+            const TableColumn& cells = rows.cells()[i];
+            // Under differential privacy, the value itself could identify a training row.
+            const bool secret = schema.fromTestRows && rows.file().setting == "data.path";
+            examples.push_back((secret ? "" : '"' + plainCell(cells.words[cells.codes[row]], 20) + "\" in ") +
+                               column.title());
+            break;
+        }
+    }
+    if (!examples.empty())
+        warnings.push_back("Values that are not among the model's categories are encoded as all zeros: " +
+                           listOfNames(examples));
+}
+
+}  // namespace rondo

@@ -1,0 +1,70 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "engine/data/held_back.h"
+#include "engine/data/tables/column_guess.h"
+#include "engine/data/tables/table_rows.h"
+
+namespace rondo {
+
+/// A training table, its test rows, and the schema that describes them.
+///
+/// The schema is fitted to reference rows: normally all rows, with means and standard deviations from the
+/// training rows. Under differential privacy (DataUse::privateRows) the reference is the test rows alone, so
+/// that one training row cannot change how any other is encoded.
+class TableReading {
+  public:
+    /// Reads the first `most` bytes of each file. `seed` chooses the held-out rows and the order of the
+    /// others. Throws BadInput that names the setting, and DataCancelled.
+    TableReading(const CsvData& data, std::size_t most, std::uint64_t seed, const LoadWatch& watch);
+
+    const DataSchema& schema() const { return schema_; }  ///< without its summary
+    SampleShape shape() const;
+    const TableRows& train() const { return *train_; }
+    const TableRows& test() const { return test_ ? *test_ : *train_; }
+    const SampleChoice& rows() const { return rows_; }
+    std::size_t usableRows() const { return usableRows_; }     ///< in the file at data.path
+    bool hasTestInFolder() const { return hasTestInFolder_; }  ///< the folder at data.path has the test files
+    std::optional<std::size_t> clientColumn() const { return client_; }
+    bool suggestsLatest() const { return suggestsLatest_; }  ///< a random test set would leak
+
+  private:
+    ColumnChoices open(std::size_t most, const LoadWatch& watch);
+    void openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch);
+    void recordFiles(const TableFile& train);
+    /// True if the encoding of the features must not depend on the test rows.
+    bool sealsTest() const { return hasTestInFolder_ && !data_.earlierNames && !data_.use.privateRows; }
+    SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
+    void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
+    void takeRoles(const DataSchema& recorded);
+    void findCategories(const ColumnChoices& choices);
+    /// The numeric labels of the reference rows.
+    std::vector<double> labelValues(const SampleChoice& kept) const;
+    bool predictsNumber(const ColumnChoices& choices, const SampleChoice& kept) const;
+    bool hasTrend(const SampleChoice& kept) const;
+    void findClasses(const ColumnChoices& choices, const SampleChoice& kept);
+    SampleChoice dropIncompleteRows();
+    void countMissing(const SampleChoice& kept);
+    void findClients(const SampleNumbers& kept);
+    void chooseRows(SampleChoice kept);
+    void holdOutLatest(const SampleNumbers& kept);
+    void measureColumns();
+    void checkScore(const SampleChoice& kept);
+    void bind();
+    const TableRows& reference() const { return data_.use.privateRows ? test() : train(); }
+
+    CsvData data_;
+    std::uint64_t seed_;
+    DataSchema schema_;
+    std::unique_ptr<TableRows> train_, test_;  ///< test_ is null if its rows are held out from train_
+    std::size_t label_ = 0, usableRows_ = 0;
+    std::optional<std::size_t> client_;
+    bool hasTestInFolder_ = false, suggestsLatest_ = false;
+    SampleChoice rows_;
+};
+
+}  // namespace rondo
