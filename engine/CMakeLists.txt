@@ -29,6 +29,7 @@ find_library(ZIP_LIBRARY zip REQUIRED)  # libzip's own package for CMake needs p
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 find_library(GLPK_LIBRARY glpk REQUIRED)
 find_library(SIMDJSON_LIBRARY simdjson REQUIRED)
+find_path(DATE_INCLUDE_DIR date/date.h REQUIRED)
 find_package(JPEG REQUIRED)
 find_package(PNG REQUIRED)
 find_library(WEBP_LIBRARY webp REQUIRED)
@@ -41,19 +42,24 @@ foreach(target rondo_engine rondo_engine_cold)
         ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} ${GLPK_LIBRARY} ${SIMDJSON_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
     # Generated data must be the same to the last bit on every machine, also where the compiler could fuse × and +.
     target_compile_options(${target} PRIVATE -ffp-contract=off)
+    # With a section for each function, the linker can drop what rondo-cli never calls.
+    target_compile_options(${target} PRIVATE -ffunction-sections)
     target_precompile_headers(${target} PRIVATE <boost/json.hpp> <engine/events/event.h>)
 endforeach()
-# With a section for each function, the linker can drop what rondo-cli never calls.
-target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE} -ffunction-sections)
+target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE})
 # A new version recompiles only this source.
 set_source_files_properties(base/version.cpp PROPERTIES COMPILE_DEFINITIONS RONDO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
 # These options let the compiler vectorise the pen's loops. They change no result.
 set_source_files_properties(data/generated/digits.cpp PROPERTIES COMPILE_OPTIONS "-fno-math-errno;-fno-trapping-math" SKIP_PRECOMPILE_HEADERS ON)
 # stb_image relies on signed integers that wrap around.
 set_source_files_properties(data/images/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
+# GCC takes a guarded variable in date.h for uninitialised.
+set_source_files_properties(data/cells/local_date.cpp PROPERTIES COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
+    SKIP_PRECOMPILE_HEADERS ON)
 # These libraries' headers define macros with common names, which must not reach other sources.
 set_source_files_properties(base/platform/tcp_state.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # <linux/tcp.h> clashes with glibc
-set_source_files_properties(data/images/image_jpeg.cpp data/images/image_png.cpp outside/profiler/trace_stream.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(data/images/image_jpeg.cpp data/images/image_png.cpp data/cells/local_date.cpp data/cells/leaf.cpp
+    base/text_file.cpp outside/profiler/trace_stream.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Headers of LibTorch that nothing else needs.
 set_source_files_properties(training/tensors/torch_script.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -58,7 +58,7 @@ int exportCCommand(const ExportModelOptions& options) {
     if (bits != 8 && bits != 4) throw BadInput(Problem{"--bits", std::to_string(bits) + ", expected 8 or 4"});
     const Precision precision = bits == 4 ? Precision::Int4 : Precision::Int8;
     const SavedModel model = modelIn(options.file, options.settings, options.data);
-    const std::string text = cFileOf(model, options.file, precision, options.rawInputs);
+    const std::string text = cFileOf(model, options.file, precision, options.rawInputs.value_or(false));
     if (options.out == "-") {
         print(text);
         return kDone;

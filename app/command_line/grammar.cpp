@@ -498,7 +498,7 @@ Command exportCommandOf(const ExportOptions& recording, ExportModelOptions model
                                        "this option needs --to " + CLI::detail::join(formats, " or "));
     };
     const std::vector<std::string> modelFormats{"onnx", "torch", "c", "safetensors"};
-    requireFormat(model.rawInputs, "--inputs raw", {"onnx", "torch", "c"});
+    requireFormat(model.rawInputs.value_or(false), "--inputs raw", {"onnx", "torch", "c"});
     requireFormat(model.bits.has_value(), "--bits", {"c", "safetensors"});
     requireFormat(!model.data.empty(), "--data", {"c"});
     requireFormat(!model.settings.empty(), "--settings", modelFormats);
@@ -541,7 +541,8 @@ void addExport(Grammar& cli) {
     cli.current()
         .add_option_function<std::string>(
             "--inputs", [&model](const std::string& inputs) { model.rawInputs = inputs == "raw"; },
-            "With raw, an onnx, torch or c export includes the preprocessing. Default: preprocessed")
+            "With raw, an onnx, torch or c export includes the preprocessing. Default: raw, but preprocessed "
+            "for c")
         ->check(CLI::IsMember({"raw", "preprocessed"}));
     cli.option("--settings FILE", model.settings, kModelSettingsHelp);
     cli.option("--data PATH", model.data,

@@ -177,7 +177,8 @@ struct ExportModelOptions {
     std::string data;         ///< of c: as in QuantizeOptions
     std::optional<int> bits;  ///< of c and safetensors: of a weight
     bool json = false;
-    bool rawInputs = false;  ///< fold the preprocessing into the export
+    std::optional<bool>
+        rawInputs;  ///< fold the preprocessing into the export; empty for the format's default
 };
 /// Evaluates post-training quantisation of a trained model.
 struct QuantizeOptions {

@@ -15,7 +15,7 @@
 #include "engine/base/result.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/schema_text.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/estimate/memory/memory_ledger.h"
@@ -75,6 +75,12 @@ std::string majorityRow(const DataSchema& data) {
     return row("majority baseline", asPercent(data.majority->accuracy, " by always predicting \"") +
                                         withoutCommands(plainCell(data.className(data.majority->label))) +
                                         '"');
+}
+
+std::string leakRows(const DataSchema& data) {
+    std::string text;
+    for (const std::string& leak : data.leaks) text += row("possible leak", withoutCommands(leak));
+    return text;
 }
 
 /// "12,345 messages"
@@ -332,7 +338,8 @@ std::string reportText(const Report& report) {
     }
     if (!report.spec.weights.modelled && !report.serving)  // a shape-only model learns nothing
         text +=
-            metricRows(report, {mainScoreOf(report), Metric::TestRmse}) + majorityRow(report.data) +
+            metricRows(report, {mainScoreOf(report), Metric::Auc, Metric::TestRmse}) + leakRows(report.data) +
+            majorityRow(report.data) +
             row("test loss", printed("%.4f", report.testLoss) +
                                  printed("  (exact least-squares solution: %.4f)", report.exactTestLoss)) +
             row("train loss",

@@ -7,7 +7,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/base/user_path.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/sources/overview.h"
 #include "engine/data/tables/client_tables.h"
 
@@ -37,12 +37,24 @@ std::vector<std::string> clientLine(const DataOverview& overview) {
     return {"Client column", value, "--set data.client=" + other};
 }
 
-std::vector<std::string> testLine(const DataOverview& overview, HoldOut holdOut) {
-    if (overview.hasTestFiles) return {"Test set", "the test files", "--set data.test_path=FILE"};
-    if (holdOut == HoldOut::Latest) return {"Test set", "the latest rows", "--set data.hold_out=random"};
-    return {"Test set",
-            overview.suggestsLatest ? "random rows, but this looks like a time series" : "random rows",
-            "--set data.hold_out=latest"};
+std::vector<std::string> testLine(const DataOverview& overview, const CsvData& table) {
+    const DataSchema& schema = overview.schema;
+    if (schema.testSet == TestSet::Files) return {"Test set", "the test files", "--set data.test_path=FILE"};
+    std::string value = schema.testSet == TestSet::Latest ? "the latest rows" : "random rows";
+    if (schema.testSet == TestSet::Groups)
+        value =
+            "whole groups by " +
+            plainCell(std::ranges::find(schema.columns, schema.testColumn, &ColumnSchema::position)->title());
+    if (table.holdOut == HoldOut::Auto && table.group.empty()) {
+        // The run's note gives the reason for any other choice.
+        const char* const why = schema.testSet == TestSet::Random ? "no subjects or series found" : "guessed";
+        if (schema.fromTestRows)
+            value += " (differential privacy)";
+        else
+            value += std::string(" (") + why + (overview.whole ? ")" : " so far)");
+    }
+    return {"Test set", value,
+            schema.testSet == TestSet::Random ? "--set data.hold_out=latest" : "--set data.hold_out=random"};
 }
 
 }  // namespace
@@ -65,7 +77,7 @@ std::string tableChoicesText(const SettingsOptions& options, const RunSpec& spec
                   std::string(isNumber ? "a number" : "a class") + guessed(table->target == TargetKind::Auto),
                   isNumber ? "--set data.target=class" : "--set data.target=number"},
                  clientLine(overview),
-                 testLine(overview, table->holdOut)},
+                 testLine(overview, *table)},
                 3),
             '\n');
     } catch (const BadInput&) {

@@ -24,7 +24,7 @@ QT_PLUGINS = [
     "platforminputcontexts/libcomposeplatforminputcontextplugin.so",
     "imageformats/libqjpeg.so", "imageformats/libqsvg.so", "iconengines/libqsvgicon.so",
 ]
-COMPILED_IN = ["libcli11-dev", "libprotozero-dev", "libstb-dev"]
+COMPILED_IN = ["libcli11-dev", "libhowardhinnant-date-dev", "libprotozero-dev", "libstb-dev"]
 FONTS = [*(f"opentype/inter/Inter-{style}.otf" for style in ("Regular", "Italic", "SemiBold", "Bold")),
          *(f"truetype/dejavu/DejaVuSans{style}.ttf" for style in ("", "-Bold", "Mono", "Mono-Bold"))]
 FONTS_CONF = """<?xml version="1.0"?>

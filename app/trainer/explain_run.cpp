@@ -39,7 +39,7 @@ std::optional<Explanation> explainByAblation(const Report& report, bool quiet) {
     if (!quiet) {
         const double seconds = report.wallSeconds * static_cast<double>(progress.runsLeft);
         std::fprintf(stderr, "Explaining the %s takes about %zu simulated runs, and about %s.\n",
-                     scoreNoun(mainScoreOf(report)).c_str(), progress.runsLeft,
+                     scoreNoun(judgedScoreOf(report)).c_str(), progress.runsLeft,
                      quantityText(seconds, Quantity::Time).c_str());
     }
     std::string told;

@@ -15,11 +15,13 @@ int exportModelCommand(const ExportModelOptions& options) {
         options.out.empty()
             ? newFileName(std::filesystem::path(options.file).stem().string(), onnx ? ".onnx" : ".pt")
             : options.out;
-    exportModel(modelIn(options.file, options.settings), options.to, out, options.rawInputs);
-    const std::string hint = onnx ? "open it with ONNX Runtime or OpenCV" : "open it with torch.jit.load";
+    const std::string inputs =
+        exportModel(modelIn(options.file, options.settings), options.to, out, options.rawInputs);
+    const std::string hint = onnx ? "open it with ONNX Runtime" : "open it with torch.jit.load";
     const std::string said =
         options.json ? prettyPrint({{"to", options.to}, {"file", out}}) : out + ": " + hint;
     print(said + "\n");
+    if (!options.json && !inputs.empty()) print("Inputs: " + inputs + "\n");
     return kDone;
 }
 

@@ -9,16 +9,24 @@
 
 namespace rondo::cli {
 
-void exportModel(const SavedModel& model, std::string_view kind, const std::string& file, bool rawInputs) {
+std::string exportModel(const SavedModel& model, std::string_view kind, const std::string& file,
+                        std::optional<bool> rawInputs) {
     if (kind != "onnx" && kind != "torch" && kind != "c")
         throw BadInput(Problem{"--to", std::string(kind) + ", expected onnx, torch or c"});
-    const auto data = [&] { return exportedDataOf(model, file, rawInputs); };
-    const std::string bytes = kind == "onnx"    ? onnxOf(model.plan, model.weights, data())
-                              : kind == "torch" ? torchScriptOf(model.plan, model.weights, data())
-                                                : cFileOf(model, file, Precision::Int8, rawInputs);
+    std::string bytes, inputs;
+    if (kind == "c") {
+        bytes = cFileOf(model, file, Precision::Int8, rawInputs.value_or(false));
+    } else {
+        const ExportedData data =
+            exportedDataOf(model, file, rawInputs.value_or(model.trained && !model.plan.input.isSequence()));
+        bytes = kind == "onnx" ? onnxOf(model.plan, model.weights, data)
+                               : torchScriptOf(model.plan, model.weights, data);
+        if (data.schema) inputs = data.inputFormat();
+    }
     AtomicFile out(file);
     out.write(std::as_bytes(std::span(bytes)));
     if (Problems problems = out.finish(); !problems.empty()) throw std::runtime_error(textOf(problems));
+    return inputs;
 }
 
 std::string_view modelKindOf(std::string_view file) {

@@ -164,7 +164,7 @@ boost::json::object answerJson(const ExampleQuestion& question, const std::vecto
 }  // namespace
 
 int questionCommand(const RunOptions& options) {
-    const ExampleQuestion question = valueOrThrow(loadQuestion(settingsFile(options.settings.file)));
+    ExampleQuestion question = valueOrThrow(loadQuestion(settingsFile(options.settings.file)));
     const ExampleControl& control = question.controls.front();
     const RunSpec settings = load(options.settings);
     std::vector<RunSpec> specs;
@@ -175,6 +175,8 @@ int questionCommand(const RunOptions& options) {
 
     const std::vector<RunOutcome> outcomes =
         options.fair ? runFairly(specs, question, options) : runWithSeeds(specs, question, options);
+    if (!outcomes.empty() && outcomes.front().judgedScore() == Metric::Auc && !question.measures(Metric::Auc))
+        std::ranges::replace(question.measure, Metric::TestAccuracy, Metric::Auc);
     std::vector<NamedOutcome> runs;
     for (const RunOutcome& outcome : outcomes)
         runs.push_back({control.phraseOf(control.values[runs.size()]), outcome});

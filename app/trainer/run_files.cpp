@@ -18,6 +18,7 @@
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/earlier_readings.h"
+#include "engine/stored/stored_settings.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/resumed_example.h"
 
@@ -44,6 +45,9 @@ std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& given,
                               numbersToResume(*saved, static_cast<int>(saved->spec.workers)));
     if (const auto example = resumedExample(*saved, settingsFile(settings.file), settings.assignments))
         return {example->spec, example->note};
+    if (isFromFiles(saved->spec.data))
+        for (std::string& former : formerDataDefaults(loadUnchecked(settings), toStandardJson(saved->spec)))
+            settings.assignments.push_back(std::move(former));
     // The data may have had other clients, and so other defaults, under an earlier reading.
     std::vector<SettingsOptions> readings(3, settings);
     readings[1].assignments.emplace_back(kEarlierReading);

@@ -1,11 +1,16 @@
 #include "engine/base/text_file.h"
 
+#include <iconv.h>
+#include <simdjson.h>
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <memory>
+#include <span>
 #include <string_view>
 
 #include "engine/base/text.h"
@@ -14,77 +19,54 @@ namespace rondo {
 
 namespace {
 
-constexpr std::string_view kMarkUtf8 = "\xEF\xBB\xBF", kMarkLittle = "\xFF\xFE", kMarkBig = "\xFE\xFF";
+struct ByteOrderMark {
+    std::string_view bytes;
+    const char* encoding;
+    std::size_t width;  ///< of a code unit
+};
+constexpr auto kByteOrderMarks = std::to_array<ByteOrderMark>({{"\xEF\xBB\xBF", "UTF-8", 1},
+                                                               {{"\xFF\xFE\0\0", 4}, "UTF-32LE", 4},
+                                                               {{"\0\0\xFE\xFF", 4}, "UTF-32BE", 4},
+                                                               {"\xFF\xFE", "UTF-16LE", 2},
+                                                               {"\xFE\xFF", "UTF-16BE", 2}});
 
-/// Characters 0x80 to 0x9F; all others have the same number in Unicode.
-constexpr std::array<char32_t, 32> kWindows1252{
-    0x20AC, 0x81,   0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160,
-    0x2039, 0x0152, 0x8D,   0x017D, 0x8F,   0x90,   0x2018, 0x2019, 0x201C, 0x201D, 0x2022,
-    0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0x9D,   0x017E, 0x0178};
-
-std::string fromWindows1252(std::string_view bytes) {
-    std::string text;
-    text.reserve(bytes.size() + bytes.size() / 8);
-    for (const char c : bytes) {
-        const auto byte = static_cast<unsigned char>(c);
-        appendCharacter(text, byte >= 0x80 && byte < 0xA0 ? kWindows1252[byte - 0x80] : byte);
-    }
-    return text;
+const ByteOrderMark* byteOrderMarkOf(std::string_view bytes) {
+    for (const ByteOrderMark& mark : kByteOrderMarks)
+        if (bytes.starts_with(mark.bytes)) return &mark;
+    return nullptr;
 }
 
-std::string fromUtf16(std::string_view bytes, bool bigEndian) {
-    const auto unitAt = [&](std::size_t i) {
-        const auto first = static_cast<unsigned char>(bytes[i]),
-                   second = static_cast<unsigned char>(bytes[i + 1]);
-        return static_cast<char32_t>(bigEndian ? first << 8 | second : second << 8 | first);
+/// Null if the system does not know the encoding.
+std::unique_ptr<void, int (*)(iconv_t)> converterFrom(const std::string& encoding) {
+    const iconv_t opened = iconv_open("UTF-8", encoding.c_str());
+    return {reinterpret_cast<std::intptr_t>(opened) == -1 ? nullptr : opened, iconv_close};
+}
+
+/// Each invalid unit of `width` bytes becomes U+FFFD.
+std::string convertedToUtf8(std::span<char> bytes, const std::string& encoding, std::size_t width) {
+    const auto converter = converterFrom(encoding);
+    if (!converter)
+        throw BadInput(Problem{"data.encoding", "this system does not know the encoding " + encoding});
+    std::string text;
+    text.reserve(bytes.size());
+    std::array<char, 65'536> block;
+    // Returns false at an invalid unit. Without input, it writes what the converter has held back.
+    const auto convert = [&](char** input, std::size_t* left) {
+        char* output = block.data();
+        std::size_t room = block.size();
+        const bool isValid =
+            iconv(converter.get(), input, left, &output, &room) != SIZE_MAX || errno == E2BIG;
+        text.append(block.data(), output);
+        return isValid;
     };
-    std::string text;
-    text.reserve(bytes.size() / 2 + bytes.size() / 16);
-    for (std::size_t i = 0; i + 1 < bytes.size(); i += 2) {
-        char32_t unit = unitAt(i);
-        if (unit >= 0xD800 && unit < 0xE000) {
-            const char32_t next = unit < 0xDC00 && i + 3 < bytes.size() ? unitAt(i + 2) : 0;
-            const bool pair = next >= 0xDC00 && next < 0xE000;
-            unit = pair ? 0x10000 + ((unit - 0xD800) << 10) + (next - 0xDC00) : kNoCharacter;
-            if (pair) i += 2;
-        }
-        appendCharacter(text, unit);
+    char* input = bytes.data();
+    for (std::size_t left = bytes.size(); left > 0;) {
+        if (convert(&input, &left)) continue;
+        appendCharacter(text, kNoCharacter);
+        input += std::min(width, left);
+        left -= std::min(width, left);
     }
-    return text;
-}
-
-/// Recognises UTF-16 without a byte order mark. Text contains zero bytes only if each character takes two
-/// bytes; spaces, digits and line ends then have them all at even or all at odd places.
-enum class Unmarked { Bytes, Little, Big };
-Unmarked widthUnmarked(std::string_view bytes) {
-    constexpr std::size_t kLookedAt = 64u << 10;
-    std::array<std::size_t, 2> zeros{};
-    const std::size_t size = std::min(bytes.size(), kLookedAt);
-    for (std::size_t i = 0; i < size; ++i)
-        if (bytes[i] == 0) ++zeros[i % 2];
-    // Any text has a space, digit or line end in each 128 bytes on average.
-    const auto oneSided = [&](std::size_t many, std::size_t few) {
-        return many > 0 && many * 128 >= size && few * 16 <= many;
-    };
-    if (bytes.size() % 2 == 0 && oneSided(zeros[1], zeros[0])) return Unmarked::Little;
-    if (bytes.size() % 2 == 0 && oneSided(zeros[0], zeros[1])) return Unmarked::Big;
-    return Unmarked::Bytes;
-}
-
-std::string fromUtf8OrOlder(std::string bytes) {
-    std::size_t wide = 0, broken = 0;
-    for (std::string_view rest = bytes; !rest.empty();) {
-        const std::size_t before = rest.size();
-        const char32_t character = takeCharacter(rest);
-        const bool whole = character != kNoCharacter || before - rest.size() == 3;
-        wide += whole && character >= 0x80;
-        broken += !whole;
-    }
-    if (broken == 0) return bytes;
-    // If most characters beyond ASCII are valid, this is damaged UTF-8 and not Windows-1252.
-    if (wide < broken) return fromWindows1252(bytes);
-    std::string text;
-    for (std::string_view rest = bytes; !rest.empty();) appendCharacter(text, takeCharacter(rest));
+    convert(nullptr, nullptr);
     return text;
 }
 
@@ -101,14 +83,29 @@ std::string withPlainLineEnds(std::string text) {
 
 }  // namespace
 
-std::string textFrom(std::string bytes) {
-    const std::string_view all = bytes;
-    if (all.starts_with(kMarkUtf8)) return withPlainLineEnds(fromUtf8OrOlder(bytes.substr(3)));
-    if (all.starts_with(kMarkLittle)) return withPlainLineEnds(fromUtf16(all.substr(2), false));
-    if (all.starts_with(kMarkBig)) return withPlainLineEnds(fromUtf16(all.substr(2), true));
-    const Unmarked width = widthUnmarked(all);
-    if (width != Unmarked::Bytes) return withPlainLineEnds(fromUtf16(all, width == Unmarked::Big));
-    return withPlainLineEnds(fromUtf8OrOlder(std::move(bytes)));
+bool isUnicode(std::string_view bytes) {
+    return byteOrderMarkOf(bytes) || (bytes.find('\0') == std::string_view::npos &&
+                                      simdjson::validate_utf8(bytes.data(), bytes.size()));
+}
+
+bool isKnownEncoding(const std::string& encoding) {
+    return encoding == kDefaultEncoding || (!encoding.empty() && converterFrom(encoding));
+}
+
+std::string textFrom(std::string bytes, const std::string& encoding) {
+    if (const ByteOrderMark* mark = byteOrderMarkOf(bytes))
+        return withPlainLineEnds(
+            convertedToUtf8(std::span(bytes).subspan(mark->bytes.size()), mark->encoding, mark->width));
+    if (!isUnicode(bytes)) return withPlainLineEnds(convertedToUtf8(bytes, encoding, 1));
+    return withPlainLineEnds(std::move(bytes));
+}
+
+std::string withoutCutCharacter(std::string bytes) {
+    constexpr int kMaxContinuations = 3;
+    const auto lastByte = [&] { return bytes.empty() ? 0 : static_cast<unsigned char>(bytes.back()); };
+    for (int i = 0; i < kMaxContinuations && (lastByte() & 0xC0) == 0x80; ++i) bytes.pop_back();
+    if (lastByte() >= 0xC0) bytes.pop_back();
+    return bytes;
 }
 
 Result<std::string> beginningOf(const std::string& file, std::size_t most, const std::stop_token& stop) {
@@ -137,9 +134,10 @@ Result<std::string> readBytes(const std::string& file, std::size_t most, const s
     return Problem{file, "is larger than " + limit + ", the limit for " + what};
 }
 
-Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what) {
+Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what,
+                                 const std::string& encoding) {
     auto bytes = readBytes(file, most, what);
-    return bytes ? Result<std::string>(textFrom(std::move(bytes).value())) : bytes;
+    return bytes ? Result<std::string>(textFrom(std::move(bytes).value(), encoding)) : bytes;
 }
 
 }  // namespace rondo

@@ -100,7 +100,9 @@ double ClusterLinks::uplinkLatency(int from, int to) const {
     const int here = siteOf(from), there = siteOf(to);
     if (here == there) return 0;
     if (rackSize_ > 0) return rack_.out.latency;
-    return (here == kNone ? 0 : site(here).out.latency) + (there == kNone ? 0 : site(there).in.latency);
+    const double leaving = here == kNone ? 0 : site(here).out.latency;
+    const double entering = there == kNone ? 0 : site(there).in.latency;
+    return leaving + entering;
 }
 
 int ClusterLinks::slowerSite(int from, int to) const {

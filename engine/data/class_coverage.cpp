@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/text.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

@@ -77,7 +77,7 @@ std::optional<MajorityBaseline> majorityOf(const Samples& test) {
     return MajorityBaseline{most - counts.begin(), accuracy};
 }
 
-void completeSchema(Dataset& data, bool fromFiles) {
+void completeSchema(Dataset& data, const DataSpec& spec) {
     DataSchema& schema = data.schema;
     const SampleShape& shape = data.train.shape;
     for (std::int64_t label = std::ssize(schema.classes); !schema.target && label < shape.classes; ++label)
@@ -88,8 +88,8 @@ void completeSchema(Dataset& data, bool fromFiles) {
         if (!schema.image) schema.image.emplace();
         schema.image->background = backgroundOf(schema.fromTestRows ? data.test : data.train);
     }
-    if (!fromFiles) return;
-    warnOfTestOverlap(data);
+    if (!isFromFiles(spec)) return;
+    warnOfTestOverlap(data, spec);
     warnOfCopiedClients(data);
     schema.majority = majorityOf(data.test);
     std::array<char, 33> digits{};
@@ -129,7 +129,7 @@ bool hasLightBorder(const std::uint8_t* pixels, const SampleShape& shape) {
 
 Dataset loadDataset(const DataSpec& spec, std::uint64_t seed, int threads, const LoadWatch& watch) {
     Dataset data = std::visit([&](const auto& kind) { return kind.load({seed, threads, watch}); }, spec);
-    completeSchema(data, isFromFiles(spec));
+    completeSchema(data, spec);
     if (isFromFiles(spec)) settleRecord(data.schema, spec);
     return data;
 }

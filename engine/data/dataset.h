@@ -51,7 +51,6 @@ struct Dataset {
     /// Each test sample's index in the schema's clients, or a negative number; empty if the data has none.
     /// Unlike `writers`, it is not part of the fingerprint that checkpoints store.
     std::vector<std::int32_t> testClients = {};
-    bool drewTest = false;  ///< the test samples were held out in a way that data.group_copies can change
 };
 
 /// What the `load` function of every kind of data gets (spec/data_spec.h).

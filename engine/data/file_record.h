@@ -17,9 +17,9 @@ constexpr auto namesOf(FileRole) {
 }
 
 /// Where the test samples come from.
-enum class TestSet : std::uint8_t { Files, Random, CopiesTogether, Latest };
+enum class TestSet : std::uint8_t { Files, Random, Latest, Groups };
 constexpr auto namesOf(TestSet) {
-    return nameList("files", "random", "copies_together", "latest");
+    return nameList("files", "random", "latest", "groups");
 }
 
 /// How a text is cut into rows and cells. Lines and columns count from 1.

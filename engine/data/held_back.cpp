@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <numeric>
-#include <optional>
 #include <unordered_map>
 #include <utility>
 
@@ -12,6 +12,45 @@
 #include "engine/base/text.h"
 
 namespace rondo {
+
+namespace {
+
+/// The training samples of each client and of each label.
+class TrainingCounts {
+  public:
+    /// Returns false if the sample's client or label has none left.
+    bool add(const GroupedSample& sample, int count) {
+        const std::int64_t ofClient = byClient_[sample.client] += count,
+                           ofLabel = byLabel_[sample.label] += count;
+        return ofClient > 0 && ofLabel > 0;
+    }
+
+  private:
+    std::unordered_map<std::uint32_t, std::int64_t> byClient_, byLabel_;
+};
+
+/// A random order of the groups, of which every beginning has their labels in proportion.
+SampleNumbers stratifiedOrder(const std::vector<SampleNumbers>& groups,
+                              FunctionRef<GroupedSample(std::uint32_t)> about, std::uint64_t seed) {
+    std::map<std::uint8_t, SampleNumbers> byLabel;
+    for (std::uint32_t group = 0; group < groups.size(); ++group)
+        if (!groups[group].empty()) byLabel[about(groups[group].front()).label].push_back(group);
+    Random random(seedFor(seed, "held-out groups"));
+    std::vector<std::pair<double, std::uint32_t>> places;
+    for (auto& [label, own] : byLabel) {
+        random.shuffle(std::span(own));
+        const double offset = random.uniform();
+        for (std::size_t i = 0; i < own.size(); ++i)
+            places.emplace_back((static_cast<double>(i) + offset) / static_cast<double>(own.size()), own[i]);
+    }
+    std::ranges::sort(places);
+    SampleNumbers order;
+    order.reserve(places.size());
+    for (const auto& [place, group] : places) order.push_back(group);
+    return order;
+}
+
+}  // namespace
 
 std::int64_t heldBackOf(std::int64_t samples, double test, const std::string& path, const std::string& noun) {
     if (samples < 2)
@@ -39,30 +78,52 @@ SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64
     return {{others, others + (train > 0 ? std::min(train, left) : left)}, {drawn.begin(), others}};
 }
 
-void keepCopiesTogether(SampleChoice& choice, FunctionRef<std::size_t(std::uint32_t)> hashOf) {
-    struct Group {
-        std::size_t size = 0;
-        std::optional<bool> isTest = {};
-    };
-    std::size_t room = choice.test.size();
-    SampleNumbers all = std::exchange(choice.test, {});
-    std::ranges::move(std::exchange(choice.train, {}), std::back_inserter(all));
-    std::unordered_map<std::size_t, Group> groups;
-    std::vector<Group*> groupOf;
-    groupOf.reserve(all.size());
-    for (const std::uint32_t sample : all) ++groupOf.emplace_back(&groups[hashOf(sample)])->size;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        Group& group = *groupOf[i];
-        if (!group.isTest.has_value()) {
-            group.isTest = group.size <= room;
-            if (*group.isTest) room -= group.size;
-        }
-        (*group.isTest ? choice.test : choice.train).push_back(all[i]);
+SampleNumbers someOf(SampleNumbers samples, std::size_t count) {
+    Random random(seedFor(0, "inspected"));
+    count = std::min(count, samples.size());
+    for (std::size_t i = 0; i < count; ++i)
+        std::swap(samples[i], samples[i + random.below(samples.size() - i)]);
+    samples.resize(count);
+    return samples;
+}
+
+void divideAnew(SampleChoice& choice, FunctionRef<bool(std::uint32_t)> isTest) {
+    const SampleChoice before = std::exchange(choice, {});
+    for (const SampleNumbers* samples : {&before.test, &before.train})
+        for (const std::uint32_t sample : *samples)
+            (isTest(sample) ? choice.test : choice.train).push_back(sample);
+}
+
+bool holdOutGroups(SampleChoice& choice, FunctionRef<GroupedSample(std::uint32_t)> about,
+                   std::uint64_t seed) {
+    SampleNumbers all = choice.train;
+    all.insert(all.end(), choice.test.begin(), choice.test.end());
+    std::ranges::sort(all);
+    std::vector<SampleNumbers> groups;
+    TrainingCounts counts;
+    for (const std::uint32_t sample : all) {
+        const GroupedSample own = about(sample);
+        if (own.group >= groups.size()) groups.resize(own.group + std::size_t{1});
+        groups[own.group].push_back(sample);
+        counts.add(own, 1);
     }
-    if (choice.test.empty())
-        throw BadInput(Problem{"data.group_copies",
-                               "every sample has more copies than the test set has room for; "
-                               "turn this off, or raise data.test"});
+    std::vector<bool> isTest(groups.size());
+    std::size_t taken = 0;
+    for (const std::uint32_t group : stratifiedOrder(groups, about, seed)) {
+        const SampleNumbers& members = groups[group];
+        if (taken > 0 && taken + members.size() / 2 >= choice.test.size()) continue;
+        bool isNeeded = false;
+        for (const std::uint32_t sample : members) isNeeded |= !counts.add(about(sample), -1);
+        if (isNeeded) {
+            for (const std::uint32_t sample : members) counts.add(about(sample), 1);
+            continue;
+        }
+        isTest[group] = true;
+        taken += members.size();
+    }
+    if (taken == 0) return false;
+    divideAnew(choice, [&](std::uint32_t sample) -> bool { return isTest[about(sample).group]; });
+    return true;
 }
 
 void keepOneRowPerClient(SampleChoice& choice, std::size_t clients,

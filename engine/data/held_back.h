@@ -24,9 +24,19 @@ struct SampleChoice {
 /// order, since people's sets are often sorted by label.
 SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64_t train, std::uint64_t seed);
 
-/// Draws the test samples again in groups with the same `hashOf`, so that none has a copy among the training
-/// samples. There may then be fewer test samples. Throws BadInput if no group fits.
-void keepCopiesTogether(SampleChoice& choice, FunctionRef<std::size_t(std::uint32_t)> hashOf);
+/// At most `count` of `samples`, in a random order that is the same for every seed.
+SampleNumbers someOf(SampleNumbers samples, std::size_t count);
+
+struct GroupedSample {
+    std::uint32_t group = 0, client = 0;
+    std::uint8_t label = 0;
+};
+/// Draws whole groups as the test set, of about the same size and with the labels in proportion. Every client
+/// and every label keeps a training sample. Returns false, and changes nothing, if no group can be spared.
+bool holdOutGroups(SampleChoice& choice, FunctionRef<GroupedSample(std::uint32_t)> about, std::uint64_t seed);
+
+/// Makes the samples that `isTest` marks the test set, and keeps the order of all.
+void divideAnew(SampleChoice& choice, FunctionRef<bool(std::uint32_t)> isTest);
 
 /// Exchanges rows so that every client keeps a training row, even a user with a single row. `clientOf` maps a
 /// row to a number below `clients`.

@@ -8,7 +8,6 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/random.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 

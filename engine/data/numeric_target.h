@@ -11,6 +11,9 @@
 
 namespace rondo {
 
+inline constexpr std::size_t kFewRows = 20;     ///< fewer prove nothing about a column
+inline constexpr std::size_t kFewClasses = 10;  ///< more different numbers are probably a quantity
+
 /// Guesses whether a numeric label is a quantity, for `data.target: auto`. It is one if it has many different
 /// decimals, or more than `maxClasses` different values.
 bool looksLikeQuantity(std::vector<double> values, std::size_t maxClasses, const DataUse& use);

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <map>
 #include <numeric>
-#include <string_view>
 #include <unordered_map>
 
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/copies.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 
@@ -134,26 +135,26 @@ class ClientRepeats {
     std::map<std::pair<std::size_t, std::size_t>, double> shared_;
 };
 
+/// " in test.csv"; empty if the test set has no files of its own.
+std::string testFilesText(const DataSchema& schema, const DataSpec& spec) {
+    std::vector<std::string> names;
+    for (const auto* files : {&schema.files, &schema.testFiles})
+        for (const FileRecord& file : *files)
+            if (file.role == FileRole::Test && !file.name.empty()) names.push_back(file.name);
+    if (const auto* table = std::get_if<CsvData>(&spec); table && names.empty() && !table->testPath.empty())
+        names.push_back(std::filesystem::path(table->testPath).filename().string());
+    return names.empty() ? "" : " in " + listOfNames(names, 2);
+}
+
 const char* testScoreOf(const Dataset& data) {
     return data.schema.target ? "test error" : "test accuracy";
 }
 
 }  // namespace
 
-std::size_t hashOfBytes(std::span<const std::byte> bytes) {
-    return std::hash<std::string_view>()({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-}
-
-void requirePublicRows(const DataUse& use) {
-    if (use.privateRows)
-        throw BadInput(
-            Problem{"data.group_copies",
-                    "under differential privacy, one sample must not decide which others are held out; "
-                    "turn this off, and remove the copies from the data"});
-}
-
-void warnOfTestOverlap(Dataset& data) {
-    if (data.train.size() < kMinSamples || data.test.size() < kMinSamples || data.train.shape.isSequence())
+void warnOfTestOverlap(Dataset& data, const DataSpec& spec) {
+    if (data.train.size() < kMinSamples || data.test.size() < kMinSamples || data.train.shape.isSequence() ||
+        data.schema.copiesTogether)
         return;
     using Sample = std::pair<std::size_t, std::uint8_t>;  // the hash of its features, and its label
     const auto sampleOf = [](const Samples& samples, std::int64_t i) {
@@ -182,13 +183,13 @@ void warnOfTestOverlap(Dataset& data) {
         fraction(std::ssize(twins), data.test) >
         fraction(inTrain, data.train) + 0.2 + 1 / std::sqrt(static_cast<double>(data.test.size()));
     if (!repeatsMoreThanTraining && !areCopies(data, twins, ofOtherLabel)) return;
-    std::string warning = std::to_string(twins.size()) + " of the " + std::to_string(data.test.size()) +
-                          " test samples are also training samples, so the " + testScoreOf(data) +
-                          " is too optimistic";
+    const std::string leak = std::to_string(twins.size()) + " of the " + std::to_string(data.test.size()) +
+                             " test samples" + testFilesText(data.schema, spec) +
+                             " are also training samples";
+    data.schema.leaks.push_back(leak);
+    std::string warning = leak + ", so the " + testScoreOf(data) + " is too optimistic";
     if (data.schema.fromTestRows)
         warning += ". ε does not cover them, because test samples are treated as public";
-    else if (data.drewTest)
-        warning += ". Set data.group_copies to true to keep the copies of a sample on one side of the split";
     data.schema.warnings.push_back(std::move(warning));
 }
 

@@ -5,7 +5,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 
@@ -127,8 +127,20 @@ std::string changesText(const std::vector<std::string>& changes) {
 }
 
 DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {
-    if (auto* arrays = std::get_if<NpyData>(&data); arrays && !arrays->keepValues && !image.keepsValues)
-        arrays->keepValues = false;
+    auto* arrays = std::get_if<NpyData>(&data);
+    if (arrays && !arrays->keepValues && !image.keepsValues) arrays->keepValues = false;
+    return data;
+}
+
+DataSpec withRandomTestSet(DataSpec data, bool groupCopies) {
+    std::visit(
+        [groupCopies](auto& kind) {
+            if constexpr (requires { kind.groupCopies; })
+                kind.groupCopies = kind.groupCopies.value_or(groupCopies);
+        },
+        data);
+    auto* table = std::get_if<CsvData>(&data);
+    if (table && table->holdOut == HoldOut::Auto && table->group.empty()) table->holdOut = HoldOut::Random;
     return data;
 }
 
@@ -136,15 +148,6 @@ DataSpec asRecorded(DataSpec data, const DataSchema& schema) {
     DataUse use = useOf(data);
     use.recorded = std::make_shared<const DataSchema>(schema);
     setUse(data, use);
-    if (schema.testSet == TestSet::Files) return data;
-    std::visit(
-        [&](auto& kind) {
-            if constexpr (requires { kind.groupCopies; })
-                kind.groupCopies = schema.testSet == TestSet::CopiesTogether;
-            if constexpr (requires { kind.holdOut; })
-                kind.holdOut = schema.testSet == TestSet::Latest ? HoldOut::Latest : HoldOut::Random;
-        },
-        data);
     return data;
 }
 

@@ -23,8 +23,9 @@ std::string changesText(const std::vector<std::string>& changes);
 
 /// `data` so that arrays of images are scaled as for a saved model.
 DataSpec withScalingOf(const ImageSchema& image, DataSpec data);
-/// `data` so that reading it follows the decisions in `schema` instead of guessing. The schema must have a
-/// `testSet`.
+/// `data` with a random test set, and with copies kept together or not, unless its settings say otherwise.
+DataSpec withRandomTestSet(DataSpec data, bool groupCopies);
+/// `data` so that reading it follows the decisions in `schema` instead of guessing.
 DataSpec asRecorded(DataSpec data, const DataSchema& schema);
 
 /// A pretrained model decides whether its own label is a class or a number. Returns `present` unless that has

@@ -6,7 +6,7 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 
@@ -84,7 +84,11 @@ void schemaFields(auto& io, auto& schema) {
     io.optional("fingerprint", schema.fingerprint);
     io.defaulted("notes", schema.notes);
     io.defaulted("warnings", schema.warnings);
+    io.optional("leaks", schema.leaks);
     io.optional("test_set", schema.testSet);
+    io.optional("test_column", schema.testColumn, 0);
+    io.optional("copies_together", schema.copiesTogether);
+    io.optional("encoding", schema.encoding);
     const auto eachFile = [](auto& item, auto& file) { fileFields(item, file); };
     if (io.has("files", !schema.files.empty())) io.objects("files", schema.files, eachFile);
     if (io.has("test_files", !schema.testFiles.empty())) io.objects("test_files", schema.testFiles, eachFile);
@@ -142,6 +146,7 @@ DataSchema DataSchema::shareable() const {
     shared.testFiles.clear();
     shared.notes.clear();
     shared.warnings.clear();
+    shared.leaks.clear();
     for (ColumnSchema& column : shared.columns) {
         column.missing = 0;
         if (column.role == ColumnRole::Client) column.categories.clear();
@@ -224,6 +229,11 @@ std::string classesText(const std::vector<std::string>& classes) {
     const std::size_t named = classes.size() > kMaxNamed ? kFewNamed : classes.size();
     for (std::size_t i = 0; i < named; ++i) text += (i > 0 ? ", " : "") + plainCell(classes[i]);
     return text + (named < classes.size() ? ", …)" : ")");
+}
+
+bool hasRareClass(double majority) {
+    constexpr double kMinMajority = 0.8;
+    return majority >= kMinMajority;
 }
 
 double marginOver(double baseline) {

@@ -110,6 +110,12 @@ struct DataSchema {
     /// Empty if the decisions about the files are not recorded, as for generated data.
     std::optional<TestSet> testSet = {};
     std::vector<FileRecord> files = {}, testFiles = {};  ///< at `data.path`, and at `data.test_path`
+    /// The position of the column that names the test set's groups, or that orders the rows; 0 if none does.
+    std::int64_t testColumn = 0;
+    bool copiesTogether = false;  ///< samples with equal features are on one side of the split
+    std::string encoding = {};    ///< `data.encoding`, unless it has its default
+    /// What may inflate the score, to be shown beside it. A clause each: "alive gives the label away".
+    std::vector<std::string> leaks = {};
 
     /// The class's name, or its number if the schema has no name for it. In regression, the decile's range.
     std::string className(std::int64_t label) const;
@@ -119,7 +125,7 @@ struct DataSchema {
     /// True if private rows have a client column, but were shuffled together.
     bool poolsPrivateRows() const;
     /// The part that may be published with a model. Under differential privacy this leaves out what describes
-    /// the training rows: counts, client names, files, notes, warnings and the fingerprint.
+    /// the training rows: counts, client names, files, notes, warnings, leaks and the fingerprint.
     DataSchema shareable() const;
     bool operator==(const DataSchema&) const = default;
 };
@@ -133,6 +139,8 @@ Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string&
 /// regression.
 std::string classesText(const std::vector<std::string>& classes);
 
+/// True if one of two classes is so rare that accuracy says little. `majority` is the other one's fraction.
+bool hasRareClass(double majority);
 /// By how much an accuracy must exceed this one, which takes no learning, to count as better.
 double marginOver(double baseline);
 /// 'always predicting the most frequent class, "healthy", gives 89%'. The schema must have a majority.

@@ -2,7 +2,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

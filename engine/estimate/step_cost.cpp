@@ -176,7 +176,8 @@ std::string serverTerm(const RunSpec& spec, const ParameterServerAlgorithm& algo
     const std::string push = compressed ? "c" : "S";
     if (algorithm.mode == ServerMode::Async) return "2α + (S/K + " + push + ")/β";
     if (!sharesFairly(spec.cluster)) return "2α + (N·S/K + " + push + ")/β";
-    return std::string(compressed ? "2α + N(S + c)" : "2α + 2NS") + (algorithm.servers > 1 ? "/(Kβ)" : "/β");
+    const std::string bytes = compressed ? "N(S + c)" : "2NS";
+    return "2α + " + bytes + (algorithm.servers > 1 ? "/(Kβ)" : "/β");
 }
 
 /// Visits an AlgorithmSpec.

@@ -31,9 +31,15 @@ namespace {
 /// The types whose readers know where each ends. The others say how long they are, so that they
 /// can be skipped.
 constexpr std::size_t kTypesWithoutLength = 22;
-/// The type of an Evaluated that has regression scores.
-constexpr std::size_t kRegressionEvaluated = 120;
+/// The types of an Evaluated that has regression scores, or an AUC.
+constexpr std::size_t kRegressionEvaluated = 120, kBinaryEvaluated = 121;
 static_assert(kEventTypes <= kRegressionEvaluated);
+
+std::size_t storedTypeOf(const Event& event) {
+    const auto* evaluated = std::get_if<Evaluated>(&event);
+    if (evaluated && evaluated->regression) return kRegressionEvaluated;
+    return evaluated && evaluated->auc ? kBinaryEvaluated : event.index();
+}
 
 // What the `fields` of events take to write and to read them (byte_fields.h).
 
@@ -75,8 +81,7 @@ class EventReader : public FieldReader {
 
 void encode(const Event& event, std::vector<std::byte>& out) {
     EventWriter writer(out);
-    const auto* evaluated = std::get_if<Evaluated>(&event);
-    const std::size_t type = evaluated && evaluated->regression ? kRegressionEvaluated : event.index();
+    const std::size_t type = storedTypeOf(event);
     writer.varint(type);
     const auto fieldsInto = [&](EventWriter& io) {
         std::visit([&](const auto& e) { e.fields(io, e); }, event);
@@ -95,7 +100,7 @@ void encode(const Event& event, std::vector<std::byte>& out) {
 Result<Event> decode(std::span<const std::byte>& bytes, int version) {
     if (bytes.empty()) return Problem{"event", "the data ends where an event should begin"};
     const auto type = std::to_integer<std::size_t>(bytes.front());
-    const bool known = type < kEventTypes || type == kRegressionEvaluated;
+    const bool known = type < kEventTypes || type == kRegressionEvaluated || type == kBinaryEvaluated;
     std::span<const std::byte> fields = bytes.subspan(1), next;
     if (type >= kTypesWithoutLength) {
         FieldReader length(fields);
@@ -106,6 +111,7 @@ Result<Event> decode(std::span<const std::byte>& bytes, int version) {
     EventReader reader(fields, version);
     Event event = EventsDropped{};
     if (type == kRegressionEvaluated) event = Evaluated{.regression = RegressionScores()};
+    if (type == kBinaryEvaluated) event = Evaluated{.auc = 0.0};
     if (type < kEventTypes) static_cast<AnyEvent&>(event) = alternativeAt<AnyEvent>(type);
     if (known)
         std::visit([&](auto& e) { e.fields(reader, e); }, event);

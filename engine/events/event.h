@@ -158,11 +158,15 @@ struct Evaluated {
     std::int64_t payloadBytes = 0;  ///< sent so far by all ranks
     /// Replaces the accuracy. Such an event is stored under a type of its own, which older readers skip.
     std::optional<RegressionScores> regression = {};
+    std::optional<double> auc = {};  ///< set for two classes; likewise stored under a type of its own
     /// The value of the run's main score (results/metrics.h).
     double score() const { return regression ? regression->r2 : testAccuracy; }
     static void fields(auto& io, auto& e) {
         io(e.stamp, e.step, e.trainLoss, e.testLoss, e.testAccuracy, e.payloadBytes);
-        if (e.regression) io(e.regression->rmse, e.regression->r2);
+        if (e.regression)
+            io(e.regression->rmse, e.regression->r2);
+        else if (e.auc)
+            io(*e.auc);
     }
     bool operator==(const Evaluated&) const = default;
 };

@@ -6,6 +6,7 @@
 
 #include "engine/algorithms/run_size.h"
 #include "engine/base/result.h"
+#include "engine/data/same_data.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
@@ -50,6 +51,9 @@ RunSpec simulationOf(const Report& report) {
     // Every variant must read the label as the run did, also without the attack that needed classes.
     if (mainScoreOf(RunSpec{.data = spec.data}) != mainScoreOf(report))
         spec.data = withTarget(spec.data, report.data.targetKind());
+    // Nor may a variant without differential privacy or clients choose another kind of test set.
+    if (report.data.testSet == TestSet::Random)
+        spec.data = withRandomTestSet(spec.data, report.data.copiesTogether);
     return spec;
 }
 
@@ -88,8 +92,9 @@ SearchSubject subjectOf(const Report& report) {
                           .twin = validated(plainTwinOf(base.spec, samplesOf(report))),
                           .suspects = suspectsOf(base.spec),
                           .simulatedScore = {},
-                          .guessScore = scoreOfGuessing(report)};
-    if (isSimulated) subject.simulatedScore = boundedScoreOf(RunOutcome::of(report));
+                          .guessScore = scoreOfGuessing(report),
+                          .score = judgedScoreOf(report)};
+    if (isSimulated) subject.simulatedScore = boundedScoreOf(RunOutcome::of(report), subject.score);
     if (std::ranges::any_of(simulation.faults, isKill)) {
         subject.run.spec = validated(simulation);
         subject.base.label = "No lost workers";

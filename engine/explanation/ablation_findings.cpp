@@ -47,10 +47,10 @@ std::pair<double, double> lastQuarters(const std::vector<LearningPoint>& curve) 
 }
 
 /// The loss of an unsure model barely moves while its accuracy climbs, so both must have settled.
-Explanation::Trend trendOf(const RunOutcome& run) {
+Explanation::Trend trendOf(const RunOutcome& run, Metric judged) {
     constexpr double kNotableRatio = 1.05, kOverfitRatio = 2, kNotableRise = 0.01;
     const std::vector<LearningPoint> losses = learningCurve(run, Metric::TestLoss, CurveAxis::Steps);
-    const std::vector<LearningPoint> scores = learningCurve(run, run.mainScore(), CurveAxis::Steps);
+    const std::vector<LearningPoint> scores = learningCurve(run, judged, CurveAxis::Steps);
     if (losses.size() < 3 || scores.size() < 3) return Explanation::Trend::Unknown;
     const auto [loss, lossBefore] = lastQuarters(losses);
     const auto [score, scoreBefore] = lastQuarters(scores);
@@ -81,9 +81,10 @@ class Ablation::Judge {
 
     Explanation result() const {
         Explanation found;
+        found.score = subject_.score;
         found.seeds = seeds_;
         found.obstacle = state_.obstacle;
-        found.reportedScore = boundedScoreOf(all_.original_);
+        found.reportedScore = boundedScoreOf(all_.original_, subject_.score);
         found.isReal = !subject_.simulatedScore;
         found.variants.push_back({subject_.run.label, outcomeOf(subject_.run).value_or(all_.original_)});
         found.variants.push_back({twin_.label, outcomeOf(twin_).value_or(RunOutcome())});
@@ -96,8 +97,9 @@ class Ablation::Judge {
         found.untested = state_.untested;
         for (const Lead& lead : state_.leads) judge(lead, found);
         listVariants(found);
-        found.trend = trendOf(all_.original_);
-        if (found.trend == Explanation::Trend::Unknown) found.trend = trendOf(found.variants.front().outcome);
+        found.trend = trendOf(all_.original_, found.score);
+        if (found.trend == Explanation::Trend::Unknown)
+            found.trend = trendOf(found.variants.front().outcome, found.score);
         if (state_.last && found.uncertain.empty()) judgeRemainder(*state_.last, found);
         found.notes = notesOn(found);
         return found;
@@ -120,7 +122,7 @@ class Ablation::Judge {
             const RunOutcome *a = all_.results_.of(better, repeat), *b = all_.results_.of(worse, repeat);
             if (!a || !b || a->ending.state == RunState::Failed || b->ending.state == RunState::Failed)
                 return {};
-            gain.bySeed.push_back(boundedScoreOf(*a) - boundedScoreOf(*b));
+            gain.bySeed.push_back(boundedScoreOf(*a, subject_.score) - boundedScoreOf(*b, subject_.score));
         }
         return gain;
     }
@@ -156,9 +158,10 @@ class Ablation::Judge {
         left = std::min(left, found.gap() - explained);
         for (const Explanation::Variant& variant : found.variants)
             if (variant.remedy)
-                left = std::min(left, meanScoreOf(found.twin().outcome) - meanScoreOf(variant.outcome));
+                left = std::min(left, meanScoreOf(found.twin().outcome, subject_.score) -
+                                          meanScoreOf(variant.outcome, subject_.score));
         found.remainder = left;
-        const double twinScore = meanScoreOf(found.twin().outcome);
+        const double twinScore = meanScoreOf(found.twin().outcome, subject_.score);
         if (found.untested.empty() && twinScore - left >= std::midpoint(subject_.guessScore, twinScore))
             found.strategy = strategyWithPrice(subject_.base.spec);
     }
@@ -216,8 +219,9 @@ class Ablation::Judge {
                 gain(lead.after, lead.before).holds())
                 list(lead.after, false, found);
         }
-        std::ranges::stable_sort(found.variants.begin() + 2, found.variants.end(), std::greater(),
-                                 [](const Explanation::Variant& one) { return meanScoreOf(one.outcome); });
+        std::ranges::stable_sort(
+            found.variants.begin() + 2, found.variants.end(), std::greater(),
+            [this](const Explanation::Variant& one) { return meanScoreOf(one.outcome, subject_.score); });
     }
 
     const Ablation& all_;

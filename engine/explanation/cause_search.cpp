@@ -69,7 +69,7 @@ class CauseSearch {
         require({trial});
         const RunOutcome* outcome = trial ? results_.of(*trial) : nullptr;
         if (!outcome || outcome->ending.state == RunState::Failed) return LadderSearch::kUnusable;
-        return boundedScoreOf(*outcome);
+        return boundedScoreOf(*outcome, subject_.score);
     }
     double gap() const { return twinScore_ - scoreOf(current_); }
     double gainOf(const MaybeTrial& trial) const { return scoreOf(trial) - scoreOf(current_); }

@@ -36,6 +36,7 @@ struct SearchSubject {
     std::vector<Suspect> suspects;
     std::optional<double> simulatedScore;  ///< of the run itself, unless it was real
     double guessScore = 0;                 ///< of a model that has not learnt
+    Metric score = Metric::TestAccuracy;
 };
 
 /// A change that has closed a part of the gap with the first seed.

@@ -23,7 +23,7 @@ double meanOverSeeds(const RunOutcome& outcome, Metric metric) {
     return sum / static_cast<double>(seeds.size());
 }
 
-/// A result of boundedScoreOf().
+/// A result of boundedScoreOf(, score).
 std::string boundedText(Metric score, double value) {
     return score == Metric::TestR2 && value <= 0 ? "0 or less" : measureText(score, value);
 }
@@ -35,14 +35,14 @@ std::string listedNames(const Findings& findings) {
 }
 
 std::string gapSentence(const Explanation& all) {
-    const Metric score = all.mainScore();
+    const Metric score = all.score;
     const RunOutcome &run = all.variants.front().outcome, &twin = all.twin().outcome;
-    const std::string own = boundedText(score, meanScoreOf(run));
+    const std::string own = boundedText(score, meanScoreOf(run, score));
     if (twin.ending.learntNothing && all.gap() > -Explanation::kMinGap)
         return "One worker learns nothing from the same samples either, whatever its learning rate.";
-    std::string text = std::string("One worker reaches ") + (score == Metric::TestR2 ? "an R² of " : "") +
-                       boundedText(score, meanScoreOf(twin)) + " on the same samples; this run reaches " +
-                       own;
+    std::string text =
+        "One worker reaches " + (score == Metric::TestAccuracy ? "" : "an " + scoreNoun(score) + " of ") +
+        boundedText(score, meanScoreOf(twin, score)) + " on the same samples; this run reaches " + own;
     if (all.seeds > 1) text += " (means of " + counted(all.seeds, "seed") + ')';
     return text + (all.gap() < Explanation::kMinGap ? ", so it has no gap to close." : ".");
 }
@@ -54,9 +54,9 @@ std::string obstacleSentence(const Explanation& all) {
     const RunOutcome& again = all.variants.front().outcome;
     const std::string result = again.ending.state == RunState::Failed
                                    ? "fails"
-                                   : "reaches " + boundedText(all.mainScore(), meanScoreOf(again));
+                                   : "reaches " + boundedText(all.score, meanScoreOf(again, all.score));
     return "Rondo cannot reproduce this run, so nothing is blamed. It reached " +
-           boundedText(all.mainScore(), all.reportedScore) + ", but its simulation " + result + '.';
+           boundedText(all.score, all.reportedScore) + ", but its simulation " + result + '.';
 }
 
 std::string costText(bool isPlural, const std::string& amount) {
@@ -67,8 +67,8 @@ std::string causeSentences(const Explanation& all, const Explanation::Finding& c
     constexpr double kRoundsToZero = 0.005;
     const bool isFirst = &cause == &all.causes.front();
     const std::string points = (isFirst || cause.overlaps ? "" : "another ") +
-                               pointsText(cause.cost, all.mainScore()) +
-                               (isFirst ? " of " + scoreNoun(all.mainScore()) : "");
+                               pointsText(cause.cost, all.score) +
+                               (isFirst ? " of " + scoreNoun(all.score) : "");
     if (cause.kind == "learning_rate")
         return std::string("The learning rate is too ") + (cause.isTooHigh ? "high" : "low") +
                ", which costs " + points + '.';
@@ -77,7 +77,7 @@ std::string causeSentences(const Explanation& all, const Explanation::Finding& c
     const auto& [name, isPlural, cost, phrase] = *cause.method;
     const bool keepsEpsilon = name == "differential privacy";
     return text + " With " + phrase + (keepsEpsilon ? " and the same ε, " : ", ") + name +
-           costText(isPlural, cost < kRoundsToZero ? "nothing" : pointsText(cost, all.mainScore())) + '.';
+           costText(isPlural, cost < kRoundsToZero ? "nothing" : pointsText(cost, all.score)) + '.';
 }
 
 std::string remainderSentence(const Explanation& all) {
@@ -91,9 +91,9 @@ std::string remainderSentence(const Explanation& all) {
     std::string text;
     if (all.causes.empty())
         text = "No setting is clearly at fault, but tuning gains " +
-               pointsText(all.gap() - *all.remainder, all.mainScore()) + '.';
+               pointsText(all.gap() - *all.remainder, all.score) + '.';
     if (*all.remainder < Explanation::kMinGap) return text;
-    const std::string rest = "remaining gap of " + pointsText(*all.remainder, all.mainScore());
+    const std::string rest = "remaining gap of " + pointsText(*all.remainder, all.score);
     if (!text.empty()) text += ' ';
     return text + (all.strategy.empty() ? "No tested setting closes the " + rest + '.'
                                         : "The " + rest + " is " + price);
@@ -114,6 +114,11 @@ std::string asText(std::vector<std::string> sentences) {
     return text;
 }
 
+const char* keyOfScores(Metric score) {
+    if (score == Metric::Auc) return "aucs";
+    return score == Metric::TestR2 ? "test_r2s" : "test_accuracies";
+}
+
 boost::json::array findingsJson(const Findings& findings) {
     boost::json::array list;
     for (const Explanation::Finding& one : findings)
@@ -127,18 +132,18 @@ boost::json::array findingsJson(const Findings& findings) {
 
 }  // namespace
 
-double boundedScoreOf(const RunOutcome& run) {
-    return std::max(0.0, run[run.mainScore()].value_or(0));
+double boundedScoreOf(const RunOutcome& run, Metric score) {
+    return std::max(0.0, run[score].value_or(0));
 }
 
-double meanScoreOf(const RunOutcome& outcome) {
+double meanScoreOf(const RunOutcome& outcome, Metric score) {
     double sum = 0;
-    for (const RunOutcome* seed : outcome.seeds()) sum += boundedScoreOf(*seed);
+    for (const RunOutcome* seed : outcome.seeds()) sum += boundedScoreOf(*seed, score);
     return sum / static_cast<double>(outcome.seeds().size());
 }
 
 double Explanation::gap() const {
-    return meanScoreOf(twin().outcome) - meanScoreOf(variants.front().outcome);
+    return meanScoreOf(twin().outcome, score) - meanScoreOf(variants.front().outcome, score);
 }
 
 std::string Explanation::headline() const {
@@ -158,13 +163,13 @@ std::string Explanation::details() const {
     std::vector<std::string> sentences;
     if (isReal && !isReproduced())
         sentences.push_back("The simulation does not reproduce this run: it reaches " +
-                            boundedText(mainScore(), meanScoreOf(variants.front().outcome)) +
-                            ", and the real run " + boundedText(mainScore(), reportedScore) +
+                            boundedText(score, meanScoreOf(variants.front().outcome, score)) +
+                            ", and the real run " + boundedText(score, reportedScore) +
                             ". These findings may not apply to it.");
     else if (isReal && !isProvisional)
         sentences.push_back(
             "All variants are simulated. The simulation reproduces the real run's result of " +
-            boundedText(mainScore(), reportedScore) + '.');
+            boundedText(score, reportedScore) + '.');
     if (std::ranges::count(causes, true, &Finding::overlaps) > 1)
         sentences.emplace_back("The causes hide each other, so their costs do not add up.");
     sentences.insert(sentences.end(), notes.begin(), notes.end());
@@ -179,32 +184,33 @@ std::string Explanation::details() const {
 
 bool Explanation::isReproduced() const {
     if (obstacle == Obstacle::NotReproduced) return false;
-    const MetricRange range = variants.front().outcome.rangeOf(mainScore()).value_or(MetricRange{});
+    const MetricRange range = variants.front().outcome.rangeOf(score).value_or(MetricRange{});
     return !isReal || (reportedScore >= range.min - kReproductionTolerance &&
                        reportedScore <= std::max(0.0, range.max) + kReproductionTolerance);
 }
 
 std::optional<double> Explanation::target() const {
     constexpr double kMaxShortfall = 0.08;
+    if (score == Metric::Auc) return std::nullopt;
     double best = 0;
-    for (const Variant& variant : variants) best = std::max(best, meanScoreOf(variant.outcome));
+    for (const Variant& variant : variants) best = std::max(best, meanScoreOf(variant.outcome, score));
     std::vector<const RunOutcome*> good;
     for (const Variant& variant : variants)
-        if (meanScoreOf(variant.outcome) + kMaxShortfall >= best) good.push_back(&variant.outcome);
+        if (meanScoreOf(variant.outcome, score) + kMaxShortfall >= best) good.push_back(&variant.outcome);
     return commonTarget(good);
 }
 
 std::vector<std::vector<std::string>> Explanation::table() const {
     const auto level = target();
     std::vector<std::vector<std::string>> lines{
-        {"Trained again with " + counted(seeds, "seed"), infoOf(mainScore()).label, "Simulated time"}};
-    if (level) lines.front().push_back("Time to " + targetTitle(mainScore(), *level));
+        {"Trained again with " + counted(seeds, "seed"), infoOf(score).label, "Simulated time"}};
+    if (level) lines.front().push_back("Time to " + targetTitle(score, *level));
     for (const auto& [label, outcome, remedy, hasComparableTime] : variants) {
-        const auto range = outcome.rangeOf(mainScore());
+        const auto range = outcome.rangeOf(score);
         const char* const flaw = outcome.ending.diverged ? "diverged" : "failed";
-        std::string accuracy = range ? boundedText(mainScore(), meanScoreOf(outcome)) : flaw;
-        if (range && range->max > 0 && measureText(mainScore(), *range) != accuracy)
-            accuracy += " (" + measureText(mainScore(), *range) + ')';
+        std::string accuracy = range ? boundedText(score, meanScoreOf(outcome, score)) : flaw;
+        if (range && range->max > 0 && measureText(score, *range) != accuracy)
+            accuracy += " (" + measureText(score, *range) + ')';
         lines.push_back({label, accuracy});
         if (!hasComparableTime) {
             lines.back().resize(lines.front().size(), "–");
@@ -223,12 +229,10 @@ boost::json::object toJson(const Explanation& explanation) {
     for (const auto& [label, outcome, remedy, hasComparableTime] : explanation.variants) {
         boost::json::array accuracies;
         for (const RunOutcome* seed : outcome.seeds())
-            accuracies.push_back(jsonNumber((*seed)[explanation.mainScore()]));
-        boost::json::object variant{
-            {"label", label},
-            {explanation.mainScore() == Metric::TestR2 ? "test_r2s" : "test_accuracies",
-             std::move(accuracies)},
-            {"seconds", meanOverSeeds(outcome, Metric::Seconds)}};
+            accuracies.push_back(jsonNumber((*seed)[explanation.score]));
+        boost::json::object variant{{"label", label},
+                                    {keyOfScores(explanation.score), std::move(accuracies)},
+                                    {"seconds", meanOverSeeds(outcome, Metric::Seconds)}};
         if (remedy) variant["set"] = boost::json::array(remedy->set.begin(), remedy->set.end());
         variants.push_back(std::move(variant));
     }
@@ -243,7 +247,7 @@ boost::json::object toJson(const Explanation& explanation) {
     if (explanation.obstacle != Explanation::Obstacle::None) return json;
     const RunOutcome& twin = explanation.twin().outcome;
     json["gap"] = explanation.gap();
-    json["twin"] = {{"score", meanScoreOf(twin)},
+    json["twin"] = {{"score", meanScoreOf(twin, explanation.score)},
                     {"learning_rate", configuredRate(twin.spec)},
                     {"batch", twin.spec.batch}};
     return json;

@@ -44,7 +44,8 @@ struct Explanation {
     /// Why nothing is blamed.
     enum class Obstacle : std::uint8_t { None, TwinFailed, NotReproduced };
 
-    int seeds = 0;  ///< that every cause rests on
+    Metric score = Metric::TestAccuracy;  ///< by which the run is judged, and so all its variants
+    int seeds = 0;                        ///< that every cause rests on
     bool isProvisional = true;
     Obstacle obstacle = Obstacle::None;
     std::vector<Finding> causes;     ///< each is measured without those before it
@@ -59,7 +60,6 @@ struct Explanation {
     std::vector<std::string> notes;  ///< sentences about the causes
     std::vector<Variant> variants;   ///< the run comes first, and its plain twin second
 
-    Metric mainScore() const { return variants.front().outcome.mainScore(); }
     const Variant& twin() const { return variants.at(1); }
     /// How far the twin is ahead.
     double gap() const;
@@ -76,10 +76,10 @@ struct Explanation {
     std::vector<std::vector<std::string>> table() const;
 };
 
-/// A run's main score, or 0 if it has failed or is worse than that. An R² has no lower limit.
-double boundedScoreOf(const RunOutcome& run);
+/// A run's score, or 0 if it has failed or is worse than that. An R² has no lower limit.
+double boundedScoreOf(const RunOutcome& run, Metric score);
 /// Its mean over the seeds.
-double meanScoreOf(const RunOutcome& outcome);
+double meanScoreOf(const RunOutcome& outcome, Metric score);
 
 boost::json::object toJson(const Explanation& explanation);
 

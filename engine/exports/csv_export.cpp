@@ -28,7 +28,10 @@ class CsvCurve final : public RunExport {
         if (rates) bytes_ += ",learning_rate";
         const bool hasF1 = std::ranges::any_of(
             curve_.rows(), [](const auto& row) { return row.second.macroF1.has_value(); });
-        bytes_ += hasF1 ? ",macro_f1\r\n" : "\r\n";
+        if (hasF1) bytes_ += ",macro_f1";
+        const bool hasAuc =
+            std::ranges::any_of(curve_.rows(), [](const auto& row) { return row.second.auc.has_value(); });
+        bytes_ += hasAuc ? ",auc\r\n" : "\r\n";
         CsvLines lines(bytes_);
         for (const auto& [step, row] : curve_.rows()) {
             lines << step << row.epoch << row.seconds << row.samples << row.payloadBytes << row.trainLoss
@@ -36,6 +39,7 @@ class CsvCurve final : public RunExport {
             if (hasRmse) lines << row.testRmse;
             if (rates) lines << row.learningRate;
             if (hasF1) lines << row.macroF1;
+            if (hasAuc) lines << row.auc;
             lines.end();
         }
     }

@@ -29,6 +29,7 @@ void Curve::take(const Event& event) {
         }
         row.testLoss = test->testLoss;
         row.score = test->score();
+        row.auc = test->auc;
         if (test->regression) row.testRmse = test->regression->rmse;
         mainScore_ = mainScoreOf(*test);
     } else if (const auto* counted = std::get_if<PredictionsCounted>(&event)) {

@@ -18,7 +18,7 @@ struct CurveRow {
     double trainLoss = std::numeric_limits<double>::quiet_NaN();
     double testLoss = std::numeric_limits<double>::quiet_NaN();
     double score = std::numeric_limits<double>::quiet_NaN();  ///< see Curve::mainScore()
-    std::optional<double> testRmse, macroF1;
+    std::optional<double> testRmse, macroF1, auc;
     std::optional<double> learningRate;  ///< at evaluations, if the rate has a schedule
 };
 

@@ -8,32 +8,35 @@
 
 namespace rondo {
 
+std::string ExportedData::inputFormat() const {
+    if (raw && raw->image)
+        return "Pixels range from " + plainNumber(raw->image->black) + " (black) to " +
+               plainNumber(raw->image->white) + " (white).";
+    if (raw)
+        return "One float for each feature column, in order: a number as it is, a date as days since 1970, "
+               "NaN "
+               "for a missing number, and a category as its index (-1 if it is unknown).";
+    if (schema && schema->image) return schema->image->inputsText() + ".";
+    if (!schema || schema->columns.empty()) return "Each sample is preprocessed as in training.";
+    return std::string(
+               "The feature columns in order. Categories are one-hot encoded, a missing number "
+               "is replaced by the mean, and numbers are ") +
+           (schema->standardised ? "standardised: (value - mean) / std." : "not scaled.");
+}
+
 std::vector<std::pair<std::string, std::string>> ExportedData::metadata() const {
     if (!schema) return {};
-    std::string format = "Each sample is preprocessed as in training.";
-    if (raw && raw->image)
-        format = "Pixels range from " + plainNumber(raw->image->black) + " (black) to " +
-                 plainNumber(raw->image->white) + " (white).";
-    else if (raw)
-        format =
-            "One float for each feature column, in order: a number as it is, a date as days since 1970, NaN "
-            "for a missing number, and a category as its index (-1 if it is unknown).";
-    else if (schema->image)
-        format = schema->image->inputsText() + ".";
-    else if (!schema->columns.empty())
-        format = std::string(
-                     "The feature columns in order. Categories are one-hot encoded, a missing number "
-                     "is replaced by the mean, and numbers are ") +
-                 (schema->standardised ? "standardised: (value - mean) / std." : "not scaled.");
     return {{"rondo_schema", boost::json::serialize(toJson(*schema))},
             {"rondo_origin", origin},
             {"inputs", raw ? "raw" : "preprocessed"},
-            {"input_format", format}};
+            {"input_format", inputFormat()}};
 }
 
 RawInputs rawInputsOf(const DataSchema& schema, const SampleShape& shape) {
-    const auto refuse = [](const std::string& why) { throw BadInput(Problem{"--inputs raw", why}); };
-    if (shape.isSequence()) refuse("this model takes tokens, which have no raw form; omit the option");
+    const auto refuse = [](const std::string& why) {
+        throw BadInput(Problem{"--inputs raw", why + "; export it with --inputs preprocessed"});
+    };
+    if (shape.isSequence()) refuse("this model takes tokens, which have no raw form");
     RawInputs raw{.dims = shape.dims, .inputs = {}, .image = {}};
     if (!shape.isPoint()) {
         raw.image = schema.image.value_or(ImageSchema{});

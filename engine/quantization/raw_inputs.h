@@ -33,6 +33,8 @@ struct ExportedData {
     std::optional<RawInputs> raw = {};      ///< if empty, the export takes preprocessed inputs
     std::string origin = {};                ///< identifies the architecture and the training data
 
+    /// A sentence on what the model takes.
+    std::string inputFormat() const;
     /// The entries "rondo_schema", "rondo_origin", "inputs" and "input_format".
     std::vector<std::pair<std::string, std::string>> metadata() const;
 };

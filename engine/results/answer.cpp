@@ -309,7 +309,7 @@ RunOutcome::Flaw RunOutcome::flawFor(std::span<const Metric> measure) const {
     if (ending.state == RunState::Failed) return ending.deadlocked ? Flaw::Deadlocked : Flaw::Failed;
     if (ending.diverged) return Flaw::Diverged;
     if (ending.exceedsMemory) return Flaw::DoesNotFit;
-    if (ending.learntNothing && has(mainScore())) return Flaw::LearntNothing;
+    if (ending.learntNothing && (has(mainScore()) || has(judgedScore()))) return Flaw::LearntNothing;
     // The time of a step is known however few there were.
     if (ending.state != RunState::Finished && !has(Metric::StepSeconds)) return Flaw::Stopped;
     const bool hasTarget = spec.stop.accuracy && (has(Metric::SecondsToTarget) || has(Metric::StepsToTarget));
@@ -346,12 +346,14 @@ Metric mainScoreOf(const RunSpec& spec) {
 
 std::string scoreText(Metric mainScore, double value) {
     const std::string text = measureText(mainScore, value);
-    return mainScore == Metric::TestR2 ? "an R² of " + text : text + " accuracy";
+    return mainScore == Metric::TestAccuracy ? text + " accuracy"
+                                             : "an " + scoreNoun(mainScore) + " of " + text;
 }
 
 std::string testScoreText(Metric mainScore, double value) {
     const std::string text = measureText(mainScore, value);
-    return mainScore == Metric::TestR2 ? "a test R² of " + text : text + " test accuracy";
+    return mainScore == Metric::TestAccuracy ? text + " test accuracy"
+                                             : "a test " + scoreNoun(mainScore) + " of " + text;
 }
 
 std::string targetTitle(Metric mainScore, double value) {
@@ -472,7 +474,8 @@ std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector
         return run.outcome.metrics[run.outcome.mainScore()].has_value();
     });
     if (scored != runs.end())
-        for (Metric& metric : measure) metric = counterpartOf(metric, scored->outcome.mainScore());
+        for (Metric& metric : measure) metric = counterpartOf(metric, scored->outcome.judgedScore());
+    measure.erase(std::unique(measure.begin(), measure.end()), measure.end());
     const std::string flaws = flawSentences(measure, runs), overload = overloadSentence(runs);
     const std::string winner = fairWinnerSentence(measure, runs);
     std::erase_if(runs, [&](const NamedOutcome& run) {

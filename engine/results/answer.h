@@ -43,6 +43,7 @@ struct RunOutcome {
     /// Empty if the run failed. Without differential privacy, ε is infinite.
     std::optional<double> operator[](Metric metric) const;
     Metric mainScore() const { return metrics.mainScore(); }
+    Metric judgedScore() const { return metrics.judgedScore(); }
     /// This run and its repeats.
     std::vector<const RunOutcome*> seeds() const;
     /// Over the seeds; empty if none has the metric. The maximum is infinite if one missed its target.
@@ -70,7 +71,7 @@ std::string targetTitle(Metric mainScore, double value);
 std::string measureText(Metric metric, double value);
 /// "85–88%", or a single value if both ends read the same.
 std::string measureText(Metric metric, MetricRange range);
-/// True for accuracies and R², which reach 1 at best.
+/// True for accuracies, the AUC and R², which reach 1 at best.
 bool isScore(Metric metric);
 /// False if the two values are about the same.
 bool differsNotably(Metric metric, double a, double b);

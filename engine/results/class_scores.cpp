@@ -1,6 +1,7 @@
 #include "engine/results/class_scores.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace rondo {
@@ -93,6 +94,31 @@ std::optional<std::size_t> weakestClass(std::span<const ClassCounts> classes) {
         lowest = f1;
     }
     return weakest;
+}
+
+double majorityFraction(std::span<const ClassCounts> classes) {
+    std::int64_t all = 0, most = 0;
+    for (const ClassCounts& counts : classes) {
+        all += counts.testSamples;
+        most = std::max<std::int64_t>(most, counts.testSamples);
+    }
+    return all > 0 ? static_cast<double>(most) / static_cast<double>(all) : 0;
+}
+
+std::optional<double> rocAuc(std::span<const float> scores, std::span<const std::uint8_t> labels) {
+    std::vector<float> negatives, positives;
+    for (std::size_t i = 0; i < scores.size(); ++i) {
+        if (std::isnan(scores[i])) return std::nullopt;
+        (labels[i] == 1 ? positives : negatives).push_back(scores[i]);
+    }
+    if (negatives.empty() || positives.empty()) return std::nullopt;
+    std::ranges::sort(negatives);
+    double wins = 0;
+    for (const float score : positives) {
+        const auto tied = std::ranges::equal_range(negatives, score);
+        wins += static_cast<double>(tied.begin() - negatives.begin()) + static_cast<double>(tied.size()) / 2;
+    }
+    return wins / static_cast<double>(positives.size()) / static_cast<double>(negatives.size());
 }
 
 }  // namespace rondo

@@ -45,7 +45,13 @@ struct ClassScores {
 std::optional<ClassScores> scoresOf(const ClassCounts& counts);
 /// The unweighted mean over the classes that have scores.
 std::optional<ClassScores> macroAverage(std::span<const ClassCounts> classes);
+/// The fraction of the test samples that the most frequent class has; 0 if there are none.
+double majorityFraction(std::span<const ClassCounts> classes);
 /// The class with the lowest F1, among those that have test samples.
 std::optional<std::size_t> weakestClass(std::span<const ClassCounts> classes);
+
+/// The probability that a sample with the label 1 has a higher score than one with the label 0; a tie counts
+/// half. Empty if either label is absent, or if a score is NaN.
+std::optional<double> rocAuc(std::span<const float> scores, std::span<const std::uint8_t> labels);
 
 }  // namespace rondo

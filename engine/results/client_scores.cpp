@@ -4,7 +4,7 @@
 #include <bitset>
 #include <cmath>
 
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

@@ -26,9 +26,9 @@ double meritOf(const RunOutcome& run, Metric metric) {
     if (run.ending.state == RunState::Failed || run.ending.diverged || run.ending.learntNothing)
         return kScoreOfFailure;
     // The steps do not depend on how busy this computer is.
-    metric = isTimeToTarget(metric) ? Metric::StepsToTarget : counterpartOf(metric, run.mainScore());
+    metric = isTimeToTarget(metric) ? Metric::StepsToTarget : counterpartOf(metric, run.judgedScore());
     const std::optional<double> value = run[metric];
-    if (!value) return kScoreOfMissedTarget + std::max(0.0, run[run.mainScore()].value_or(0));
+    if (!value) return kScoreOfMissedTarget + std::max(0.0, run[run.judgedScore()].value_or(0));
     if (infoOf(metric).better == MetricInfo::Better::Higher) return *value;
     return -std::log(std::max(*value, std::numeric_limits<double>::min()));
 }
@@ -134,7 +134,7 @@ FairCheck checkFairly(std::span<const RunSpec> alternatives, std::span<const Met
 std::string fairWinnerSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
     const std::optional<Metric> judged = learningMetricIn(measure);
     if (!judged || !isTuned(runs) || seedsOfAll(runs) < 2) return {};
-    const Metric metric = counterpartOf(*judged, runs.front().outcome.mainScore());
+    const Metric metric = counterpartOf(*judged, runs.front().outcome.judgedScore());
     std::vector<SeedResults> results;
     for (const NamedOutcome& run : runs) results.emplace_back(run, metric);
     std::ranges::stable_sort(results, std::greater(), &SeedResults::mean);
@@ -165,7 +165,7 @@ std::string evidenceSentence(std::span<const Metric> measure, std::span<const Na
     }
     const RunOutcome& first = runs.front().outcome;
     const Metric metric =
-        isTimeToTarget(*judged) ? Metric::StepsToTarget : counterpartOf(*judged, first.mainScore());
+        isTimeToTarget(*judged) ? Metric::StepsToTarget : counterpartOf(*judged, first.judgedScore());
     const auto isLikeFirst = [&](const NamedOutcome& run) {
         const std::optional<double> a = run.outcome[metric], b = first[metric];
         return a && b ? measureText(metric, *a) == measureText(metric, *b) : a == b;

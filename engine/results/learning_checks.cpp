@@ -26,7 +26,7 @@ std::int64_t trainingLength(const Report& report) {
 }
 
 double finalScore(const Report& report) {
-    return infoOf(mainScoreOf(report)).measured(report).value_or(NAN);
+    return infoOf(judgedScoreOf(report)).measured(report).value_or(NAN);
 }
 
 bool isJudged(const Report& report) {
@@ -37,9 +37,36 @@ bool isJudged(const Report& report) {
            trainingLength(report) >= kMinSteps && (report.data.target || classesOf(report) > 1);
 }
 
+std::int64_t rareTestSamples(const Report& report) {
+    const double majority = report.data.majority.value_or(MajorityBaseline()).accuracy;
+    return std::max<std::int64_t>(1, std::llround((1 - majority) * static_cast<double>(report.data.test)));
+}
+
+/// The standard deviation of the Mann-Whitney statistic for random scores.
+double deviationOfGuessedAuc(const Report& report) {
+    const auto rare = static_cast<double>(rareTestSamples(report));
+    const double all = std::max(rare + 1, static_cast<double>(report.data.test));
+    return std::sqrt((all + 1) / (12 * rare * (all - rare)));
+}
+
+std::optional<double> judgedScoreAt(const Report& report, const HistoryEntry& entry) {
+    return judgedScoreOf(report) == Metric::Auc ? entry.auc : entry.score();
+}
+
+/// The score that a model has to exceed to have learnt something.
+double minScoreOfLearning(const Report& report) {
+    constexpr double kMinR2 = 0.01, kMinAucMargin = 0.03, kMaxAucMargin = 0.15;
+    const double guess = scoreOfGuessing(report);
+    if (judgedScoreOf(report) == Metric::Auc)
+        return guess + std::clamp(2 * deviationOfGuessedAuc(report), kMinAucMargin, kMaxAucMargin);
+    return report.data.target ? kMinR2 : guess + marginOver(guess);
+}
+
 /// The fall in accuracy that the chance of a small test set does not explain.
 double notableFall(const Report& report) {
     constexpr double kMinFall = 0.1, kDeviations = 4;
+    if (judgedScoreOf(report) == Metric::Auc)
+        return std::max(kMinFall, kDeviations * deviationOfGuessedAuc(report));
     double samples = report.data.target ? static_cast<double>(report.data.test) : 0;
     for (const ClassCounts& counts : report.classes) samples += static_cast<double>(counts.testSamples);
     return samples > 0 ? std::max(kMinFall, kDeviations * 0.5 / std::sqrt(samples)) : kMinFall;
@@ -58,6 +85,7 @@ std::vector<Suspect> notableSuspects(const RunSpec& spec, const std::optional<Da
 
 double scoreOfGuessing(const Report& report) {
     if (report.data.target) return 0;
+    if (judgedScoreOf(report) == Metric::Auc) return 0.5;
     return report.data.majority ? report.data.majority->accuracy
                                 : 1 / static_cast<double>(std::max<std::int64_t>(2, classesOf(report)));
 }
@@ -72,22 +100,27 @@ std::vector<std::string> noLearningSentences(const Report& report) {
     const RunSpec& spec = report.spec;
     if (!isJudged(report)) return {};
     const auto& majority = report.data.majority;
-    const double baseline = scoreOfGuessing(report);
-    constexpr double kMinR2 = 0.01;
-    if (finalScore(report) > (report.data.target ? kMinR2 : baseline + marginOver(baseline))) return {};
+    if (finalScore(report) > minScoreOfLearning(report)) return {};
     const std::string length =
         isTooShortToLearn(report)
             ? " in " + counted(report.steps, traitsOf(spec).hasClients() ? "round" : "step")
             : "";
-    const std::string accuracy = testScoreText(mainScoreOf(report), finalScore(report));
+    const Metric score = mainScoreOf(report);
+    const std::string accuracy = testScoreText(score, infoOf(score).measured(report).value_or(NAN));
     if (report.data.target)
         return {"The model learnt nothing useful" + length + ": it has " + accuracy +
                 ", and always predicting the mean gives 0."};
     if (!majority) return {"The model learnt nothing" + length + ": " + accuracy + " is chance level."};
-    // It may still rank the classes well, so only its accuracy is judged.
-    return {std::string("The model ") + (*report.testAccuracy > baseline ? "barely beats" : "does not beat") +
-                " the majority baseline" + length + '.',
-            "It has " + accuracy + ", and " + majorityText(report.data) + '.'};
+    std::vector<std::string> sentences{
+        std::string("The model ") +
+            (*report.testAccuracy > majority->accuracy ? "barely beats" : "does not beat") +
+            " the majority baseline" + length + '.',
+        "It has " + accuracy + ", and " + majorityText(report.data) + '.'};
+    if (judgedScoreOf(report) == Metric::Auc)
+        sentences.push_back("Its AUC is " + measureText(Metric::Auc, finalScore(report)) + " with " +
+                            counted(rareTestSamples(report), "test sample") +
+                            " of the rare class, and guessing gives 0.5.");
+    return sentences;
 }
 
 bool isTooShortToLearn(const Report& report) {
@@ -99,8 +132,8 @@ bool isTooShortToLearn(const Report& report) {
 bool hasFallenSince(const Report& report, std::int64_t step) {
     std::optional<double> before, last;
     for (const HistoryEntry& entry : report.history) {
-        if (!entry.score()) continue;
-        last = entry.score();
+        if (!judgedScoreAt(report, entry)) continue;
+        last = judgedScoreAt(report, entry);
         if (entry.step <= step) before = last;
     }
     return before && last && *before - *last >= notableFall(report);
@@ -108,16 +141,17 @@ bool hasFallenSince(const Report& report, std::int64_t step) {
 
 std::optional<PoorLearning> poorLearningOf(const Report& report) {
     if (!report.testLoss || !isJudged(report)) return std::nullopt;
-    const Metric score = mainScoreOf(report);
+    const Metric score = judgedScoreOf(report);
     const double accuracy = finalScore(report), loss = *report.testLoss, notable = notableFall(report);
     double best = 0, lossAtBest = 0, previous = 0, previousLoss = 0, largestFall = 0;
     int falls = 0;
     for (const HistoryEntry& entry : report.history) {
-        if (!entry.score() || !entry.testLoss) continue;
-        const double fall = previous - std::max(0.0, *entry.score());
+        const std::optional<double> reached = judgedScoreAt(report, entry);
+        if (!reached || !entry.testLoss) continue;
+        const double fall = previous - std::max(0.0, *reached);
         falls += fall >= notable && *entry.testLoss > previousLoss ? 1 : 0;
         largestFall = std::max(largestFall, fall);
-        previous = std::max(0.0, *entry.score());
+        previous = std::max(0.0, *reached);
         previousLoss = *entry.testLoss;
         if (previous > best) lossAtBest = previousLoss;
         best = std::max(best, previous);
@@ -136,7 +170,7 @@ std::optional<PoorLearning> poorLearningOf(const Report& report) {
     constexpr std::int64_t kLongRun = 100;
     const double guess = scoreOfGuessing(report),
                  lossOfGuess = std::log(static_cast<double>(classesOf(report)));
-    const bool isLittle = (report.data.target || loss > kLittleLoss * lossOfGuess) &&
+    const bool isLittle = (score != Metric::TestAccuracy || loss > kLittleLoss * lossOfGuess) &&
                           accuracy < std::lerp(guess, 1.0, kLittleAccuracy);
     if (!isLittle || trainingLength(report) < kLongRun || report.status != RunState::Finished ||
         notableSuspects(report.spec, report.signs.skew).empty())
@@ -168,7 +202,7 @@ bool failsToGeneralise(const Report& report) {
 }
 
 std::string pointsText(double difference, Metric mainScore) {
-    if (mainScore == Metric::TestR2) return plainNumber(std::round(100 * std::abs(difference)) / 100);
+    if (mainScore != Metric::TestAccuracy) return plainNumber(std::round(100 * std::abs(difference)) / 100);
     return counted(std::llround(100 * std::abs(difference)), "point");
 }
 

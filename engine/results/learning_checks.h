@@ -10,7 +10,7 @@
 
 namespace rondo {
 
-/// The main score of a model that has not learnt.
+/// The judged score (metrics.h) of a model that has not learnt.
 double scoreOfGuessing(const Report& report);
 /// True unless the parts of the data are known to differ by more than chance.
 bool looksIid(const RunSpec& spec, const std::optional<DataSkew>& skew);
@@ -34,7 +34,7 @@ std::optional<PoorLearning> poorLearningOf(const Report& report);
 /// True if the training loss stayed low and the test loss far above it, and no setting is suspect.
 bool failsToGeneralise(const Report& report);
 
-/// A difference of two scores: "12 points" of accuracy, or "0.12" of R².
+/// A difference of two scores: "12 points" of accuracy, or "0.12" of R² or AUC.
 std::string pointsText(double difference, Metric mainScore);
 /// "A gradient was 7 updates old on average."; empty if none was stale.
 std::string stalenessSentence(const Report& report);

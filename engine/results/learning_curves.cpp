@@ -70,6 +70,7 @@ std::vector<LearningPoint> learningCurve(const RunOutcome& run, Metric metric, C
     for (const HistoryEntry& entry : run.history) {
         std::optional<double> value;
         if (metric == Metric::TestAccuracy) value = entry.testAccuracy;
+        if (metric == Metric::Auc) value = entry.auc;
         if (metric == Metric::TestR2) value = entry.testR2;
         if (metric == Metric::TestRmse) value = entry.testRmse;
         if (metric == Metric::TestLoss) value = entry.testLoss;
@@ -89,10 +90,11 @@ std::optional<Metric> curveMetricFor(std::span<const Metric> measure, std::span<
     for (const Metric metric : measure) {
         const bool isLoss = metric == TestLoss || metric == TrainLoss || metric == TestRmse;
         const Metric ofClasses = counterpartOf(metric, TestAccuracy);
-        const bool isAccuracy = ofClasses == TestAccuracy || ofClasses == BestAccuracy ||
+        const bool isAccuracy = ofClasses == TestAccuracy || ofClasses == BestAccuracy || metric == Auc ||
                                 metric == StepsToTarget ||
                                 (metric == SecondsToTarget && std::ranges::any_of(runs, stepsDiffer));
-        const Metric plotted = isLoss || runs.empty() ? metric : runs.front().outcome.mainScore();
+        Metric plotted = isLoss || metric == Auc || runs.empty() ? metric : runs.front().outcome.mainScore();
+        if (metric == TestAccuracy && !runs.empty()) plotted = runs.front().outcome.judgedScore();
         const auto hasCurve = [plotted](const NamedOutcome& run) {
             return learningCurve(run.outcome, plotted, CurveAxis::Steps).size() > 2;
         };
@@ -116,6 +118,7 @@ std::optional<double> commonTarget(std::span<const RunOutcome* const> runs) {
     constexpr double kLevels = 20, kMargin = 0.02, kMinTarget = 0.2;
     if (runs.empty()) return std::nullopt;
     if (runs.front()->spec.stop.accuracy) return runs.front()->spec.stop.accuracy;
+    if (runs.front()->judgedScore() == Metric::Auc) return std::nullopt;  // guessing reaches any accuracy
     double lowest = 1;
     for (const RunOutcome* run : runs)
         for (const RunOutcome* seed : run->seeds()) lowest = std::min(lowest, bestScoreOf(*seed));

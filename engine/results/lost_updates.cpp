@@ -6,7 +6,7 @@
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

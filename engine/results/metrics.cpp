@@ -171,6 +171,11 @@ Value activationMemory(const Report& report) {
 constexpr std::array<MetricInfo, kMetrics> kRows{{
     {Metric::TestAccuracy, "test_accuracy", "Test accuracy", Unit::Fraction, Better::Higher,
      field<&Report::testAccuracy>, nullptr, kInResults | kInKeptRuns | kInCompare | kInSweepCharts},
+    {Metric::Auc, "auc", "Test AUC", Unit::R2, Better::Higher, field<&Report::auc>, nullptr,
+     kInResults | kInKeptRuns | kInCompare | kInSweepCharts,
+     "The area under the ROC curve: the probability that the model ranks a sample of one class above a "
+     "sample of the other. "
+     "Guessing gives 0.5, however rare a class is."},
     {Metric::TestR2, "test_r2", "Test R²", Unit::R2, Better::Higher, testR2, nullptr,
      kInResults | kInKeptRuns | kInCompare | kInSweepCharts,
      "The fraction of the label's variance that the model explains. Always predicting the mean gives 0, and "
@@ -431,8 +436,22 @@ Metric mainScoreOf(const Evaluated& evaluation) {
     return mainScoreFor(evaluation.regression.has_value());
 }
 
+Metric MetricValues::judgedScore() const {
+    const bool isRare = (*this)[Metric::Auc] && hasRareClass((*this)[Metric::MajorityAccuracy].value_or(0));
+    return isRare ? Metric::Auc : mainScore();
+}
+
+Metric judgedScoreOf(const Report& report) {
+    MetricValues values;
+    for (const Metric metric : {Metric::Auc, Metric::MajorityAccuracy})
+        values[metric] = infoOf(metric).measured(report);
+    return values.judgedScore() == Metric::Auc ? Metric::Auc : mainScoreOf(report);
+}
+
 Metric counterpartOf(Metric metric, Metric mainScore) {
     using enum Metric;
+    if (mainScore == Auc && (metric == TestAccuracy || metric == TestR2)) return Auc;
+    if (mainScore == TestR2 && metric == Auc) return TestR2;
     for (const auto& [ofClasses, ofNumbers] : {std::pair(TestAccuracy, TestR2),
                                                {BestAccuracy, BestR2},
                                                {MacroF1, TestRmse},
@@ -451,6 +470,8 @@ std::string scoreNoun(Metric mainScore) {
 }
 
 std::vector<std::pair<Metric, double>> scoresIn(const Evaluated& evaluation) {
+    if (evaluation.auc)
+        return {{Metric::TestAccuracy, evaluation.testAccuracy}, {Metric::Auc, *evaluation.auc}};
     if (!evaluation.regression) return {{Metric::TestAccuracy, evaluation.testAccuracy}};
     return {{Metric::TestR2, evaluation.regression->r2}, {Metric::TestRmse, evaluation.regression->rmse}};
 }

@@ -14,6 +14,7 @@ namespace rondo {
 /// The numbers by which runs are judged and compared, in the order of every list of them.
 enum class Metric {
     TestAccuracy,
+    Auc,
     TestR2,
     TestRmse,
     MajorityAccuracy,
@@ -95,7 +96,7 @@ enum class MetricUnit {
     Joules,
     Loss,
     Epsilon,
-    R2,
+    R2,  ///< also of an AUC, which is written in the same way
     Target
 };
 
@@ -140,10 +141,13 @@ std::vector<Metric> metricsIn(unsigned lists);
 Metric mainScoreFor(bool isRegression);
 Metric mainScoreOf(const Report& report);
 Metric mainScoreOf(const Evaluated& evaluation);
-/// The metric that takes the place of `metric` in a run with this main score, such as BestR2 for
+/// The score by which learning is judged: the AUC if one of two classes is rare, and otherwise the main
+/// score.
+Metric judgedScoreOf(const Report& report);
+/// The metric that takes the place of `metric` in a run with this main or judged score, such as BestR2 for
 /// BestAccuracy.
 Metric counterpartOf(Metric metric, Metric mainScore);
-/// "accuracy" or "R²"
+/// "accuracy", "R²" or "AUC"
 std::string scoreNoun(Metric mainScore);
 /// What an evaluation has measured besides the losses, with the main score first.
 std::vector<std::pair<Metric, double>> scoresIn(const Evaluated& evaluation);
@@ -159,6 +163,7 @@ class MetricValues {
         return values_[static_cast<std::size_t>(metric)];
     }
     Metric mainScore() const { return mainScoreFor((*this)[Metric::TestR2].has_value()); }
+    Metric judgedScore() const;
     /// Takes the values that `other` has.
     void update(const MetricValues& other);
 

@@ -61,6 +61,7 @@ class RunReader {
                                run_.report.testR2 = e.regression->r2;
                            } else {
                                run_.report.testAccuracy = e.testAccuracy;
+                               run_.report.auc = e.auc;
                            }
                            run_.losses[{e.step, LossKey::Of::Test}] = e.testLoss;
                        },

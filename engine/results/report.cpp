@@ -50,6 +50,7 @@ struct ReportFields {
         ifSet(io, "test_rmse", entry.testRmse);
         ifSet(io, "test_r2", entry.testR2);
         ifSet(io, "macro_f1", entry.macroF1);
+        ifSet(io, "auc", entry.auc);
         ifSet(io, "consensus_distance", entry.consensusDistance);
         ifSet(io, "backdoor_accuracy", entry.backdoorAccuracy);
         ifSet(io, "epsilon", entry.epsilon);
@@ -165,6 +166,7 @@ struct ReportFields {
         io("train_loss", r.trainLoss);
         ifSet(io, "test_rmse", r.testRmse);
         ifSet(io, "test_r2", r.testR2);
+        ifSet(io, "auc", r.auc);
         ifSet(io, "exact_test_loss", r.exactTestLoss);
         if (io.has("class_scores", !r.classes.empty())) classScores(io, r);
         io("seconds", r.seconds);
@@ -409,6 +411,7 @@ Evaluated evaluationOf(const HistoryEntry& entry, const Stamp& stamp, const Samp
                     entry.testAccuracy.value_or(NAN),
                     entry.payloadBytes};
     if (shape.isRegression()) event.regression = {entry.testRmse.value_or(NAN), entry.testR2.value_or(NAN)};
+    event.auc = entry.auc;
     return event;
 }
 

@@ -36,6 +36,7 @@ struct HistoryEntry {
     std::optional<double> learningRate = {};           ///< of the last step; set if the rate has a schedule
     std::optional<double> testRmse = {}, testR2 = {};  ///< in regression, instead of the accuracy
     std::optional<double> macroF1 = {};
+    std::optional<double> auc = {};  ///< for two classes
 
     /// The value of the run's main score (metrics.h).
     std::optional<double> score() const { return testR2 ? testR2 : testAccuracy; }
@@ -121,6 +122,7 @@ struct Report {
     std::int64_t steps = 0, rounds = 0, parameters = 0;
     std::optional<double> testAccuracy, testLoss, trainLoss;
     std::optional<double> testRmse, testR2;  ///< in regression, instead of the accuracy
+    std::optional<double> auc;               ///< the area under the ROC curve, for two classes
     std::optional<double> exactTestLoss;     ///< of the least-squares solution, beside a linear regression
     std::vector<ClassCounts> classes;        ///< at the last evaluation; see class_scores.h
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;

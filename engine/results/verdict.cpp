@@ -11,7 +11,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_rounds.h"
 #include "engine/results/learning_checks.h"

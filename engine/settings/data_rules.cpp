@@ -1,4 +1,5 @@
 #include "engine/base/text.h"
+#include "engine/base/text_file.h"
 #include "engine/model/language_model.h"
 #include "engine/settings/rules.h"
 
@@ -180,6 +181,9 @@ void checkModel(const ResolvedRun& run, RuleCheck& check) {
         [&](const auto& data) {
             if constexpr (requires { data.path; })
                 check.require(!data.path.empty(), "data.path", "empty, expected ", data.expectedPath);
+            if constexpr (requires { data.encoding; })
+                check.require(isKnownEncoding(data.encoding), "data.encoding", '"' + data.encoding + '"',
+                              ", expected an encoding that iconv --list shows, such as windows-1250");
         },
         spec.data);
 }

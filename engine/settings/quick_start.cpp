@@ -9,6 +9,7 @@
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
 #include "engine/data/arrays/array_files.h"
+#include "engine/data/cells/leaf.h"
 #include "engine/data/folders/file_tree.h"
 #include "engine/data/images/image_folder.h"
 #include "engine/data/sources/data_files.h"
@@ -30,8 +31,8 @@ bool hasOnlyFewFiles(const std::string& folder) {
 }
 
 std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
-    const CsvData table{.path = path, .missing = MissingCells::Fill, .earlierNames = earlierNames};
-    const NpyData arrays{.path = path, .standardise = true, .earlierNames = earlierNames};
+    const CsvData table{.path = path, .earlierNames = earlierNames};
+    const NpyData arrays{.path = path, .earlierNames = earlierNames};
     const ImagesData images{.path = path, .side = 32, .colour = true, .earlierNames = earlierNames};
     if (std::error_code unknown; std::filesystem::is_directory(path, unknown)) {
         for (const DataSpec& data : {DataSpec(CifarData{path}), DataSpec(IdxData{path})})
@@ -39,16 +40,17 @@ std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
         const std::optional<FileFacts> inArrays = factsOfFiles(arrays);
         if (inArrays && inArrays->clients == 0) return arrays;
         if (factsOfFiles(images) || looksLikeClientFolders(path)) return images;
-        const std::size_t tables = clientTablesIn(path).size();
-        if (tables >= 2) return table;
+        const std::vector<std::string> tables = clientTablesIn(path);
+        if (tables.size() >= 2 || (tables.size() == 1 && isLeafFile(tables.front()))) return table;
         if (hasArrayFiles(path)) return arrays;
-        return tables == 1 && hasOnlyFewFiles(path) ? DataSpec(table) : images;
+        return tables.size() == 1 && hasOnlyFewFiles(path) ? DataSpec(table) : images;
     }
     const std::string ending = std::filesystem::path(path).extension().string();
     const auto endsWith = [&](std::initializer_list<const char*> endings) {
         return std::ranges::any_of(endings, [&](const char* one) { return sameName(ending, one); });
     };
     if (endsWith({".npz", ".npy"})) return arrays;
+    if (isLeafFile(path)) return table;
     // Settings may be saved under any name.
     if (endsWith({".csv", ".tsv", ".tab", ".arff", ".data", ".xlsx"}) && !loadJson(path)) return table;
     if (endsWith({".txt", ".dat"}) && !loadJson(path) && factsOfFiles(table)) return table;
@@ -120,7 +122,8 @@ DataSpec withChoices(const boost::json::value& settings, std::vector<std::string
     std::erase_if(assignments, [](const std::string& one) {
         return !assigns(
             one, {"data.label", "data.target", "data.client", "data.hold_out", "data.ignore", "data.numeric",
-                  "data.categorical", "data.header", "data.date_order", "data.earlier_reading"});
+                  "data.categorical", "data.header", "data.date_order", "data.earlier_reading", "data.group",
+                  "data.test", "data.encoding", "data.ignore_files"});
     });
     const auto changed = withAssignments(settings, assignments);
     return specIn(changed ? *changed : settings).data;
@@ -139,8 +142,6 @@ std::optional<boost::json::value> settingsForData(const std::string& path,
     std::optional<DataSpec> data =
         std::filesystem::exists(place, unknown) ? dataAt(place, earlierNames) : std::nullopt;
     if (!data) return std::nullopt;
-    if (auto* arrays = std::get_if<NpyData>(&*data); arrays && holdsTimeSeries(*arrays))
-        arrays->readAs = ReadAs::Table;
     if (auto* images = std::get_if<ImagesData>(&*data)) images->clientFolders = looksLikeClientFolders(place);
     const bool asEarlier = earlierNames || turnsOn(kEarlierReading);
     if (turnsOn(kEarlierReading)) data = withEarlierReading(*data);
@@ -192,6 +193,10 @@ RunSpec withTableChoices(RunSpec spec, const CsvData& chosen, bool hasOtherClien
     std::apply([&](auto... settings) { (follow(settings), ...); },
                std::tuple(&RunSpec::split, &RunSpec::algorithm, &RunSpec::optimizer, &RunSpec::batch,
                           &RunSpec::stop, &RunSpec::evaluateEvery));
+    // Leaving out a file or holding out clients changes their number under any strategy.
+    if (const auto facts = factsOfFiles(chosen);
+        facts && facts->clients > 0 && clientsOf(spec) && std::holds_alternative<ColumnSplit>(spec.split))
+        clientsOf(spec)->clients = facts->clients;
     spec.data = chosen;
     return spec;
 }

@@ -9,7 +9,7 @@ namespace rondo {
 
 std::optional<Problem> jsonTraceProblem(const std::string& path, std::string_view bytes) {
     constexpr std::size_t kSniffedBytes = 1 << 16;
-    std::string text = textFrom(std::string(bytes.substr(0, kSniffedBytes)));
+    std::string text = textFrom(withoutCutCharacter(std::string(bytes.substr(0, kSniffedBytes))));
     std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\n'; });
     const auto hasKey = [&](std::string_view key) {
         return text.find('"' + std::string(key) + "\":") != std::string::npos;

@@ -44,10 +44,23 @@ void whiteLevel(SpecVisitor& v, std::optional<double>& pixelMax) {
     v.optionalReal({"pixel_max", "White level", "The pixel value that means white; guessed if empty"},
                    pixelMax, RealLimits::positive());
 }
-void columnList(SpecVisitor& v, Field field, std::vector<std::string>& columns) {
-    constexpr std::size_t kMaxColumns = 10'000;
-    field.unset = columns.empty();
-    v.texts(field, columns, kMaxColumns);
+void nameListSetting(SpecVisitor& v, Field field, std::vector<std::string>& names) {
+    constexpr std::size_t kMaxNames = 10'000;
+    field.unset = names.empty();
+    v.texts(field, names, kMaxNames);
+}
+void copiesOfSamples(SpecVisitor& v, std::optional<bool>& groupCopies) {
+    v.optionalBoolean({"group_copies", "Keep copies together",
+                       "When test samples are held out, keep samples with equal features on one side of the "
+                       "split; auto does so unless they repeat by chance"},
+                      groupCopies);
+}
+void textEncoding(SpecVisitor& v, std::string& encoding) {
+    v.text({.key = "encoding",
+            .label = "Encoding",
+            .help = "The encoding of files that are not Unicode, such as windows-1250 or shift_jis",
+            .unset = encoding == kDefaultEncoding},
+           encoding);
 }
 void strayingPoints(SpecVisitor& v, double& noise) {
     v.real({"noise", "Noise", "Amount of random scatter around each curve"}, noise, {.low = 0, .high = 1});
@@ -109,20 +122,8 @@ void TextData::describe(SpecVisitor& v) {
               {1, 1'000'000});
     v.integer({"test", "Test samples", "Number of excerpts from the last 10% of the file"}, test,
               {1, 1'000'000});
+    textEncoding(v, encoding);
 }
-
-namespace {
-
-void copiesOfRows(SpecVisitor& v, bool& groupCopies) {
-    v.boolean(
-        {.key = "group_copies",
-         .label = "Keep copies together",
-         .help = "When test samples are held out, keep samples with equal features on one side of the split",
-         .unset = !groupCopies},
-        groupCopies);
-}
-
-}  // namespace
 
 TargetKind targetOf(const DataSpec& data) {
     return std::visit(
@@ -188,11 +189,18 @@ void CsvData::describe(SpecVisitor& v) {
         v,
         {.key = "hold_out",
          .label = "Test set",
-         .help = "random holds out rows at random; latest holds out each client's latest rows, by the date "
-                 "column or else by the file's order",
+         .help =
+             "random holds out rows at random; latest holds out each client's latest rows, by the date "
+             "column or else by the file's order; groups holds out whole subjects; auto chooses among them",
          .applies = testPath.empty(),
-         .unset = holdOut == HoldOut::Random},
+         .unset = holdOut == HoldOut::Auto},
         holdOut);
+    v.text({.key = "group",
+            .label = "Group column",
+            .help = "The column that names each row's subject, such as a patient; detected if empty",
+            .applies = testPath.empty() && (holdOut == HoldOut::Groups || !group.empty()),
+            .unset = group.empty()},
+           group);
     v.file({"test_path", "Test file",
             "Separate table with the test rows; if empty, rows of the main table are held out"},
            testPath);
@@ -207,21 +215,26 @@ void CsvData::describe(SpecVisitor& v) {
             "drop removes the row"},
            missing);
     choose(v, {"header", "Header", "Whether the first row holds the column names; auto detects it"}, header);
-    columnList(v, {"ignore", "Ignored columns", "Columns that the model must not see, by name or number"},
-               ignore);
-    columnList(
+    nameListSetting(
+        v, {"ignore", "Ignored columns", "Columns that the model must not see, by name or number"}, ignore);
+    nameListSetting(
         v,
         {"numeric", "Numeric columns", "Columns to read as numbers or dates, overriding the detected type"},
         numeric);
-    columnList(v,
-               {"categorical", "Categorical columns",
-                "Columns to one-hot encode, such as postal codes; their values are taken exactly as written"},
-               categorical);
+    nameListSetting(
+        v,
+        {"categorical", "Categorical columns",
+         "Columns to one-hot encode, such as postal codes; their values are taken exactly as written"},
+        categorical);
     v.text({.key = "client",
             .label = "Clients",
             .help = "The column that names each row's client, such as a hospital. It is never a feature",
             .unset = client.empty()},
            client);
+    nameListSetting(
+        v, {"ignore_files", "Ignored files", "Tables to leave out of a folder, by their paths in it"},
+        ignoredFiles);
+    textEncoding(v, encoding);
     v.boolean({.key = "keep_totals",
                .label = "Keep totals",
                .help = "Read a last row as a sample even if it has Total or Mean in a column of text",
@@ -235,7 +248,7 @@ void CsvData::describe(SpecVisitor& v) {
            dateOrder);
     imageOrTable(v, readAs);
     whiteLevel(v, pixelMax);
-    copiesOfRows(v, groupCopies);
+    copiesOfSamples(v, groupCopies);
     v.unlistedSwitch("earlier_names", earlierNames);
     v.unlistedSwitch("earlier_reading", earlierReading);
 }
@@ -254,6 +267,7 @@ void ImagesData::describe(SpecVisitor& v) {
               clientFolders);
     ownSamples(v, test, train);
     whiteLevel(v, pixelMax);
+    copiesOfSamples(v, groupCopies);
     v.unlistedSwitch("earlier_names", earlierNames);
     v.unlistedSwitch("earlier_reading", earlierReading);
 }
@@ -262,20 +276,18 @@ void NpyData::describe(SpecVisitor& v) {
     v.file({"path", "File", "NumPy arrays named x_train, y_train, x_test and y_test, or x and y"}, path);
     classOrNumber(v, target);
     ownSamples(v, test, train);
-    v.boolean(
-        {.key = "standardise",
-         .label = "Standardise",
-         .help =
-             "Scale each feature, and a regression target, to mean 0 and variance 1; images are not affected",
-         .unset = !standardise},
-        standardise);
+    v.boolean({.key = "standardise",
+               .label = "Standardise",
+               .help = "Scale each feature, and a regression target, to mean 0 and variance 1; images are "
+                       "not affected"},
+              standardise);
     imageOrTable(v, readAs);
     whiteLevel(v, pixelMax);
     v.optionalBoolean({"keep_values", "Keep values",
                        "Pass images to the model as they are stored, without rescaling them to the range 0 "
                        "to 1; auto does so for floats that look normalised"},
                       keepValues);
-    copiesOfRows(v, groupCopies);
+    copiesOfSamples(v, groupCopies);
     v.unlistedSwitch("earlier_names", earlierNames);
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/names.h"
+#include "engine/base/text.h"
 
 namespace rondo {
 
@@ -119,6 +120,7 @@ struct TextData {
     std::string path;
     std::int64_t length = 32;
     std::int64_t train = 4000, test = 400;
+    std::string encoding = kDefaultEncoding;  ///< unless the file is Unicode
     /// With 65 different characters, as English prose has about; the file may have others.
     SampleShape shape() const { return {{length}, 65, length}; }
     Dataset load(const LoadOptions&) const;
@@ -151,9 +153,9 @@ constexpr auto namesOf(TargetKind) {
     return nameList("auto", "class", "number");
 }
 /// Which rows of a table become the test set, unless it has a test file.
-enum class HoldOut : std::uint8_t { Random, Latest };
+enum class HoldOut : std::uint8_t { Auto, Random, Latest, Groups };
 constexpr auto namesOf(HoldOut) {
-    return nameList("random", "latest");
+    return nameList("auto", "random", "latest", "groups");
 }
 struct DataSchema;
 /// What the rest of a run's settings require of its data. These are not settings themselves: dataOf(RunSpec)
@@ -170,6 +172,7 @@ struct DataUse {
     /// data/same_data.h).
     std::shared_ptr<const DataSchema> recorded = {};
     bool recordsDecisions = true;  ///< false for a reading that a schema cannot express
+    bool ordersByMinute = false;   ///< ignores seconds and time zones, as some saved runs did
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell
@@ -179,13 +182,12 @@ struct CsvData {
     static constexpr std::string_view expectedPath = "a CSV file or a spreadsheet";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    std::string label =
-        {};             ///< name of its column, or its number from 1 on; empty: found (data/tables/csv.cpp)
-    double test = 0.2;  ///< rows held back: below 1 their share, from 1 on their number
+    std::string label = {};     ///< its column, by name or by number from 1; guessed if empty
+    double test = 0.2;          ///< rows held back: below 1 their share, from 1 on their number
     std::string testPath = {};  ///< a table of its own with the rows held back; `test` is then without effect
     std::int64_t train = 0;     ///< at most so many rows; 0 = all
     bool standardise = true;    ///< number columns to mean 0 and variance 1
-    MissingCells missing = MissingCells::Refuse;
+    MissingCells missing = MissingCells::Fill;
     HeaderRow header = HeaderRow::Auto;
     /// Columns, by name or number, whose role or type is not left to the guess.
     std::vector<std::string> ignore = {}, numeric = {}, categorical = {};
@@ -195,14 +197,19 @@ struct CsvData {
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
     DataUse use = {};
-    bool groupCopies = false;  ///< rows with equal features stay on one side when test rows are held out
+    /// Rows with equal features stay on one side when test rows are held out. By default they do, unless
+    /// they repeat by chance.
+    std::optional<bool> groupCopies = {};
     /// Takes only train and test in a path for a part, so that val.csv is trained on
     /// (stored/earlier_readings.h).
     bool earlierNames = false;
     TargetKind target = TargetKind::Auto;
-    HoldOut holdOut = HoldOut::Random;
+    HoldOut holdOut = HoldOut::Auto;
     /// Guesses the label, and reads amounts and folders, by simpler rules; likewise.
     bool earlierReading = false;
+    std::string group = {};  ///< the column that names each row's subject, for HoldOut::Groups
+    std::string encoding = kDefaultEncoding;     ///< of files that are not Unicode
+    std::vector<std::string> ignoredFiles = {};  ///< by their paths within the folder
     /// Of a file that isn't there. Pictures fit most models, so no rule refuses one before the file is known.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -226,7 +233,8 @@ struct ImagesData {
     bool shallowSearch = false;
     DataUse use = {};
     bool earlierNames = false;    ///< see CsvData
-    bool earlierReading = false;  ///< reduces 16-bit PGM and PPM files to their upper 8 bits
+    bool earlierReading = false;  ///< reduces 16-bit PGM and PPM files to 8 bits, and keeps stray folders
+    std::optional<bool> groupCopies = {};  ///< see CsvData
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -239,14 +247,15 @@ struct NpyData {
     static constexpr std::string_view expectedPath = "an .npz file, or a folder with .npy files";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    double test = 0.2;         ///< held back unless there are arrays for it: below 1 a share, else a number
-    std::int64_t train = 0;    ///< at most so many; 0 = all
-    bool standardise = false;  ///< scale each feature of a row to mean 0 and variance 1
+    double test = 0.2;        ///< held back unless there are arrays for it: below 1 a share, else a number
+    std::int64_t train = 0;   ///< at most so many; 0 = all
+    bool standardise = true;  ///< scale each feature of a row to mean 0 and variance 1
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
     std::optional<bool> keepValues = {};  ///< images are neither rescaled nor rounded; guessed if not given
     DataUse use = {};
-    bool groupCopies = false, earlierNames = false;  ///< see CsvData
+    std::optional<bool> groupCopies = {};  ///< see CsvData
+    bool earlierNames = false;             ///< likewise
     TargetKind target = TargetKind::Auto;
     /// Of a file that isn't there: pictures, as for tables.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }

@@ -145,6 +145,23 @@ DataSpec withoutRecord(DataSpec data) {
     return data;
 }
 
+/// Up to 0.8, test samples were drawn at random unless a setting said otherwise, and `latest` parted copies.
+DataSpec withFormerSplit(DataSpec data) {
+    data = withRandomTestSet(std::move(data), false);
+    auto* table = std::get_if<CsvData>(&data);
+    if (table && table->holdOut == HoldOut::Latest) table->groupCopies = false;
+    return data;
+}
+
+/// Up to 0.8, counters were features, fewer dates were read, their seconds and zones did not order the rows,
+/// samples with many copies were held out more often, and a settings file took time series in arrays for
+/// images.
+DataSpec withColumnsOf(const DataSchema& schema, DataSpec data) {
+    data = asRecorded(std::move(data), schema);
+    if (auto* table = std::get_if<CsvData>(&data)) table->use.ordersByMinute = true;
+    return data;
+}
+
 }  // namespace
 
 DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
@@ -213,7 +230,7 @@ std::optional<Dataset> readAsFirstEdition(const DataSpec& data, std::uint64_t se
 std::shared_ptr<const Dataset> readAsTrained(
     DataSpec data, const std::optional<DataSchema>& schema,
     FunctionRef<std::shared_ptr<const Dataset>(const DataSpec&)> read) {
-    if (!schema) return read(asReleased(data));
+    if (!schema) return read(asReleased(withFormerSplit(data)));
     data = withTarget(std::move(data), schema->targetKind());
     if (schema->image) data = withScalingOf(*schema->image, std::move(data));
     // Releases up to 0.3 shuffled the private rows of all clients together.
@@ -232,13 +249,17 @@ std::shared_ptr<const Dataset> readAsTrained(
         return followed ? followed : read(data);
     }
     if (!isFromFiles(data)) return read(data);
+    const DataSpec asToday = data;
+    data = withFormerSplit(std::move(data));
     if (auto present = readIfSame([&] { return data; })) return present;
     if (auto earlier = readIfSame([&] { return asReleased(data); })) return earlier;
     if (auto earlier = readIfSame([&] { return withoutRecord(withGuessesOf(*schema, data)); }))
         return earlier;
+    if (auto earlier = readIfSame([&] { return withoutRecord(withColumnsOf(*schema, data)); }))
+        return earlier;
     for (const DataSpec& layout : withEarlierLayouts(data))
         if (auto earlier = readIfSame([&] { return withoutRecord(layout); })) return earlier;
-    return read(data);
+    return read(asToday);
 }
 
 }  // namespace rondo

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -39,6 +40,14 @@ bool isGiven(json::value& settings, std::string_view path) {
 bool hasStoredClients(json::value& run) {
     return hasWord(run, "algorithm.kind", FederatedAlgorithm::kind) ||
            hasWord(run, "algorithm.kind", LargeBatchAlgorithm::kind);
+}
+
+bool hasStoredTable(json::value& run) {
+    return hasWord(run, "data.kind", CsvData::kind);
+}
+
+bool hasStoredArrays(json::value& run) {
+    return hasWord(run, "data.kind", NpyData::kind);
 }
 
 /// True for a simulation, or if the setting at `slowed` slows real workers down.
@@ -108,10 +117,16 @@ const std::vector<FormerDefault>& formerDefaults() {
                     (hasWord(run, "algorithm.kind", PipelineAlgorithm::kind) ||
                      hasWord(run, "algorithm.kind", HybridAlgorithm::kind));
          }},
+        {{0, 9}, "data.hold_out", "random", hasStoredTable},
+        {{0, 9}, "data.missing", "refuse", hasStoredTable},
+        {{0, 9}, "data.standardise", false, hasStoredArrays},
         {{0, 9},
-         "data.hold_out",
-         "random",
-         [](json::value& run) { return hasWord(run, "data.kind", "csv"); }},
+         "data.group_copies",
+         false,
+         [](json::value& run) {
+             return hasStoredTable(run) || hasStoredArrays(run) ||
+                    hasWord(run, "data.kind", ImagesData::kind);
+         }},
     };
     return rows;
 }
@@ -193,6 +208,17 @@ json::value withDefaultsOfTheirTime(json::value stored) {
     if (findSetting(stored, kSharingPath) && !isGiven(stored, kSharingPath))
         writeAt(stored, kSharingPath, "fair");
     return stored;
+}
+
+std::vector<std::string> formerDataDefaults(json::value given, json::value saved) {
+    std::vector<std::string> assignments;
+    for (const FormerDefault& former : formerDefaults()) {
+        const json::value* kept = findSetting(saved, former.path);
+        if (former.path.starts_with("data.") && former.applies(given) && !isGiven(given, former.path) &&
+            kept && *kept == former.value)
+            assignments.push_back(std::string(former.path) + '=' + json::serialize(former.value));
+    }
+    return assignments;
 }
 
 json::value settingsOfReport(const json::object& report) {

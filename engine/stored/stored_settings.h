@@ -3,6 +3,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <string>
+#include <vector>
 
 #include "engine/spec/run_spec.h"
 
@@ -17,6 +18,10 @@ boost::json::object withCurrentKeys(boost::json::object settings);
 boost::json::value withDefaultsOfTheirTime(boost::json::value stored);
 /// The same for the settings in a report, which names the version beside them. Null if it has none.
 boost::json::value settingsOfReport(const boost::json::object& report);
+
+/// The assignments with which `given` settings resume a checkpoint that still has former defaults for its
+/// data.
+std::vector<std::string> formerDataDefaults(boost::json::value given, boost::json::value saved);
 
 /// The bandwidth that stands for the unlimited link of a federated server in a stored run.
 inline constexpr double kFormerServerGbitPerS = 1e6;

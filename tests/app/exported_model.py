@@ -74,7 +74,7 @@ def check(folder):
         x = torch.randint(0, 3, (4, report["spec"]["data"]["length"] * 2))
     else:
         data = numpy.load(report["spec"]["data"]["path"])
-        x = torch.from_numpy(data["x_test"]).float().unsqueeze(1) / 255
+        x = torch.from_numpy(data["x_test"]).float().unsqueeze(1)
         y = torch.from_numpy(data["y_test"]).long()
     outputs = module(x).detach()
     if kind == "least_squares":

@@ -79,7 +79,7 @@ def check_raw_exports(raw, predictions):
     import torch
     raw, wanted = numpy.array(raw, "float32"), numpy.array([one["probabilities"] for one in predictions])
     for kind in "onnx", "torch", "c":
-        cli("export", "m.safetensors", "--to", kind, "--inputs", "raw", "--out", "m." + kind)
+        cli("export", "m.safetensors", "--to", kind, *["--inputs", "raw"] * (kind == "c"), "--out", "m." + kind)
     schema = json.loads(header("m.safetensors")["rondo_schema"])
     module, graph = torch.jit.load("m.torch"), onnx.load("m.onnx")
     onnx.checker.check_model(graph, full_check=True)

@@ -1,5 +1,6 @@
 """From a table of prices to its predictions, without a word about accuracy. Usage: test_prices.py BUILD"""
 import random
+import re
 import unittest
 
 from journey import Journey
@@ -32,15 +33,77 @@ class Prices(Journey):
         self.start()
         self.xdotool("key", "ctrl+o")
         self.choose_file("Open.*", file)
-        self.find(".*looks like a time series.*", "tableSheet")
+        self.find(".*last rows, because .*time series.*", "tableSheet")
         self.screenshot("sheet-series")
-        self.click("Latest rows", "tableSheet")
         self.click("Run", "tableSheet")
         self.find(r"Finished.*", "TopBar")
         self.screenshot("series-result")
         data = self.replay(self.until(self.recordings, "the recording")[0])["data"]
         self.assertRegex(" ".join(data["notes"]), "last rows")
         self.assertEqual(data.get("warnings", []), [])
+
+    def open_table(self, name, header, rows):
+        file = self.home / name
+        file.write_text(header + "\n" + "".join(",".join(map(str, row)) + "\n" for row in rows))
+        self.start()
+        self.xdotool("key", "ctrl+o")
+        self.choose_file("Open.*", file)
+
+    def pick(self, place, key):
+        """Opens one of the sheet's lists, counted from the top."""
+        lists = sorted(self.widgets(path="tableSheet.*QComboBox$"), key=lambda each: each["box"][1])
+        self.xdotool(*self.point(lists[place]), "click", 1)
+        self.find(path="QComboBoxListView")
+        self.xdotool("key", key, "Return")
+
+    def run_from_sheet(self):
+        self.click("Run", "tableSheet")
+        self.find(r"Finished.*", "TopBar")
+        return self.replay(self.until(self.recordings, "the recording")[0])
+
+    def test_every_choice_of_the_test_set_can_be_undone(self):
+        draw, rows = random.Random(2), []
+        for patient in range(60):
+            own, label = [draw.gauss(0, 1) for _ in range(4)], draw.choice(("ill", "well"))
+            rows += 2 * [[f"P{patient}", *(round(x + draw.gauss(0, 0.2), 2) for x in own), visit % 5, label] for visit in range(5)]
+        self.open_table("visits.csv", "patient,a,b,c,d,ward,label", rows)
+        self.find(".*whole groups by patient, because.*", "tableSheet")
+        self.screenshot("sheet-groups")
+        self.click("Random rows", "tableSheet")
+        self.find("The test set has random rows.", "tableSheet")
+        self.find(".*because patient alone predicts the label.*", "tableSheet")
+        self.click("Keep copies together", "tableSheet")
+        self.screenshot("sheet-leak")
+        self.click("Whole groups", "tableSheet")
+        self.pick(-1, "w")
+        self.find("The test set has whole groups by ward.", "tableSheet")
+        self.expected_problems = [re.compile("Possible label leakage.*")]
+        data = self.run_from_sheet()["data"]
+        self.assertEqual((data["test_set"], data["test_column"], data.get("copies_together")), ("groups", 6, None))
+        self.find(".*possible leak.*", "TopBar")
+        self.click("Results", "TabBar")
+        self.find("The score may be too high, because patient alone.*")
+        self.screenshot("leak-result")
+
+    def test_the_sheet_asks_for_a_doubtful_label(self):
+        draw = random.Random(3)
+        mixes = [[round(draw.gauss(0, 1), 2) for _ in range(3)] for _ in range(500)]
+        self.open_table("concrete.csv", "sand,water,days,ash,strength",
+                        [[a, b, draw.choice((3, 7, 28)), c, round(35 + 8 * a - 5 * b, 2)] for a, b, c in mixes])
+        self.find("“days” looks like the label.*They do predict “strength”.*", "tableSheet")
+        self.screenshot("sheet-doubt")
+        self.assertFalse(self.widgets("Run", "tableSheet")[0]["enabled"])
+        self.pick(0, "End")
+        self.assertEqual(self.run_from_sheet()["data"]["label"], "strength")
+
+    def test_a_rare_class_is_judged_by_its_auc(self):
+        draw = random.Random(4)
+        labels = [int(draw.random() < 0.03) for _ in range(3000)]
+        rows = [[*(round(draw.gauss(0.8 * label, 1), 2) for _ in range(3)), label] for label in labels]
+        self.open_table("fraud.csv", "a,b,c,label", rows)
+        self.assertGreater(self.run_from_sheet()["auc"], 0.65)
+        self.find(r"Finished.*test AUC 0\.\d+.*", "TopBar")
+        self.screenshot("rare-result")
 
 
 if __name__ == "__main__":

@@ -108,7 +108,7 @@ class ClientData(CommandLineTest):
             self.assertEqual(*([client[key] for client in report["clients"]] for report in (tables, archives)))
 
     def test_a_copy_of_the_other_clients_rows_is_named_but_chance_repeats_are_not(self):
-        self.write("sites/all.csv", table([row for client in SIZES for row in visits(client, "sites")]))
+        self.write("sites/all.csv", table([*visits("east", "sites"), *visits("west", "sites")[:5]]))
         self.assertIn("The client all has copies of the samples of east", " ".join(self.train()["data"]["warnings"]))
         draw = random.Random(1)
         for client, size in ("big", 3000), ("small", 60):

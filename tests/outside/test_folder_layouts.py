@@ -224,28 +224,29 @@ class Copies(CommandLineTest):
         report = self.json("run", self.write("rows.csv", table(*zip(*rows, strict=True), header=header)), SHORT[1], *changes)
         return report, "are also training samples" in json.dumps(report["data"]["warnings"])
 
-    def test_copies_are_named_and_can_be_kept_together(self):
+    def test_copies_stay_together_unless_that_is_turned_off(self):
         draw = random.Random(2)
         rows = [[round(draw.gauss(0, 1), 2) for _ in range(12)] + [draw.randrange(2)] for _ in range(300)]
-        report, warned = self.train(rows * 4, '--set=stop={"steps":600}')
+        report, warned = self.train(rows * 4, '--set=stop={"steps":600}', "--set=data.group_copies=false")
         self.assertTrue(warned and report["test_accuracy"] > 0.8)
-        self.assertIn("data.group_copies", " ".join(report["data"]["warnings"]))
-        report, warned = self.train(rows * 4, '--set=stop={"steps":600}', "--set=data.group_copies=true")
+        report, warned = self.train(rows * 4, '--set=stop={"steps":600}')
         self.assertTrue(not warned and report["test_accuracy"] < 0.7)
-        self.assertTrue(self.train(rows + rows[:60], SHORT[0])[1])
+        self.assertTrue(self.train(rows + rows[:60], SHORT[0], "--set=data.group_copies=false")[1])
         numpy.savez(self.folder / "rows.npz", x=numpy.array(rows * 4)[:, :12], y=numpy.array(rows * 4)[:, 12])
-        for grouped in False, True:
-            warnings = self.json("run", "rows.npz", *SHORT, f"--set=data.group_copies={json.dumps(grouped)}")["data"]["warnings"]
-            self.assertEqual("are also training samples" in " ".join(warnings), not grouped)
+        for grouped in "false", "auto":
+            data = self.json("run", "rows.npz", *SHORT, f"--set=data.group_copies={grouped}")["data"]
+            self.assertEqual(("leaks" in data, "copies_together" in data), (grouped == "false", grouped == "auto"))
 
     def test_repeats_by_chance_are_no_copies(self):
         draw = random.Random(3)
         coarse = [[draw.choice("abc"), draw.randrange(8), draw.randrange(2), draw.randrange(9)] for _ in range(1500)]
         sparse = [[int(draw.random() < 0.1) for _ in range(12)] for _ in range(1500)]
         for rows in coarse, sparse:
-            self.assertFalse(self.train([[*row, row[2]] for row in rows], SHORT[0])[1])
+            report, warned = self.train([[*row, row[2]] for row in rows], SHORT[0])
+            self.assertFalse(warned or "copies_together" in report["data"])
         products = [[round(draw.random(), 3) for _ in range(6)] for _ in range(500)]
-        self.assertFalse(self.train([[*draw.choice(products), draw.randrange(2)] for _ in range(1200)], SHORT[0])[1])
+        self.assertFalse(self.train([[*draw.choice(products), draw.randrange(2)] for _ in range(1200)], SHORT[0],
+                                    "--set=data.group_copies=false")[1])
 
 
 if __name__ == "__main__":

@@ -198,7 +198,7 @@ class Models(CommandLineTest):
     def test_torchscript_gives_the_modules_outputs(self):
         for make in cnn, resnet, mobile, mlp:
             trained = self.trained(make())
-            self.cli("export", "end.safetensors", "--to", "torch", "--out", "model.pt")
+            self.cli("export", "end.safetensors", "--to", "torch", "--inputs", "preprocessed", "--out", "model.pt")
             torch.testing.assert_close(torch.jit.load(self.folder / "model.pt")(self.x), trained(self.x) if make is not cnn
                                        else trained[-1].out(trained[:-1](self.x).flatten(1)))
 

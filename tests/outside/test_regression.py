@@ -87,10 +87,10 @@ class Regression(CommandLineTest):
         torch.testing.assert_close(self.weights(), trained)
         expected, raw = net(test)[:, 0].detach().numpy() * self.y.std() + self.y.mean(), torch.tensor(self.test_x).float()
         load_weights(net, self.folder / "model.safetensors")
-        self.cli("export", "model.safetensors", "--to", "torch", "--inputs", "raw", "--out", "model.pt")
+        self.cli("export", "model.safetensors", "--to", "torch", "--out", "model.pt")
         for answers in self.predictions(), net(raw)[:, 0].detach(), torch.jit.load(self.folder / "model.pt")(raw)[:, 0].detach():
             numpy.testing.assert_allclose(answers, expected, rtol=1e-5)
-        self.cli("export", "model.safetensors", "--to", "onnx", "--out", "model.onnx")
+        self.cli("export", "model.safetensors", "--to", "onnx", "--inputs", "preprocessed", "--out", "model.onnx")
         numpy.testing.assert_allclose(self.onnx_outputs(test.numpy()), expected, rtol=1e-5)
         convert(net, raw, self.folder)
         again = tensor_file.read(self.folder / "initial.safetensors")[0]

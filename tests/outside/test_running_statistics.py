@@ -52,7 +52,8 @@ class RunningStatistics(CommandLineTest):
 
     def train(self, settings, *options, steps=STEPS, code=0):
         self.write("run.json", json.dumps({
-            "run_on": "simulated", "workers": 4, "batch": 4, "data": {"kind": "npy", "path": "data.npz"}, "stop": {"steps": steps},
+            "run_on": "simulated", "workers": 4, "batch": 4, "data": {"kind": "npy", "path": "data.npz", "standardise": False},
+            "stop": {"steps": steps},
             "model": {"kind": "layers", "layers": ["norm batch", "linear 3", "norm batch", "tanh"]}, **settings}))
         done = self.cli("run", "run.json", "--weights", "end.safetensors", "--json", *options, code=code)
         return done.stderr if code else (json.loads(done.stdout), tensor_file.read(self.folder / "end.safetensors")[0])

@@ -105,14 +105,14 @@ class TableChoices(CommandLineTest):
             data = self.schema("t.csv", "--set=data.hold_out=latest", "--set=data.test=0.2")
             self.assertEqual('"late"' in " ".join(data.get("warnings", [])), is_time, data)
 
-    def test_only_a_series_gets_the_warning(self):
+    def test_only_a_series_is_tested_on_its_latest_rows(self):
         steps = numpy.random.default_rng(3).normal(size=(600, 4))
         by_label = steps[steps[:, 3].argsort()]
         shop = numpy.arange(600) % 4
         in_turns = steps.reshape(-1, 4, 4).cumsum(0).reshape(-1, 4) + 50 * shop[:, None]
         for rows, is_series in (steps.cumsum(0), True), (steps, False), (by_label, False), (in_turns, True):
             self.table("t.csv", "shop,a,b,c,target", numpy.c_[shop, rows].round(3).tolist())
-            self.assertEqual("data.hold_out" in " ".join(self.schema("t.csv").get("warnings", [])), is_series)
+            self.assertEqual(self.schema("t.csv")["test_set"], "latest" if is_series else "random")
 
     def test_a_model_that_fits_only_the_past_does_not_blame_its_rate(self):
         rows = [[a, b, a + b if i < 400 else -a - b] for i, (a, b) in enumerate(self.normal(2) for _ in range(500))]

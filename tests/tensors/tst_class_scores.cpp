@@ -52,6 +52,13 @@ class tst_class_scores : public QObject {
             QCOMPARE(ConfusionMatrix(event).classes(), 0);
     }
 
+    void auc_countsATieHalf_andNeedsBothLabels() {
+        using Labels = std::vector<std::uint8_t>;
+        QCOMPARE(rocAuc(std::vector{1.F, 2.F, 2.F, 3.F}, Labels{0, 0, 1, 1}), std::optional(3.5 / 4));
+        QCOMPARE(rocAuc(std::vector{7.F, 7.F, 7.F}, Labels{0, 1, 0}), std::optional(0.5));
+        QVERIFY(!rocAuc(std::vector{1.F, 2.F}, Labels{1, 1}) && !rocAuc(std::vector{NAN, 2.F}, Labels{0, 1}));
+    }
+
     void tenClasses_areRecordedAtEveryEvaluation() {
         const Dataset data;
         PredictionLog log(data);

@@ -274,8 +274,8 @@ class TestOptimizerSettings : public QObject {
             return to->takeBytes();
         };
         const std::string csv = exported(specWith(), csvExport(CsvTable::Curve));
-        QVERIFY(csv.find("test_accuracy,learning_rate,macro_f1\r\n") != std::string::npos);
-        QVERIFY(QString::fromStdString(csv).contains(QRegularExpression(",0\\.05,[\\d.]*\r\n5,")));
+        QVERIFY(csv.find("test_accuracy,learning_rate,macro_f1,auc\r\n") != std::string::npos);
+        QVERIFY(QString::fromStdString(csv).contains(QRegularExpression(",0\\.05,[\\d.]*,[\\d.]*\r\n5,")));
         const RunSpec constant = specWith(R"("optimizer": {"kind": "sgd"})");
         QVERIFY(exported(constant, csvExport(CsvTable::Curve)).find("learning_rate") == std::string::npos);
     }

@@ -275,7 +275,9 @@ class TestPrivacyGuarantee : public QObject {
 
     void aReleasedRunWithPooledRows_resumesOnItsOwnSamples() {
         const auto saved = checkpointIn(kReleased + "private-sites.safetensors");
-        const Report report = reportOf({kSites, kByColumn, "stop.rounds=3"}, {.resume = saved});
+        const Report report = reportOf({kSites, kByColumn, "stop.rounds=3", "data.missing=refuse",
+                                        "data.hold_out=random", "data.group_copies=false"},
+                                       {.resume = saved});
         verifyNoEpsilon(report, "split.column");
         QCOMPARE(report.data.fingerprint, saved->schema->fingerprint);
     }

@@ -80,7 +80,8 @@ class TestVerdict : public QObject {
     void accuracy_isComparedWithTheMostFrequentClass() {
         const Report noise = reportOnTable("bbbbabbbbb", false);
         QCOMPARE(noise.data.majority, (MajorityBaseline{1, 0.9}));
-        VERIFY_FACTS(verdictOn(noise).text, "…does not beat the majority baseline…\"b\", gives 90%…");
+        VERIFY_FACTS(verdictOn(noise).text,
+                     "…does not beat the majority baseline…\"b\", gives 90%…AUC is 0.4…");
         VERIFY_FACTS(verdictOn(reportOnTable("aaabc", false)).text, "…majority baseline…60%…");
 
         const Report learnt = reportOnTable("bbbbabbbbb", true);

@@ -32,6 +32,7 @@ const QuantityInfo& infoOf(CurveQuantity quantity) {
         {"r2", "test_r2", Unit::R2, {tr("Test R²"), tr("R²")}, metricHelp(Metric::TestR2)},
         {"rmse", "test_rmse", Unit::Target, {tr("Test RMSE"), tr("RMSE")}, metricHelp(Metric::TestRmse)},
         {"f1", "macro_f1", Unit::Fraction, {tr("Macro F1"), tr("F1")}, metricHelp(Metric::MacroF1)},
+        {"auc", "auc", Unit::R2, {tr("Test ROC AUC"), tr("Test AUC"), tr("AUC")}, metricHelp(Metric::Auc)},
         {"clientAccuracy",
          "worst_client_accuracy",
          Unit::Fraction,

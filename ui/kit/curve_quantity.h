@@ -18,6 +18,7 @@ enum class CurveQuantity {
     R2,
     Rmse,
     F1,
+    Auc,
     ClientAccuracy,  ///< of the worst client
     Backdoor,
     Epsilon,

@@ -66,7 +66,7 @@ std::vector<AccountingRule> accountingRules() {
         {"data.",
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "
          "categorical client date_order read_as pixel_max side colour coarse keep_totals keep_values "
-         "group_copies earlier_names earlier_reading hold_out target features "
+         "group_copies earlier_names earlier_reading hold_out group encoding ignore_files target features "
          "normalise mean std random_crop random_flip"},
         {"split.kind=", "iid same shards dirichlet labels writers column"},
         {"split.", "quantity_skew missing per_worker alpha column"},

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "engine/base/typed_input.h"
+#include "engine/data/data_words.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 

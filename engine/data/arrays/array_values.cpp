@@ -95,13 +95,16 @@ PixelLevels guessLevels(std::span<const NpyArray> arrays, std::span<const NpyArr
     return levels;
 }
 
-bool looksLikeTimeSeries(const NpyArray& array) {
-    constexpr std::size_t kMaxNarrowSide = 12;
+bool isTooNarrowForImages(const NpyArray& array) {
+    constexpr std::int64_t kMaxNarrowSide = 12;
+    const auto [narrow, wide] = std::minmax(array.dims.at(1), array.dims.at(2));
+    return narrow <= std::min(kMaxNarrowSide, wide / 3);
+}
+
+bool hasUnequalSensors(const NpyArray& array) {
     constexpr double kMaxRangeRatio = 32;
-    if (array.dims.size() != 3 || array.width == 1 || array.isText()) return false;
-    const auto height = static_cast<std::size_t>(array.dims[1]),
-               width = static_cast<std::size_t>(array.dims[2]);
-    if (std::min(height, width) <= std::min(kMaxNarrowSide, std::max(height, width) / 3)) return true;
+    const auto height = static_cast<std::size_t>(array.dims.at(1)),
+               width = static_cast<std::size_t>(array.dims.at(2));
     std::vector<ValueBounds> rows(height), columns(width);
     ValueBounds all;
     std::size_t index = 0;

@@ -30,8 +30,9 @@ struct PixelLevels {
 PixelLevels guessLevels(std::span<const NpyArray> arrays, std::span<const NpyArray> heldOut,
                         std::optional<double> white, std::optional<bool> keep);
 
-/// True for an array of (samples, time, sensors) or (samples, sensors, time): it is much narrower than an
-/// image, or its sensors have very different ranges.
-bool looksLikeTimeSeries(const NpyArray& array);
+// Signs that an array with three axes is (samples, time, sensors) or (samples, sensors, time).
+bool isTooNarrowForImages(const NpyArray& array);
+/// True if its rows, or else its columns, have very different ranges.
+bool hasUnequalSensors(const NpyArray& array);
 
 }  // namespace rondo

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <span>
@@ -14,18 +15,16 @@
 #include "engine/data/arrays/array_values.h"
 #include "engine/data/arrays/npy.h"
 #include "engine/data/class_coverage.h"
+#include "engine/data/copies.h"
 #include "engine/data/data_memory.h"
+#include "engine/data/data_words.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
 #include "engine/data/held_back.h"
+#include "engine/data/kind_readers.h"
 #include "engine/data/numeric_target.h"
-#include "engine/data/repeated_samples.h"
 #include "engine/data/sample_summary.h"
-#include "engine/data/sources/data_files.h"
-#include "engine/data/sources/overview.h"
-#include "engine/data/sources/private_data.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 
@@ -256,6 +255,15 @@ DataSchema schemaWithTarget(const ArraySet& set, const NpyData& data, std::span<
     return schema;
 }
 
+/// Under differential privacy, only the shape of the samples may show it.
+bool holdsTimeSeries(const ArraySet& set, const DataUse& use) {
+    constexpr std::size_t kBytesLookedAt = 4'000'000;
+    const NpyArray& header = set.samples.front();
+    if (header.dims.size() != 3 || header.width == 1 || (use.recorded && use.recorded->image)) return false;
+    if (isTooNarrowForImages(header) || use.recorded) return true;
+    return !use.privateRows && hasUnequalSensors(readArray(set.pairs.front().samples, {}, kBytesLookedAt));
+}
+
 /// `samples`: their arrays are needed, too. About `most` bytes of each are read.
 ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const LoadWatch& watch,
                  std::size_t minClasses = 2) {
@@ -280,7 +288,8 @@ ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const Load
     else
         takeClasses(labels, minClasses, set);
 
-    if (data.readAs == ReadAs::Table) set.layout = {{SampleShape{set.layout.dims}.features()}, false, true};
+    if (data.readAs == ReadAs::Table || (data.readAs == ReadAs::Auto && holdsTimeSeries(set, data.use)))
+        set.layout = {{SampleShape{set.layout.dims}.features()}, false, true};
     if (data.readAs == ReadAs::Image && set.layout.flat) {
         const std::int64_t side = std::llround(std::sqrt(static_cast<double>(set.layout.dims[0])));
         if (side * side != set.layout.dims[0])
@@ -405,9 +414,33 @@ void describeArrayRows(Dataset& data, bool standardise) {
     for (Samples* samples : {&data.train, &data.test}) standardiseRows(*samples, schema.columns);
 }
 
-/// The training rows and the test rows.
-std::pair<std::vector<ArrayRow>, std::vector<ArrayRow>> chooseRows(const ArraySet& set, const NpyData& data,
-                                                                   std::uint64_t seed) {
+Copies copiesInArrays(const ArraySet& set, const std::vector<ArrayRow>& all, const NpyData& data) {
+    const auto features = static_cast<std::size_t>(SampleShape{set.layout.dims}.features());
+    SampleView view{
+        SampleNumbers(all.size()), [&](std::uint32_t i) {
+            const NpyArray& array = set.samples[all[i].pair];
+            const std::size_t size = features * array.width;
+            return hashOfBytes(std::as_bytes(std::span(array.bytes)).subspan(all[i].row * size, size));
+        }};
+    std::iota(view.numbers.begin(), view.numbers.end(), 0U);
+    view.labelOf = [&](std::uint32_t i) -> double {
+        return set.targets.empty() ? set.labels[all[i].pair][all[i].row]
+                                   : set.targets[all[i].pair][all[i].row];
+    };
+    view.columns = set.layout.flat ? features : 0;
+    view.valueOf = [&](std::uint32_t i, std::size_t column) {
+        double value = 0;
+        set.samples[all[i].pair].read(all[i].row * features + column, {&value, 1});
+        return value;
+    };
+    return findCopies(view, data.groupCopies, data.use);
+}
+
+struct ArrayDivision {
+    std::vector<ArrayRow> train, test;
+    Copies copies = {};
+};
+ArrayDivision chooseRows(const ArraySet& set, const NpyData& data, std::uint64_t seed) {
     const std::vector<ArrayRow> all = set.rows(false);
     const std::int64_t count = std::ssize(all);
     const bool hasClients = !set.clients.empty(), limited = data.train > 0 && data.train < count;
@@ -419,14 +452,8 @@ std::pair<std::vector<ArrayRow>, std::vector<ArrayRow>> chooseRows(const ArraySe
     if (set.hasTest() && !limited) return {all, set.rows(true)};
     SampleChoice chosen =
         drawSamples(count, set.hasTest() ? 0 : heldBackOf(count, data.test, data.path, "sample"), 0, seed);
-    if (data.groupCopies && !set.hasTest()) {
-        requirePublicRows(data.use);
-        std::vector<double> values(static_cast<std::size_t>(SampleShape{set.layout.dims}.features()));
-        keepCopiesTogether(chosen, [&](std::uint32_t i) {
-            set.samples[all[i].pair].read(all[i].row * values.size(), values);
-            return hashOfBytes(std::as_bytes(std::span(values)));
-        });
-    }
+    Copies copies = set.hasTest() ? Copies() : copiesInArrays(set, all, data);
+    copies.keepTogether(chosen);
     if (limited) chosen.train.resize(std::min(chosen.train.size(), static_cast<std::size_t>(data.train)));
     if (hasClients && !set.hasTest())
         keepOneRowPerClient(chosen, set.clients.size(), [&](std::uint32_t i) {
@@ -437,7 +464,7 @@ std::pair<std::vector<ArrayRow>, std::vector<ArrayRow>> chooseRows(const ArraySe
         for (const std::uint32_t i : numbers) rows.push_back(all[i]);
         return rows;
     };
-    return {rowsAt(chosen.train), set.hasTest() ? set.rows(true) : rowsAt(chosen.test)};
+    return {rowsAt(chosen.train), set.hasTest() ? set.rows(true) : rowsAt(chosen.test), std::move(copies)};
 }
 
 }  // namespace
@@ -449,18 +476,18 @@ Dataset NpyData::load(const LoadOptions& options) const {
     const ArraySet set =
         forDataPath(path, expected, [&] { return readSet(*this, true, kWholeArrays, options.watch); });
     const auto rows = chooseRows(set, *this, options.seed);
-    const DataSchema schema = schemaWithTarget(set, *this, use.privateRows ? rows.second : rows.first);
+    const DataSchema schema = schemaWithTarget(set, *this, use.privateRows ? rows.test : rows.train);
     return forDataPath(path, expected, [&] {
-        Dataset data{samplesFrom(set, rows.first, schema, options.watch),
-                     samplesFrom(set, rows.second, schema, options.watch), schema};
+        Dataset data{samplesFrom(set, rows.train, schema, options.watch),
+                     samplesFrom(set, rows.test, schema, options.watch), schema};
         if (!set.clients.empty()) {
-            data.train.writers = set.clientsOf(rows.first);
-            data.testClients = set.clientsOf(rows.second);
+            data.train.writers = set.clientsOf(rows.train);
+            data.testClients = set.clientsOf(rows.test);
             data.schema.clientFolders = set.clients;
             data.schema.notes.push_back("The files are read as the clients " + listOfNames(set.clients));
         }
-        data.drewTest = !set.hasTest();
-        if (data.drewTest) data.schema.testSet = groupCopies ? TestSet::CopiesTogether : TestSet::Random;
+        if (!set.hasTest()) data.schema.testSet = TestSet::Random;
+        rows.copies.describeIn(data.schema);
         data.schema.files = set.record;
         std::ranges::copy(set.notes, std::back_inserter(data.schema.notes));
         std::ranges::copy(set.warnings, std::back_inserter(data.schema.warnings));
@@ -478,11 +505,6 @@ Dataset NpyData::load(const LoadOptions& options) const {
             data.schema.warnings.push_back(
                 "The test images have pixel values such as " + roundedNumber(*set.levels->outlier) +
                 ", far outside the range of the training images. Scale both in the same way");
-        if (readAs == ReadAs::Auto && !use.privateRows && looksLikeTimeSeries(set.samples.front()))
-            data.schema.warnings.emplace_back(
-                "The samples are read as images, but look like time series, whose sensors each need their "
-                "own scale. Set data.read_as to table and data.standardise to true, or set data.read_as to "
-                "image");
         data.schema.classes = set.classes;
         data.schema.summary =
             summaryOfSamples(data.train.shape, set.classes,
@@ -532,16 +554,6 @@ OwnSamples lookAt(const NpyData& data, std::size_t most) {
                 if (place.file != path) own.files.push_back(place.file);
         return own;
     });
-}
-
-bool holdsTimeSeries(const NpyData& data) {
-    constexpr std::size_t kBytesLookedAt = 4'000'000;
-    try {
-        return looksLikeTimeSeries(
-            readArray(findArrayFiles(resolvedPath(data.path)).pairs.front().samples, {}, kBytesLookedAt));
-    } catch (const BadInput&) {
-        return false;  // loading the data reports it
-    }
 }
 
 Dataset readPrivateArrays(const std::string& path, const DataSchema& host, const SampleShape& shape) {

@@ -8,7 +8,7 @@
 #include "engine/base/random.h"
 #include "engine/base/result.h"
 #include "engine/base/text.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "engine/base/typed_input.h"
+#include "engine/data/cells/local_date.h"
 
 namespace rondo {
 
@@ -35,45 +36,6 @@ std::optional<double> scientific(std::string_view digits) {
     double value = 0;
     const auto [end, error] = std::from_chars(plain.data(), plain.data() + digits.size(), value);
     return error == std::errc() && end == plain.data() + digits.size() ? std::optional(value) : std::nullopt;
-}
-
-/// Takes digits from the beginning of a text; 0 if there are none or more than `most`.
-unsigned takeDigits(std::string_view& text, std::size_t most) {
-    const std::size_t size = std::min(text.find_first_not_of("0123456789"), text.size());
-    unsigned value = 0;
-    for (std::size_t i = 0; i < size && size <= most; ++i)
-        value = value * 10 + static_cast<unsigned>(text[i] - '0');
-    text.remove_prefix(size);
-    return value;
-}
-
-/// Days since 1970 of "2024-01-31" or "2024/1/31", with or without a time behind it, and of "31.1.2024".
-std::optional<double> dateOf(std::string_view cell) {
-    constexpr std::size_t kYearDigits = 4;
-    const std::size_t mark = cell.find_first_not_of("0123456789");
-    if (mark == 0 || mark >= cell.size()) return std::nullopt;
-    const char between = cell[mark];
-    const bool yearFirst = (between == '-' || between == '/') && mark == kYearDigits;
-    if (!yearFirst && between != '.') return std::nullopt;
-    const auto next = [&] {
-        if (!cell.starts_with(between)) return 0u;
-        cell.remove_prefix(1);
-        return takeDigits(cell, kYearDigits);
-    };
-    const unsigned first = takeDigits(cell, kYearDigits), month = next(), last = next();
-    const unsigned year = yearFirst ? first : last, day = yearFirst ? last : first;
-    const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(year)),
-                                           std::chrono::month(month), std::chrono::day(day)};
-    if (!date.ok() || year < 1000) return std::nullopt;
-    const auto days = static_cast<double>(std::chrono::sys_days(date).time_since_epoch().count());
-    if (cell.empty()) return days;
-    // "2024-01-31 12:30" or with a T; seconds and zones don't matter for a feature.
-    if (!yearFirst || cell.size() < 6 || (cell[0] != ' ' && cell[0] != 'T') || cell[3] != ':')
-        return std::nullopt;
-    cell.remove_prefix(1);
-    const unsigned hours = takeDigits(cell, 2);
-    cell.remove_prefix(1);
-    return days + (hours * 60 + takeDigits(cell, 2)) / 1440.0;
 }
 
 struct Currency {
@@ -162,7 +124,6 @@ CellNumber unusualNumber(std::string_view cell) {
         number.currency = currency->usualSign;
         return number;
     }
-    if (const auto days = dateOf(cell)) return {CellNumber::Is::Sure, 0, *days, true};
     if (isLetter(cell.front())) return {};
     CellNumber number{CellNumber::Is::Sure};
     std::size_t marks = 0, last = 0;
@@ -172,6 +133,8 @@ CellNumber unusualNumber(std::string_view cell) {
     const std::string_view digits = cell.substr(negative || cell[0] == '+' ? 1 : 0);
     if (const auto value = marks < 2 ? scientific(digits) : std::nullopt) {
         number.value = negative ? -*value : *value;
+    } else if (const LocalDate date = localDate(cell); date.isPlain && date.dayFirst) {
+        return {CellNumber::Is::Sure, 0, *date.dayFirst, true};
     } else {
         const TypedNumber typed = typedNumber(cell, false);
         if (typed.plain.empty()) return {};

@@ -1,70 +1,112 @@
 #include "engine/data/cells/local_date.h"
 
+#define ONLY_C_LOCALE 1  // months have English names on every machine
+#include <date/date.h>
+
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
-
-#include "engine/base/typed_input.h"
+#include <sstream>
+#include <string>
+#include <unordered_map>
 
 namespace rondo {
 
 namespace {
 
-/// A number, or the name of a month.
-struct DatePart {
-    unsigned value = 0;
-    std::size_t digits = 0;  ///< 0 for a name
-};
+using DayFraction = std::chrono::duration<double, date::days::period>;
 
-std::optional<DatePart> takeDatePart(std::string_view& text) {
-    static constexpr std::array<std::string_view, 12> kMonths{
-        "january", "february", "march",     "april",   "may",      "june",
-        "july",    "august",   "september", "october", "november", "december"};
-    DatePart part;
-    if (const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), part.value);
-        error == std::errc()) {
-        part.digits = static_cast<std::size_t>(end - text.data());
-        text.remove_prefix(part.digits);
-        return part.digits <= 4 ? std::optional(part) : std::nullopt;
+enum class DayPlace : std::uint8_t { Plain, Named, First, Second };
+struct DateFormat {
+    const char* pattern;
+    char mark;  ///< the separator that a date must have to be tried; a space for the name of a month
+    DayPlace day;
+};
+// Version numbers and codes look like dates with a short year, so that needs slashes or a month's name.
+constexpr auto kDateFormats = std::to_array<DateFormat>({{"%Y-%m-%d", '-', DayPlace::Plain},
+                                                         {"%Y/%m/%d", '/', DayPlace::Plain},
+                                                         {"%d.%m.%Y", '.', DayPlace::Plain},
+                                                         {"%d/%m/%Y", '/', DayPlace::First},
+                                                         {"%m/%d/%Y", '/', DayPlace::Second},
+                                                         {"%d/%m/%y", '/', DayPlace::First},
+                                                         {"%m/%d/%y", '/', DayPlace::Second},
+                                                         {"%d-%m-%Y", '-', DayPlace::First},
+                                                         {"%m-%d-%Y", '-', DayPlace::Second},
+                                                         {"%d %b %Y", ' ', DayPlace::Named},
+                                                         {"%d %b %y", ' ', DayPlace::Named},
+                                                         {"%b %d %Y", ' ', DayPlace::Named},
+                                                         {"%b %d %y", ' ', DayPlace::Named},
+                                                         {"%Y %b %d", ' ', DayPlace::Named},
+                                                         {"%a %d %b %Y", ' ', DayPlace::Named},
+                                                         {"%a %b %d %Y", ' ', DayPlace::Named}});
+constexpr std::array kTwelveHourFormats{"%I:%M:%S %p", "%I:%M %p"};
+constexpr std::array kClockFormats{"%H:%M:%S", "%H:%M"};
+constexpr std::string_view kDateDigits = "0123456789", kDateMarks = " ,./-";
+
+/// Creating a stream takes longer than parsing with it.
+std::istringstream& streamOver(const std::string& text) {
+    thread_local std::istringstream stream;
+    stream.clear();
+    stream.str(text);
+    return stream;
+}
+
+/// The library needs about a microsecond for each format, and a column repeats its days and its times.
+template <class Value>
+Value parsedOnce(std::string_view text, Value (*parse)(std::string)) {
+    constexpr std::size_t kMaxRemembered = 100'000;
+    thread_local std::unordered_map<std::string, Value> known;
+    if (known.size() == kMaxRemembered) known.clear();
+    const auto [place, isNew] = known.try_emplace(std::string(text));
+    if (isNew) place->second = parse(place->first);
+    return place->second;
+}
+
+LocalDate dayIn(std::string text) {
+    constexpr date::year kMinYear{1000};
+    const bool hasName = text.find_first_not_of("0123456789 ,./-") != std::string::npos;
+    if (hasName) {
+        std::ranges::replace_if(
+            text, [](char c) { return kDateMarks.find(c) != std::string_view::npos; }, ' ');
+        if (const std::size_t at = text.find("ept "); at != std::string::npos) text.erase(at + 2, 1);
     }
-    const std::string_view name = text.substr(0, text.find_first_of(" ,./-"));
-    for (const std::string_view month : kMonths) {
-        ++part.value;
-        if (name.size() < 3 || !sameName(name, month.substr(0, name.size()))) continue;
-        text.remove_prefix(name.size());
-        return part;
+    const char mark = hasName ? ' ' : text.at(text.find_first_of(kDateMarks));
+    LocalDate found;
+    for (const DateFormat& format : kDateFormats) {
+        if (format.mark != mark) continue;
+        date::year_month_day day{};
+        std::istringstream& stream = streamOver(text);
+        if (!date::from_stream(stream, format.pattern, day) || stream.rdbuf()->in_avail() > 0 ||
+            day.year() < kMinYear)
+            continue;
+        const auto days = static_cast<double>(date::sys_days(day).time_since_epoch().count());
+        if (format.day != DayPlace::Second) found.dayFirst = days;
+        if (format.day != DayPlace::First) found.monthFirst = days;
+        found.isPlain = format.day == DayPlace::Plain;
+        if (found.dayFirst && found.monthFirst) break;
+    }
+    return found;
+}
+
+std::optional<std::chrono::nanoseconds> clockIn(std::string text) {
+    std::ranges::replace(text, ',', '.');
+    const bool hasTwelveHours = text.find_first_of("Mm") != std::string::npos;
+    for (const auto* formats : {&kTwelveHourFormats, &kClockFormats}) {
+        if (formats == &kTwelveHourFormats && !hasTwelveHours) continue;
+        for (const char* pattern : *formats)
+            if (std::chrono::nanoseconds time{}; date::from_stream(streamOver(text), pattern, time))
+                return time;
     }
     return std::nullopt;
 }
 
-std::string_view takeDateSeparator(std::string_view& text) {
-    const std::string_view separator = text.substr(0, text.find_first_not_of(" ,./-"));
-    text.remove_prefix(separator.size());
-    return separator;
-}
-
-/// The fraction of a day; seconds and time zones are too small to matter for a feature.
-std::optional<double> timeOfDay(std::string_view text) {
-    if (text.empty()) return 0.0;
-    takeDateSeparator(text);
-    const auto hours = takeDatePart(text);
-    if (!hours || hours->value > 24 || !text.starts_with(':')) return std::nullopt;
-    text.remove_prefix(1);
-    const auto minutes = takeDatePart(text);
-    if (!minutes || minutes->digits != 2) return std::nullopt;
-    const bool am = text.ends_with("AM") || text.ends_with("am");
-    const bool pm = text.ends_with("PM") || text.ends_with("pm");
-    const unsigned hour = (am || pm ? hours->value % 12 : hours->value) + (pm ? 12 : 0);
-    return (hour * 60 + minutes->value) / 1440.0;
-}
-
-std::optional<double> daysSince1970(unsigned year, unsigned month, unsigned day, double time) {
-    if (month > 12 || day > 31) return std::nullopt;
-    const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(year)),
-                                           std::chrono::month(month), std::chrono::day(day)};
-    if (!date.ok()) return std::nullopt;
-    return static_cast<double>(std::chrono::sys_days(date).time_since_epoch().count()) + time;
+/// "+01:00" or "-0500". Anything else counts as UTC.
+std::chrono::minutes zoneIn(std::string text) {
+    std::erase(text, ':');
+    std::chrono::minutes offset{}, unused{};
+    // The library parses an offset only together with a time.
+    date::from_stream(streamOver("0 " + text), "%H %z", unused, static_cast<std::string*>(nullptr), &offset);
+    return offset;
 }
 
 }  // namespace
@@ -77,26 +119,34 @@ std::optional<double> LocalDate::read(DateOrder order) const {
 }
 
 LocalDate localDate(std::string_view cell) {
-    constexpr std::size_t kShortest = 6, kLongest = 40;
-    if (cell.size() < kShortest || cell.size() > kLongest ||
-        std::ranges::count_if(cell, [](char c) { return c >= '0' && c <= '9'; }) < 3)
-        return {};
-    const auto first = takeDatePart(cell);
-    const std::string_view separator = takeDateSeparator(cell);
-    const auto second = takeDatePart(cell);
-    const std::string_view nextSeparator = takeDateSeparator(cell);
-    const auto last = takeDatePart(cell);
-    const auto time = timeOfDay(cell);
-    if (!first || !second || !last || !time || (last->digits != 2 && last->digits != 4)) return {};
-    const unsigned year = last->value + (last->digits == 4 ? 0 : last->value < 69 ? 2000 : 1900);
-    const auto dayFirst = daysSince1970(year, second->value, first->value, *time);
-    const auto monthFirst = daysSince1970(year, first->value, second->value, *time);
-    if (first->digits == 0) return second->digits > 0 ? LocalDate{monthFirst, monthFirst} : LocalDate{};
-    if (second->digits == 0) return {dayFirst, dayFirst};
-    // Version numbers and codes look like dates with a short year, unless they have slashes.
-    if (separator != nextSeparator || (separator != "/" && last->digits != 4)) return {};
-    if (separator == ".") return {dayFirst, dayFirst};
-    return separator == "/" || separator == "-" ? LocalDate{dayFirst, monthFirst} : LocalDate{};
+    constexpr std::size_t kMinLength = 6, kMaxLength = 64, kMaxDayLength = 30, kMinDigits = 3;
+    if (cell.size() < kMinLength || cell.size() > kMaxLength) return {};
+    // The time begins with the number before the first colon.
+    const std::size_t colon = cell.find(':');
+    const bool hasTime = colon != std::string_view::npos;
+    const std::size_t clock = hasTime ? cell.substr(0, colon).find_last_not_of(kDateDigits) + 1 : cell.size();
+    std::string_view day = cell.substr(0, clock);
+    if (hasTime) day = day.substr(0, day.find_last_not_of(" ,./-T_") + 1);
+    std::size_t digits = 0, marks = 0;
+    const auto isMark = [](char c) { return c == ' ' || (c >= ',' && c <= '/'); };
+    for (std::size_t i = 0; i < day.size(); ++i) {
+        digits += day[i] >= '0' && day[i] <= '9' ? 1 : 0;
+        marks += i > 0 && isMark(day[i]) && !isMark(day[i - 1]) ? 1 : 0;
+    }
+    if (digits < kMinDigits || marks < 2 || day.size() > kMaxDayLength) return {};
+    LocalDate found = parsedOnce(day, dayIn);
+    if (!hasTime || !found.valid()) return found;
+
+    const std::size_t zone = std::min(cell.find_first_of("+-", colon), cell.size());
+    const auto time = parsedOnce(cell.substr(clock, zone - clock), clockIn);
+    if (!time || *time >= std::chrono::hours(25)) return {};
+    const auto minutes = std::chrono::floor<std::chrono::minutes>(*time);
+    const std::chrono::minutes offset =
+        zone < cell.size() ? parsedOnce(cell.substr(zone), zoneIn) : std::chrono::minutes();
+    found.toExactTime = DayFraction(*time - minutes - offset).count();
+    for (std::optional<double>* days : {&found.dayFirst, &found.monthFirst})
+        if (*days) **days += static_cast<double>(minutes.count()) / 1440;
+    return found;
 }
 
 }  // namespace rondo

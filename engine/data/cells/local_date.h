@@ -11,15 +11,18 @@ namespace rondo {
 /// valid in that order: 01/02/2024 has two readings, 31/01/2024 has one, and "Jan 2, 2024" has two equal
 /// ones.
 struct LocalDate {
-    std::optional<double> dayFirst, monthFirst;
+    std::optional<double> dayFirst, monthFirst;  ///< with the hours and minutes as they are written
+    double toExactTime = 0;  ///< in days: adding it includes the seconds, and converts to UTC
+    bool isPlain = false;    ///< it has only numbers, in an order that no country reads differently
 
     bool valid() const { return dayFirst || monthFirst; }
     /// With DateOrder::Auto, only a date that has a single possible value is read.
     std::optional<double> read(DateOrder order) const;
 };
 
-/// Reads 1/31/2024, 1/31/24, 31-01-2024, 31.01.2024, "31 Jan 2024" and "January 31, 2024", each optionally
-/// followed by a time such as 13:45 or 1:45:00 PM. Two-digit years are 1969 to 2068, as in POSIX.
+/// Reads 2024-01-31, 2024/1/31, 1/31/2024, 1/31/24, 31-01-2024, 31.01.2024, "31 Jan 2024" and "January 31,
+/// 2024", each optionally followed by a time such as 9:45, 1:45:00 PM or T13:45:00.25+01:00. Two-digit years
+/// are 1969 to 2068, as in POSIX. Thread: any.
 LocalDate localDate(std::string_view cell);
 
 }  // namespace rondo

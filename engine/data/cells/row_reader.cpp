@@ -5,6 +5,7 @@
 
 #include "engine/base/result.h"
 #include "engine/data/cells/cell_number.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 
@@ -65,18 +66,6 @@ TableLayout layoutWith(char separator, std::string_view text, bool cut) {
 }
 
 }  // namespace
-
-std::string plainCell(std::string_view cell, std::size_t most) {
-    std::string text;
-    for (std::size_t i = 0; i < cell.size(); ++i) {
-        text += cell[i] == '\n' ? ' ' : cell[i];
-        if (cell[i] == '"' && i + 1 < cell.size() && cell[i + 1] == '"') ++i;
-    }
-    if (text.size() <= most) return text;
-    std::size_t end = most;
-    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
-    return text.substr(0, end) + "…";
-}
 
 std::string quotedCell(std::string_view text) {
     std::string cell = "\"";

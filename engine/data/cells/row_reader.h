@@ -12,9 +12,6 @@ struct Cell {
     bool quoted = false;
 };
 
-/// On one line, with single quotes, and cut behind `most` bytes.
-std::string plainCell(std::string_view cell, std::size_t most = 40);
-
 /// In quotes, as RFC 4180 writes a cell.
 std::string quotedCell(std::string_view text);
 

@@ -13,6 +13,7 @@
 #include "engine/data/cells/local_date.h"
 #include "engine/data/cells/row_reader.h"
 #include "engine/data/cells/table_head.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 
@@ -107,7 +108,7 @@ class ColumnReader {
         else if (bytes_)
             column_.bytes.push_back(static_cast<std::uint8_t>(cellNumber(cell.text).value));
         else
-            column_.numbers.push_back(numberOf(cell.text, line));
+            addNumber(cell.text, line);
     }
     TableColumn take() { return std::move(column_); }
 
@@ -122,13 +123,24 @@ class ColumnReader {
             known = codes_.emplace(word_, static_cast<std::uint32_t>(codes_.size())).first;
             column_.words.push_back(word_);
         }
+        if (known == codes_.end()) {
+            constexpr int kDroppedBits = 12;  // so that a double holds the others
+            column_.otherWords.resize(column_.codes.size());
+            column_.otherWords.push_back(0x1p52 +
+                                         static_cast<double>(codes_.hash_function()(word_) >> kDroppedBits));
+        }
         column_.codes.push_back(known == codes_.end() ? 0 : known->second);
+    }
+    void addNumber(std::string_view text, std::size_t line) {
+        if (!wanted_.dateOrder) return column_.numbers.push_back(numberOf(text, line));
+        const LocalDate date = localDate(text);
+        const std::optional<double> days = date.read(*wanted_.dateOrder);
+        column_.numbers.push_back(days ? *days : numberOf(text, line));
+        column_.moments.push_back(column_.numbers.back() + (days ? date.toExactTime : 0));
     }
     double numberOf(std::string_view text, std::size_t line) {
         const CellNumber number = numberIn(text, readsParentheses_);
         if (!number.isNumber()) {
-            if (wanted_.dateOrder)
-                if (const auto days = localDate(text).read(*wanted_.dateOrder)) return *days;
             noteExample(isMissingCell(text) ? column_.gaps : column_.texts, line, text);
             return std::numeric_limits<double>::quiet_NaN();
         }

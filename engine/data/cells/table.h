@@ -30,8 +30,11 @@ struct TableColumn {
     /// The different words in order of appearance; an empty cell is the empty word. If there are more than
     /// Table::Wanted::maxWords, only the first maxWords + 1 are kept and `codes` is meaningless.
     std::vector<std::string> words;
-    Example gaps;       ///< empty cells, and among numbers also "NA", "?" and the like
-    Example texts;      ///< other cells among numbers that are not numbers
+    /// By row, if not all words are kept: a large number for each of the others, and 0 for those in `words`.
+    std::vector<double> otherWords;
+    std::vector<double> moments;  ///< of dates: days since 1970 in UTC, with the seconds that `numbers` omit
+    Example gaps;                 ///< empty cells, and among numbers also "NA", "?" and the like
+    Example texts;                ///< other cells among numbers that are not numbers
     Example ambiguous;  ///< numbers such as 1.234, if nothing shows whether the mark separates thousands
 
     bool hasWords() const { return !codes.empty(); }
@@ -39,6 +42,10 @@ struct TableColumn {
     double number(std::size_t row) const { return numbers.empty() ? bytes[row] : numbers[row]; }
     /// The number, or the code of the word.
     double value(std::size_t row) const { return hasWords() ? codes[row] : number(row); }
+    /// Like value(), but it also tells apart the words that are not kept.
+    double key(std::size_t row) const {
+        return row < otherWords.size() && otherWords[row] > 0 ? otherWords[row] : value(row);
+    }
 };
 
 /// A table in text, as programs, spreadsheets and people write it: cells separated by comma, semicolon, tab,

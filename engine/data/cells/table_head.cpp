@@ -9,7 +9,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/data/cells/cell_number.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

@@ -7,11 +7,10 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/folders/file_tree.h"
 #include "engine/data/folders/path_words.h"
 #include "engine/data/schema.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 

@@ -51,7 +51,10 @@ struct LayoutRules {
     bool areFolders = false;      ///< the names have no endings
     /// Whether the second file can be the labels of the first, rather than the samples of a client called y.
     std::function<bool(const std::string&, const std::string&)> arePair = {};
-    std::span<const FileRecord> recorded = {};  ///< replaces the guesses about the files that it names
+    std::span<const FileRecord> recorded = {};   ///< replaces the guesses about the files that it names
+    std::vector<std::string> ignoredFiles = {};  ///< see CsvData
+    std::string encoding = kDefaultEncoding;
+    bool privateRows = false;  ///< see DataUse; no file is then left out for what its rows hold
 };
 
 /// Fills in the files, of which `path` and `name` are given. An .npy file without a partner is unused.

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 
 namespace rondo {
 

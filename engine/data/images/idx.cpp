@@ -5,8 +5,8 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/data/dataset.h"
+#include "engine/data/kind_readers.h"
 #include "engine/data/sample_summary.h"
-#include "engine/data/sources/data_files.h"
 
 namespace rondo {
 

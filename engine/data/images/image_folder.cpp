@@ -10,11 +10,11 @@
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
 #include "engine/data/cells/categories.h"
+#include "engine/data/data_words.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
 #include "engine/data/folders/path_words.h"
 #include "engine/data/images/picture.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 
@@ -27,10 +27,19 @@ constexpr std::size_t kMostImageClasses = 255;
 constexpr int kMostFoldersAbove = 3;
 constexpr int kMaxImageNesting = 16;
 
+bool isNamedLikePreviews(const std::string& name) {
+    return hasNameAmong(name,
+                        {"preview", "previews", "sample", "samples", "example", "examples", "sample_images",
+                         "thumbnails", "thumbs", "screenshots", "figures", "docs", "doc", "assets", "demo"});
+}
+
 class ImageSearch {
   public:
     ImageSearch(std::shared_ptr<const FileTree> files, const std::string& folder, const FolderLayout& layout)
-        : shallow_(layout.shallow), earlierNames_(layout.earlierNames), recorded_(layout.recorded) {
+        : shallow_(layout.shallow),
+          earlierNames_(layout.earlierNames),
+          keepsStrays_(layout.keepsStrays || layout.earlierNames),
+          recorded_(layout.recorded) {
         found_.files = std::move(files);
         std::string root = folder;
         Folders classes = foldersBelow(root);
@@ -62,6 +71,7 @@ class ImageSearch {
             else
                 root = std::move(below), classes = std::move(inside);
         }
+        if (!keepsStrays_) leaveOutPreviews(classes);
         if (classes.size() < layout.minClasses || classes.size() > kMostImageClasses)
             refuseFile(root, "has " + counted(classes.size(), "subfolder") +
                                  "; it needs one subfolder of images per class, for 2 to 255 classes");
@@ -155,6 +165,15 @@ class ImageSearch {
             for (const auto& [client, below] : holdsClients ? inside : Folders())
                 units.push_back({below, (fs::path(name) / client).string()});
         }
+        const auto isLoose = [this](const DataFile& unit) { return !hasImagesInSubfolders(unit.path); };
+        if (2 * std::ranges::count_if(units, isLoose) <= std::ssize(units) && units.size() > 2 &&
+            !keepsStrays_) {
+            for (const DataFile& unit : units)
+                if (isLoose(unit))
+                    found_.warnings.push_back("Skipped the folder " + unit.name +
+                                              ", because its images are not in class folders");
+            std::erase_if(units, isLoose);
+        }
         if (auto recorded = recordedLayout(units, recorded_)) return *std::move(recorded);
         DataFolder layout = layoutOfFiles(
             units, {.areFolders = true, .arePair = [](const auto&, const auto&) { return false; }});
@@ -181,13 +200,14 @@ class ImageSearch {
         found_.clients = layout.clients;
         found_.notes = layout.notes();
         found_.record = layout.record();
-        found_.warnings = layout.warnings;
+        std::ranges::copy(layout.warnings, std::back_inserter(found_.warnings));
         std::erase_if(layout.files, [](const DataFile& unit) { return unit.role == DataFile::Role::Unused; });
         std::vector<ImageFolder> parts;
         std::map<std::string, std::string> spellings;
         for (const DataFile& unit : layout.files) {
             parts.push_back(
-                ImageSearch(found_.files, unit.path, {.minClasses = 1, .earlierNames = earlierNames_})
+                ImageSearch(found_.files, unit.path,
+                            {.minClasses = 1, .earlierNames = earlierNames_, .keepsStrays = keepsStrays_})
                     .found());
             for (std::string& own : parts.back().classes)
                 own = spellings.try_emplace(own.size() > 2 ? foldedSpelling(own) : own, own).first->second;
@@ -267,9 +287,7 @@ class ImageSearch {
         std::vector<std::string> candidates;
         std::size_t previews = 0;
         for (const auto& [name, path] : folders) {
-            if (hasNameAmong(name, {"preview", "previews", "sample", "samples", "example", "examples",
-                                    "sample_images", "thumbnails", "thumbs", "screenshots", "figures", "docs",
-                                    "doc", "assets", "demo"}))
+            if (isNamedLikePreviews(name))
                 previews += imagesIn(path, kMostImages);
             else if (imagesIn(path, 1) > 0)
                 candidates.push_back(path);
@@ -277,6 +295,22 @@ class ImageSearch {
         const std::size_t needed = kTimesLarger * previews;
         if (candidates.size() != 1 || imagesIn(candidates.front(), needed) < needed) return std::nullopt;
         return candidates.front();
+    }
+    bool hasImagesInSubfolders(const std::string& folder) {
+        return std::ranges::any_of(foldersIn(folder),
+                                   [this](const auto& one) { return imagesIn(one.second, 1) > 0; });
+    }
+    /// Removes a folder such as `examples` if it is much smaller than the classes beside it.
+    void leaveOutPreviews(Folders& classes) const {
+        constexpr std::size_t kTimesLarger = 3;
+        const Folders all = classes;
+        std::erase_if(classes, [&](const auto& folder) {
+            if (!isNamedLikePreviews(folder.first)) return false;
+            const std::size_t needed =
+                std::max<std::size_t>(1, kTimesLarger * imagesIn(folder.second, kMostImages));
+            return std::ranges::count_if(
+                       all, [&](const auto& other) { return imagesIn(other.second, needed) >= needed; }) >= 2;
+        });
     }
     /// Counts the images at any depth, until there are `enough`. Unreadable folders have none.
     std::size_t imagesIn(const std::string& folder, std::size_t enough, int depth = 0) const {
@@ -428,7 +462,7 @@ class ImageSearch {
                                       unused.first + ". An image needs a class folder to get a label");
     }
 
-    const bool shallow_, earlierNames_;
+    const bool shallow_, earlierNames_, keepsStrays_;
     const std::span<const FileRecord> recorded_;
     ImageFolder found_;
     std::set<std::string> visited_;  ///< folders whose images were taken or counted

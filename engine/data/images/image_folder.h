@@ -37,6 +37,7 @@ struct FolderLayout {
     std::size_t minClasses = 2;
     bool earlierNames = false;  ///< see ImagesData
     std::span<const FileRecord> recorded = {};
+    bool keepsStrays = false;  ///< takes a folder of loose images or of previews for a class
 };
 
 /// Looks for the classes in `folder`; in its folders `train` and `test` (or `valid`, `val`) if it has them;

@@ -2,22 +2,24 @@
 
 #include <algorithm>
 #include <limits>
+#include <numeric>
 #include <thread>
+#include <utility>
 
 #include "engine/base/plain_number.h"
 #include "engine/base/platform/cores.h"
 #include "engine/base/shared_work.h"
 #include "engine/base/text.h"
 #include "engine/data/class_coverage.h"
+#include "engine/data/copies.h"
 #include "engine/data/data_memory.h"
+#include "engine/data/data_words.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
 #include "engine/data/held_back.h"
+#include "engine/data/kind_readers.h"
 #include "engine/data/sample_summary.h"
-#include "engine/data/sources/data_files.h"
-#include "engine/data/sources/private_data.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 
@@ -68,7 +70,14 @@ ImageFolder imagesOf(const ImagesData& spec) {
     return findImages(resolvedPath(spec.path), {.clients = spec.clientFolders,
                                                 .shallow = spec.shallowSearch,
                                                 .earlierNames = spec.earlierNames,
-                                                .recorded = recordedFiles(spec.use)});
+                                                .recorded = recordedFiles(spec.use),
+                                                .keepsStrays = spec.earlierReading});
+}
+
+std::string summaryOfImages(const ImagePlan& plan, const ImagesData& spec) {
+    const bool isHeldOut = plan.data.schema.testSet == TestSet::Random;
+    return summaryOfSamples(plan.data.train.shape, plan.folder.classes,
+                            {plan.found, plan.data.test.size(), isHeldOut, spec.train});
 }
 
 void describeClientFolders(const ImageFolder& found, Dataset& data) {
@@ -77,6 +86,45 @@ void describeClientFolders(const ImageFolder& found, Dataset& data) {
     data.schema.clientFolders = found.clients;
     data.schema.notes.push_back("The folders " + listOfNames(found.clients) +
                                 " are read as clients. Turn off data.client_folders if they are the classes");
+}
+
+/// Copies are known only once the images are decoded, so they change sides afterwards.
+void keepImageCopiesTogether(Dataset& data, const ImagesData& spec) {
+    const auto tests = static_cast<std::uint32_t>(data.test.size());
+    const auto size = static_cast<std::size_t>(data.train.shape.features());
+    const auto sideOf = [&](std::uint32_t i) -> const Samples& { return i < tests ? data.test : data.train; };
+    const auto placeOf = [&](std::uint32_t i) -> std::size_t { return i < tests ? i : i - tests; };
+    const auto pixelsOf = [&](std::uint32_t i) {
+        return std::span(sideOf(i).pixels).subspan(placeOf(i) * size, size);
+    };
+    SampleView view{SampleNumbers(tests + data.train.labels.size()),
+                    [&](std::uint32_t i) { return hashOfBytes(std::as_bytes(pixelsOf(i))); }};
+    std::iota(view.numbers.begin(), view.numbers.end(), 0U);
+    const Copies copies = findCopies(view, spec.groupCopies, spec.use);
+    copies.describeIn(data.schema);
+    if (!copies.stayTogether) return;
+    const auto firstTraining = view.numbers.begin() + tests;
+    SampleChoice choice{{firstTraining, view.numbers.end()}, {view.numbers.begin(), firstTraining}};
+    copies.keepTogether(choice);
+    const auto clientOf = [&](std::uint32_t i) {
+        return (i < tests ? data.testClients : data.train.writers)[placeOf(i)];
+    };
+    if (spec.clientFolders)
+        keepOneRowPerClient(choice, data.schema.clientFolders.size(),
+                            [&](std::uint32_t i) { return static_cast<std::size_t>(clientOf(i)); });
+    const auto gathered = [&](const SampleNumbers& chosen) {
+        Samples samples{data.train.shape};
+        for (const std::uint32_t i : chosen) {
+            samples.pixels.insert(samples.pixels.end(), pixelsOf(i).begin(), pixelsOf(i).end());
+            samples.labels.push_back(sideOf(i).labels[placeOf(i)]);
+            if (spec.clientFolders) samples.writers.push_back(clientOf(i));
+        }
+        return samples;
+    };
+    Samples train = gathered(choice.train), test = gathered(choice.test);
+    data.testClients = std::exchange(test.writers, {});
+    data.train = std::move(train);
+    data.test = std::move(test);
 }
 
 std::uint64_t plannedPixelValues(const ImagePlan& plan) {
@@ -130,8 +178,8 @@ ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::si
     schema.classes = found.classes;
     schema.fromTestRows = spec.use.privateRows;
     schema.image = ImageSchema{.white = white.value_or(255)};
-    schema.summary =
-        summaryOfSamples(shape, found.classes, {count, std::ssize(found.test), !hasTest, spec.train});
+    plan.found = count;
+    schema.summary = summaryOfImages(plan, spec);
     if (spec.clientFolders) describeClientFolders(found, plan.data);
     checkClassCoverage(plan.data);
     return plan;
@@ -151,6 +199,8 @@ Dataset ImagesData::load(const LoadOptions& options) const {
         plan.data.test.pixels = readImages(*found.files, found.test, plan.format, options.threads,
                                            options.watch.part(learned, 1));
     });
+    if (plan.data.schema.testSet == TestSet::Random) keepImageCopiesTogether(plan.data, *this);
+    plan.data.schema.summary = summaryOfImages(plan, *this);
     return std::move(plan.data);
 }
 

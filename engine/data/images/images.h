@@ -12,8 +12,9 @@ namespace rondo {
 struct ImagePlan {
     ImageFolder folder;  ///< `train` and `test` list the chosen images, in the order of the samples
     PictureFormat format;
-    Dataset data;       ///< has the shapes, labels and schema, but no pixels
-    bool whole = true;  ///< false if the white level was guessed from only some of the images
+    Dataset data;            ///< has the shapes, labels and schema, but no pixels
+    bool whole = true;       ///< false if the white level was guessed from only some of the images
+    std::int64_t found = 0;  ///< images, without those of a test folder
 };
 
 /// Opens at most `maxProbed` images to guess the white level of 16-bit files. Throws like loadDataset().

@@ -8,11 +8,11 @@
 
 #include "engine/base/json/json_fault.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/data_words.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/file_tree.h"
 #include "engine/data/images/exif.h"
 #include "engine/data/images/image_codecs.h"
-#include "engine/data/tables/column_guess.h"
 
 namespace rondo {
 

@@ -103,13 +103,14 @@ FileFacts remembered(const TextData& data, std::size_t most) {
     struct Symbols {
         std::int64_t count = 0;
         std::size_t bytes = 0;  ///< in which they were counted
+        std::string encoding;
     };
     static FileCache<Symbols> memory;
     const std::vector<FileStamp> files{fileStampOf(resolvedPath(data.path))};
     auto symbols = memory.find(files);
-    if (!symbols || symbols->bytes < most)
-        memory.keep(files,
-                    *(symbols = Symbols{static_cast<std::int64_t>(alphabetOf(data, most).size()), most}));
+    if (!symbols || symbols->bytes < most || symbols->encoding != data.encoding)
+        memory.keep(files, *(symbols = Symbols{static_cast<std::int64_t>(alphabetOf(data, most).size()), most,
+                                               data.encoding}));
     return {{{data.length}, symbols->count, data.length}, data.train};
 }
 

@@ -7,11 +7,12 @@
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/base/user_path.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
 #include "engine/data/images/cifar.h"
 #include "engine/data/images/images.h"
+#include "engine/data/recoded_text.h"
 #include "engine/data/sample_summary.h"
 #include "engine/data/sources/data_files.h"
 
@@ -118,13 +119,17 @@ DataOverview overview(const TextData& data, std::size_t most, const LoadWatch& w
     constexpr std::size_t kBeginning = 200;
     const std::u32string alphabet = alphabetOf(data, most);
     watch.at(1);
-    const std::string text = textFrom(beginningOf(resolvedPath(data.path), kBeginning).value());
+    RecodedFiles recoded;
+    const std::string text = recoded.textOf(
+        data.path, withoutCutCharacter(beginningOf(resolvedPath(data.path), most).value()), data.encoding);
     std::error_code unknown;
     DataOverview found;
+    recoded.describeIn(found.schema, data.encoding);
     for (const char32_t character : alphabet) found.schema.classes.push_back(characterName(character));
     found.whole = std::filesystem::file_size(resolvedPath(data.path), unknown) <= most;
     found.schema.summary = counted(alphabet.size(), "distinct character") +
-                           "; the last 10% is held out for testing. The text begins: " + plainCell(text);
+                           "; the last 10% is held out for testing. The text begins: " +
+                           plainCell(std::string_view(text).substr(0, kBeginning));
     return found;
 }
 

@@ -10,7 +10,7 @@
 #include "engine/data/arrays/array_files.h"
 #include "engine/data/arrays/npy.h"
 #include "engine/data/cells/categories.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/images/cifar.h"
 #include "engine/data/images/idx.h"
@@ -132,7 +132,8 @@ DataSchema schemaForPrivateData(const DataSchema& host) {
                       .columns = host.columns,
                       .image = host.image,
                       .standardised = host.standardised,
-                      .target = host.target};
+                      .target = host.target,
+                      .encoding = host.encoding};
     for (ColumnSchema& column : schema.columns) {
         column.missing = 0;
         if (column.role == ColumnRole::Client) column.role = ColumnRole::Ignored;

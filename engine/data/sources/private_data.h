@@ -3,6 +3,7 @@
 #include <string>
 
 #include "engine/data/dataset.h"
+#include "engine/data/kind_readers.h"
 
 // A machine's own data for federated learning. Problems and warnings quote it, so they must stay on that
 // machine.
@@ -18,9 +19,5 @@ DataSchema schemaForPrivateData(const DataSchema& host);
 /// Reads a table, arrays, images, IDX or CIFAR files with the host's scaling. Columns and classes match by
 /// name. The test set is empty unless the files have one. Throws BadInput.
 Dataset readPrivateData(const std::string& path, const DataSchema& host, const SampleShape& shape);
-
-// For one format each. The labels still refer to the classes in the result's own schema.
-Dataset readPrivateArrays(const std::string& path, const DataSchema& host, const SampleShape& shape);
-Dataset readPrivateImages(const std::string& path, const DataSchema& host, const SampleShape& shape);
 
 }  // namespace rondo

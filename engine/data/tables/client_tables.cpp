@@ -4,14 +4,19 @@
 #include <array>
 #include <filesystem>
 #include <iterator>
+#include <set>
 #include <sstream>
 
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/cells/categories.h"
+#include "engine/data/cells/leaf.h"
 #include "engine/data/cells/row_reader.h"
 #include "engine/data/data_memory.h"
+#include "engine/data/data_words.h"
 #include "engine/data/folders/file_tree.h"
+#include "engine/data/folders/path_words.h"
 #include "engine/data/tables/column_guess.h"
 #include "engine/data/tables/project_files.h"
 
@@ -19,11 +24,71 @@ namespace rondo {
 
 namespace {
 
+bool hasEnding(const DataFile& file, const char* ending) {
+    return sameName(std::filesystem::path(file.name).extension().string(), ending);
+}
+
 std::vector<DataFile> tableFilesIn(const std::string& folder) {
-    // A workbook is listed so that it is refused by name, instead of its client being left out.
-    constexpr std::array<std::string_view, 8> kEndings{".csv",  ".tsv", ".tab", ".arff",
-                                                       ".data", ".dat", ".txt", ".xlsx"};
-    return dataFilesIn(folder, kEndings);
+    constexpr std::array<std::string_view, 9> kEndings{".csv", ".tsv", ".tab",  ".arff", ".data",
+                                                       ".dat", ".txt", ".xlsx", ".json"};
+    constexpr std::size_t kMaxOtherJson = 20;  // a folder of images may have one for each
+    std::vector<DataFile> tables, leaves;
+    std::set<std::string> exported;
+    const auto stemOf = [](const DataFile& file) {
+        return foldedSpelling(std::filesystem::path(file.name).stem().string());
+    };
+    std::size_t otherJson = 0;
+    for (DataFile& file : dataFilesIn(folder, kEndings)) {
+        if (!hasEnding(file, ".json")) {
+            if (!hasEnding(file, ".xlsx")) exported.insert(stemOf(file));
+            tables.push_back(std::move(file));
+        } else if (otherJson < kMaxOtherJson && isLeafFile(file.path)) {
+            leaves.push_back(std::move(file));
+        } else {
+            ++otherJson;
+        }
+    }
+    // Any other workbook stays, so that it is refused by name instead of its client being left out.
+    std::erase_if(tables, [&](const DataFile& file) {
+        return hasEnding(file, ".xlsx") && exported.contains(stemOf(file));
+    });
+    return leaves.empty() ? tables : leaves;
+}
+
+/// LEAF's files name their users, and only the part comes from the path. Beside train and test, its scripts
+/// keep the data that these were cut from.
+DataFolder layoutOfLeaves(std::vector<DataFile> files) {
+    const auto partOf = [](const DataFile& file) {
+        std::optional<DataPart> part;
+        const std::filesystem::path names = std::filesystem::path(file.name).replace_extension();
+        for (const std::filesystem::path& name : names)
+            part = std::max(part, meaningOfName(name.string(), true).part);
+        return part;
+    };
+    std::set<std::optional<DataPart>> parts;
+    for (const DataFile& file : files) parts.insert(partOf(file));
+    const auto training = parts.contains(DataPart::Train) ? std::optional(DataPart::Train) : std::nullopt;
+    const DataPart test = parts.contains(DataPart::Test) ? DataPart::Test : DataPart::Validation;
+    for (DataFile& file : files) {
+        file.role = partOf(file) == test ? FileRole::Test : FileRole::Unused;
+        if (partOf(file) == training) file.role = FileRole::Train;
+    }
+    return {std::move(files)};
+}
+
+/// The paths of the files in `data.ignore_files`.
+std::set<std::string> pathsToIgnore(const std::vector<DataFile>& files,
+                                    const std::vector<std::string>& names) {
+    std::set<std::string> paths;
+    for (const std::string& name : names) {
+        const auto found =
+            std::ranges::find(files, name, [](const DataFile& file) { return listedNameOfFile(file.name); });
+        if (found == files.end())
+            throw BadInput(Problem{"data.ignore_files", "the folder has no table " + plainCell(name, 100) +
+                                                            "; remove it from the list"});
+        paths.insert(found->path);
+    }
+    return paths;
 }
 
 /// Spaces count only between numbers, because a label may have several words.
@@ -55,14 +120,15 @@ struct LabelColumn {
 };
 
 /// The file has a label for each row of `features`, perhaps behind a column that identifies the row.
-LabelColumn readLabelColumn(const std::string& path, const TableFile& features) {
+LabelColumn readLabelColumn(const std::string& path, TableFile& features, const std::string& encoding) {
     TableFile file{features.setting, path, Table(std::string())};
-    const auto text = readTextFile(path, kMaxTableBytes, "a table");
-    if (!text) file.refuse(text.problems().front().what);
+    const auto bytes = readBytes(path, kMaxTableBytes, "a table");
+    if (!bytes) file.refuse(bytes.problems().front().what);
+    const std::string text = features.recoded.textOf(path, *bytes, encoding);
     const std::string hint =
         separatorsIn(firstLineOf(path)) == 0 ? "sep=,\n" : "";  // a label may have spaces
     try {
-        file.table = Table(hint + *text, false, {}, HeaderRow::No);
+        file.table = Table(hint + text, false, {}, HeaderRow::No);
     } catch (const BadInput& bad) {
         file.refuse(bad.what());
     }
@@ -145,6 +211,12 @@ void refuseOversizedTables(const TableFile& folder, const std::vector<DataFile>&
 
 }  // namespace
 
+std::string listedNameOfFile(std::string name) {
+    std::ranges::replace_if(
+        name, [](char c) { return c == ',' || c == ';'; }, '_');
+    return name;
+}
+
 std::vector<std::string> clientTablesIn(const std::string& folder) {
     std::vector<std::string> tables;
     for (DataFile& file : tableFilesIn(folder)) tables.push_back(std::move(file.path));
@@ -157,15 +229,23 @@ DataFolder layoutOfTables(const std::string& folder, const LayoutRules& rules) {
     std::vector<DataFile> files = tableFilesIn(folder), leftOut;
     if (auto recorded = recordedLayout(files, rules.recorded)) return *std::move(recorded);
     std::vector<std::string> warnings;
+    const bool areLeaves = !files.empty() && hasEnding(files.front(), ".json");
     const auto leaveOut = [&](const std::set<std::string>& paths) {
         const auto isLeftOut = [&](const DataFile& file) { return paths.contains(file.path); };
         std::ranges::copy_if(files, std::back_inserter(leftOut), isLeftOut);
         std::erase_if(files, isLeftOut);
-        return layoutOfFiles(files, forTables);
+        return areLeaves ? layoutOfLeaves(files) : layoutOfFiles(files, forTables);
     };
     DataFolder layout =
-        leaveOut(rules.earlierReading ? std::set<std::string>() : derivedFilesAmong(files, warnings));
-    if (const auto strays = strayFilesIn(layout, warnings); !strays.empty()) layout = leaveOut(strays);
+        leaveOut(files.empty() ? std::set<std::string>() : pathsToIgnore(files, rules.ignoredFiles));
+    const auto leaveOutAny = [&](const std::set<std::string>& paths) {
+        if (!paths.empty()) layout = leaveOut(paths);
+    };
+    if (!areLeaves) {
+        if (!rules.earlierReading) leaveOutAny(derivedFilesAmong(files, warnings));
+        leaveOutAny(strayFilesIn(layout, warnings));
+        if (!rules.earlierReading && rules.needsTraining) leaveOutAny(unionFileIn(layout, rules, warnings));
+    }
     for (DataFile& file : leftOut) file.role = DataFile::Role::Unused;
     std::ranges::move(leftOut, std::back_inserter(layout.files));
     std::ranges::sort(layout.files, {}, &DataFile::path);
@@ -187,7 +267,7 @@ void ignoreColumnsOfFiles(DataSchema& schema, const std::vector<TableColumn>& ce
                              (column.name.empty() || hasNameAmong(column.name, {"unnamed: 0"}));
         if (!isIndex && !repeatsClient(cells[i])) continue;
         column.role = ColumnRole::Ignored;
-        column.reason = isIndex ? "row numbers" : "names the client";
+        column.reason = isIndex ? kRowNumbers : "names the client";
     }
 }
 
@@ -211,6 +291,7 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
     std::size_t nextLine = 2;
     bool hasHeader = false;
     joined.files = layout.record();
+    joined.layout = layout;
     for (const DataFile& source : files) {
         const auto index = static_cast<std::size_t>(
             std::ranges::lower_bound(layout.files, source.path, {}, &DataFile::path) - layout.files.begin());
@@ -219,11 +300,13 @@ TableFile openClientTables(const std::string& setting, const std::string& folder
         own.recorded = isRecorded ? rules.recorded.subspan(index, 1) : std::span<const FileRecord>();
         const bool isFromPandas = header == HeaderRow::Auto && !source.labelsPath.empty() &&
                                   numbersItsColumns(source.path) && numbersItsColumns(source.labelsPath);
-        const TableFile file = openTable(setting, source.path, isFromPandas ? HeaderRow::Yes : header,
-                                         SIZE_MAX, watch.part(0, 0), columns, false, own);
+        TableFile file = openTable(setting, source.path, isFromPandas ? HeaderRow::Yes : header, SIZE_MAX,
+                                   watch.part(0, 0), columns, false, own);
         joined.files.at(index).format = file.table.format();
         std::optional<LabelColumn> labels;
-        if (!source.labelsPath.empty()) labels = readLabelColumn(source.labelsPath, file);
+        if (!source.labelsPath.empty()) labels = readLabelColumn(source.labelsPath, file, rules.encoding);
+        joined.recoded.add(file.recoded);
+        joined.clientColumn = file.clientColumn;
         if (joined.parts.empty()) {
             for (const Table::Column& column : file.table.columns())
                 columns.push_back({column.name, static_cast<std::int64_t>(column.place)});

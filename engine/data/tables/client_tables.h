@@ -12,6 +12,9 @@ namespace rondo {
 /// The `reason` of the column that joining adds, which a single file therefore lacks.
 inline constexpr std::string_view kFromFileNames = "from the file names";
 
+/// How `data.ignore_files` names a file. A list of names cannot hold commas or semicolons.
+std::string listedNameOfFile(std::string name);
+
 /// Sorted by path; empty if `folder` is not a folder, or has no table.
 std::vector<std::string> clientTablesIn(const std::string& folder);
 

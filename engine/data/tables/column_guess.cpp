@@ -6,7 +6,9 @@
 
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
+#include "engine/data/tables/column_names.h"
+#include "engine/data/tables/counters.h"
 #include "engine/data/tables/pixel_guess.h"
 
 namespace rondo {
@@ -48,7 +50,7 @@ bool numbersRows(const ColumnSchema& column, const TableColumn& cells, bool hasH
 /// Why a column cannot be a feature; empty if it can.
 std::string whyUnusable(const ColumnSchema& column, const TableColumn& cells, const Table::Column& surveyed) {
     if (column.type != ColumnType::Category || !hasFreeText(cells.words.size(), cells.size())) return {};
-    if (2 * surveyed.localDates > surveyed.words) return "dates that need data.date_order";
+    if (2 * surveyed.localDates > surveyed.words) return kAmbiguousDates;
     if (surveyed.wordsAreExceptions) return "numbers mixed with text, which needs data.missing set to fill";
     return "free text";
 }
@@ -106,6 +108,7 @@ ColumnChoices::ColumnChoices(const CsvData& data, const TableFile& file) {
         client = column;
     };
     if (file.namesClients) chooseClient(file.table.columns().size() - 1);
+    if (file.clientColumn) chooseClient(*file.clientColumn);
     if (!data.client.empty()) chooseClient(file.columnCalled(data.client, "data.client"));
     if (!data.use.clientColumn.empty())
         chooseClient(file.columnCalled(data.use.clientColumn, "split.column"));
@@ -116,6 +119,12 @@ ColumnChoices::ColumnChoices(const CsvData& data, const TableFile& file) {
     if (label && label == client)
         refuse(data.use.clientColumn.empty() ? "data.client" : "split.column", *label, "data.label");
     if (label && ignored[*label]) refuse("data.ignore", *label, "data.label");
+    if (!data.group.empty()) {
+        const std::size_t column = file.columnCalled(data.group, "data.group");
+        if (label == column) refuse("data.group", column, "data.label");
+        if (column != client && !numeric[column] && !categorical[column]) ignored[column] = true;
+        group = column;
+    }
     for (std::size_t i = 0; i < numeric.size(); ++i)
         if (numeric[i] && categorical[i]) refuse("data.numeric", i, "data.categorical");
 }
@@ -132,15 +141,17 @@ void guessType(ColumnSchema& column, std::size_t index, const Table::Column& sur
     const bool mixed = words > numbers || ((isLabel || words >= kTooManyForTypos) && 10 * words > numbers);
     const bool wordsAreGaps = (!isLabel || data.target == TargetKind::Number) &&
                               surveyed.wordsAreExceptions && data.missing != MissingCells::Refuse;
-    const bool isCategory = choices.categorical[index] || index == choices.client ||
-                            (!choices.numeric[index] && (numbers == 0 || (mixed && !wordsAreGaps)));
+    const bool isCategory =
+        choices.categorical[index] || index == choices.client ||
+        (!choices.numeric[index] && (numbers == 0 || index == choices.group || (mixed && !wordsAreGaps)));
     const bool isDate = 2 * (surveyed.dates + localDates) > numbers;
     column.type = isCategory ? ColumnType::Category : isDate ? ColumnType::Date : ColumnType::Number;
     if (column.type == ColumnType::Date && localDates > 0) column.dateOrder = *order;
 }
 
-void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
-                std::span<const Table::Column> surveyed, const ColumnChoices& choices, const CsvData& data) {
+std::vector<std::size_t> guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
+                                    std::span<const Table::Column> surveyed, const ColumnChoices& choices,
+                                    const CsvData& data) {
     std::vector<ColumnSchema>& columns = schema.columns;
     const bool hasHeader =
         std::ranges::any_of(columns, [](const auto& column) { return !column.name.empty(); });
@@ -155,40 +166,48 @@ void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
         if (i == choices.client)
             columns[i].role = ColumnRole::Client;
         else if (choices.ignored[i])
-            ignore(i, "listed in data.ignore");
+            ignore(i, i == choices.group ? kNamesGroups : "listed in data.ignore");
         else if (guessed && numbersRows(columns[i], cells[i], hasHeader))
-            ignore(i, "row numbers");
+            ignore(i, kRowNumbers);
         else if (guessed && surveyed[i].numbers + surveyed[i].words == 0)
             ignore(i, "empty");
         else
             candidates.push_back(i);
     }
-    if (candidates.empty()) return;
-    const std::size_t label =
-        choices.label ? *choices.label : guessLabel(schema, cells, candidates, choices.client, data);
+    if (candidates.empty()) return {};
+    const LabelGuess guess = choices.label ? LabelGuess{*choices.label}
+                                           : guessLabel(schema, cells, candidates, choices.client, data);
+    const std::size_t label = guess.label;
     columns[label].role = ColumnRole::Label;
-    std::vector<std::string> identifiers;
     for (const std::size_t i : candidates) {
         if (i == label || typeIsGiven(i)) continue;
         if (std::string reason = whyUnusable(columns[i], cells[i], surveyed[i]); !reason.empty())
             ignore(i, std::move(reason));
-        else if (columns[i].type == ColumnType::Number && isNamedLikeId(columns[i].name))
-            identifiers.push_back(columns[i].name);
+    }
+    // A table's only feature stays, and so do the pixels of an image.
+    auto features = std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role);
+    for (const std::size_t i : candidates) {
+        if (features == 1 || data.earlierReading) break;
+        const std::size_t side = sideOfImage(static_cast<std::size_t>(features));
+        if (data.readAs == ReadAs::Image ? side > 0 : side >= kMinGuessedSide && !cells[i].bytes.empty())
+            continue;
+        if (columns[i].role != ColumnRole::Feature || typeIsGiven(i) ||
+            !isCounter(schema, cells, i, choices.client))
+            continue;
+        ignore(i, kRowNumbers);
+        --features;
     }
     std::erase_if(candidates, [&](std::size_t i) { return columns[i].role == ColumnRole::Ignored; });
     if (data.missing == MissingCells::Refuse)
         for (const std::size_t i : mostlyEmptyEnd(cells, candidates, label))
             if (!typeIsGiven(i)) ignore(i, "mostly empty");
-    if (!identifiers.empty())
-        schema.warnings.push_back(
-            "These numeric features look like identifiers: " + listOfNames(identifiers) +
-            ". List them in data.ignore or data.categorical, or confirm them in data.numeric");
     for (const std::size_t i : candidates)
         if (columns[i].type == ColumnType::Number && surveyed[i].currencies.size() > 1)
             schema.warnings.push_back("The column " + plainCell(columns[i].title()) + " mixes currencies (" +
                                       listOfNames(surveyed[i].currencies) +
                                       "), and Rondo reads only the numbers. Convert them to one currency");
     guessImage(schema, cells, data);
+    return guess.rivals;
 }
 
 std::size_t sideOfImage(std::size_t pixels) {
@@ -198,23 +217,6 @@ std::size_t sideOfImage(std::size_t pixels) {
 
 bool hasFreeText(std::size_t different, std::size_t rows) {
     return different > kMaxGuessedCategories || (rows >= kFewRows && 2 * different > rows);
-}
-
-bool isNamedLikeId(const std::string& name) {
-    return name.ends_with("Id") || name.ends_with("ID") || name.ends_with("_id") || name.ends_with(" id") ||
-           hasNameAmong(name, {"id", "index", "idx", "no", "no.", "nr", "nr.", "s.no", "sno", "serial", "row",
-                               "#", "row number", "rownames", "obs", "level_0"});
-}
-
-bool hasNameAmong(const std::string& name, std::initializer_list<const char*> names) {
-    return std::ranges::any_of(names, [&](const char* usual) { return sameName(name, usual); });
-}
-
-std::string listOfNames(const std::vector<std::string>& names, std::size_t maxNamed) {
-    const std::size_t named = names.size() > maxNamed + 1 ? maxNamed : names.size();
-    std::string text;
-    for (std::size_t i = 0; i < named; ++i) text += (i > 0 ? ", " : "") + plainCell(names[i], 60);
-    return named < names.size() ? text + " and " + std::to_string(names.size() - named) + " more" : text;
 }
 
 }  // namespace rondo

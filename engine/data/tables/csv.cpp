@@ -4,12 +4,13 @@
 
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/cells/leaf.h"
 #include "engine/data/data_memory.h"
+#include "engine/data/data_words.h"
 #include "engine/data/dataset.h"
+#include "engine/data/kind_readers.h"
 #include "engine/data/numeric_target.h"
-#include "engine/data/sources/data_files.h"
-#include "engine/data/sources/overview.h"
+#include "engine/data/repeated_samples.h"
 #include "engine/data/tables/client_tables.h"
 #include "engine/data/tables/table_checks.h"
 #include "engine/data/tables/table_reading.h"
@@ -49,7 +50,9 @@ Samples tableSamples(const TableReading& reading, const TableRows& table, std::s
 double timesLonger(const std::string& path, std::size_t most) {
     std::error_code unknown;
     const auto size = std::filesystem::file_size(resolvedPath(path), unknown);
-    return unknown || size <= most ? 1 : static_cast<double>(size) / static_cast<double>(most);
+    return unknown || size <= most || isLeafFile(resolvedPath(path))
+               ? 1
+               : static_cast<double>(size) / static_cast<double>(most);
 }
 
 /// The settings for reading just the beginning of a table, which may have fewer rows than are to be held out.
@@ -137,13 +140,23 @@ FileFacts csvFacts(const CsvData& data, std::size_t most, const LoadWatch& watch
 }
 
 DataOverview tableOverview(const CsvData& data, std::size_t most, const LoadWatch& watch) {
-    constexpr std::size_t kRows = 5, kImages = 12;
+    constexpr std::size_t kRows = 5, kImages = 12, kMaxComparedValues = 50'000'000;
     const double times = timesLonger(data.path, most);
     const TableReading reading(forBeginning(data, times), most, 1, watch);
     DataOverview overview{.schema = summarised(reading, data, times),
                           .whole = times == 1,
-                          .suggestsLatest = reading.suggestsLatest(),
-                          .hasTestFiles = reading.hasTestInFolder() || !data.testPath.empty()};
+                          .likelierLabel = reading.likelierLabel(),
+                          .testSetText = reading.testSetText(),
+                          .hasCopies = reading.hasCopies()};
+    const auto values =
+        static_cast<std::size_t>((overview.schema.train + overview.schema.test) * reading.shape().features());
+    if (overview.schema.testSet == TestSet::Files && values <= kMaxComparedValues) {
+        Dataset samples{tableSamples(reading, reading.train(), reading.rows().train, watch),
+                        tableSamples(reading, reading.test(), reading.rows().test, watch),
+                        std::move(overview.schema)};
+        warnOfTestOverlap(samples, data);
+        overview.schema = std::move(samples.schema);
+    }
     if (!reading.clientColumn()) overview.likelyClient = likelyClientColumn(overview.schema, reading.train());
     if (overview.schema.image) {
         SampleNumbers first = reading.rows().train;
@@ -159,6 +172,14 @@ DataOverview tableOverview(const CsvData& data, std::size_t most, const LoadWatc
 /// Each row is a sample, in an order drawn by the seed.
 Dataset CsvData::load(const LoadOptions& options) const {
     const TableReading reading(*this, SIZE_MAX, options.seed, options.watch);
+    if (const auto rival = reading.likelierLabel()) {
+        const std::string own = plainCell(reading.schema().label),
+                          other = plainCell(reading.schema().columns[*rival].title());
+        throw BadInput(
+            Problem{"data.label", "is not set, and " + own + " looks like the label of " + path +
+                                      ", but the other columns do not predict it. They do predict " + other +
+                                      ". Set data.label to " + other + " or to " + own});
+    }
     const SampleChoice& rows = reading.rows();
     const std::size_t count = rows.train.size() + rows.test.size();
     const std::int64_t features = reading.shape().features();
@@ -172,7 +193,6 @@ Dataset CsvData::load(const LoadOptions& options) const {
     Dataset data{tableSamples(reading, reading.train(), rows.train, options.watch),
                  tableSamples(reading, reading.test(), rows.test, options.watch),
                  summarised(reading, *this, 1)};
-    data.drewTest = &reading.test() == &reading.train();
     const auto client = reading.clientColumn();
     if (!client) return data;
     for (const std::uint32_t row : rows.train)

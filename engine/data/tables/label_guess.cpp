@@ -8,8 +8,9 @@
 #include <utility>
 
 #include "engine/data/cells/categories.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/tables/column_guess.h"
+#include "engine/data/tables/column_names.h"
 #include "engine/data/tables/pixel_guess.h"
 
 namespace rondo {
@@ -18,6 +19,7 @@ namespace {
 
 /// The limit for text and for whole numbers in the last column. These are less likely to be a quantity.
 constexpr std::size_t kFewNamedClasses = 50;
+constexpr int kCertainHint = 4;
 
 /// The different values of a column, as far as they could be classes.
 struct ColumnValues {
@@ -68,12 +70,6 @@ bool isNamedLikeComment(const std::string& name) {
     return hasNameAmong(name, {"comment", "comments", "note", "notes", "remark", "remarks", "description"});
 }
 
-bool isNamedLikeQuantity(const std::string& name) {
-    return hasNameAmong(
-        name, {"age", "amount", "count", "days", "duration", "height", "hours", "income", "minutes", "points",
-               "price", "quantity", "salary", "score", "total", "weight", "year", "years"});
-}
-
 /// True for the names of what regression tasks usually predict, such as SalePrice or median_house_value.
 bool isNamedLikeRegressionTarget(const std::string& name) {
     const std::string folded = foldedSpelling(name);
@@ -89,7 +85,7 @@ class LabelSearch {
         : columns_(columns), cells_(cells), all_(candidates), kept_(candidates), asEarlier_(asEarlier) {
         while (kept_.size() > 2 && isComment(kept_.back())) kept_ = kept_.first(kept_.size() - 1);
         label_ = labelByPosition(columns, cells, kept_);
-        if (!isNamed(label_) || label_ != kept_.back()) preferUsualName();
+        if (!isNamed(label_) || label_ != kept_.back()) preferUsualName(target);
         if (!isNamed(label_) && !othersArePixels(cells, kept_) && !looksLikeLabel()) preferFewValues();
         if (target != TargetKind::Class && !othersArePixels(cells, kept_)) preferQuantity(target);
     }
@@ -100,17 +96,20 @@ class LabelSearch {
                (isNamed(label_) && label_ == kept_.back());
     }
     /// The columns that a user is most likely to have meant instead.
-    std::vector<std::string> rivals() const {
-        std::vector<std::string> names;
+    std::vector<std::size_t> rivals() const {
+        std::vector<std::size_t> found;
         for (const std::size_t i : kept_) {
             const ColumnValues values(cells_[i]);
             const bool plausible = values.fitLabel() && (values.isText || values.different <= kFewClasses);
-            const bool isLastQuantity = i == kept_.back() && !columns_[i].name.empty() && !isNamed(label_) &&
-                                        columns_[i].type == ColumnType::Number && values.areQuantity();
-            if (i != label_ && (plausible || i == passedOver_ || isLikelyQuantity(i) || isLastQuantity))
-                names.push_back(columns_[i].title());
+            const bool isAtEnd = i == kept_.back() || (i == kept_.front() && label_ != kept_.back());
+            const bool isOuterQuantity = isAtEnd && !columns_[i].name.empty() && !isNamed(label_) &&
+                                         columns_[i].type == ColumnType::Number && values.areQuantity();
+            if (i != label_ && (plausible || i == passedOver_ || isLikelyQuantity(i) || isOuterQuantity))
+                found.push_back(i);
         }
-        return names;
+        // The last column is the likeliest.
+        std::ranges::stable_partition(found, [this](std::size_t i) { return i == kept_.back(); });
+        return found;
     }
 
   private:
@@ -149,9 +148,13 @@ class LabelSearch {
             if (beatsGuess && !isCoordinate && isLikelyQuantity(i)) label_ = i;
         }
     }
-    void preferUsualName() {
-        for (const std::size_t i : all_)
-            if (hintOf(i) > hintOf(label_) && ColumnValues(cells_[i]).fitLabel()) label_ = i;
+    void preferUsualName(TargetKind target) {
+        const bool mayBeQuantity = target != TargetKind::Class && !asEarlier_;
+        for (const std::size_t i : all_) {
+            if (hintOf(i) <= hintOf(label_)) continue;
+            const bool isNumericTarget = mayBeQuantity && hintOf(i) == kCertainHint && isLikelyQuantity(i);
+            if (isNumericTarget || ColumnValues(cells_[i]).fitLabel()) label_ = i;
+        }
     }
     /// True if the position and the values of the present guess both speak for it.
     bool looksLikeLabel() const {
@@ -225,15 +228,15 @@ bool cannotBeLabel(const ColumnSchema& column, const TableColumn& cells, const T
     if (values.different < 2) return true;
     // Clients may each have only one class, but then the label has to be called that.
     if (labelHint(column.name) > 0) return false;
-    if (isNamedLikeId(column.name)) return true;
+    if (isNamedLikeId(column.name) && !(values.fitLabel() && values.classes < kMinIdentifiers)) return true;
     return clients && (followsClient(cells, *clients) || numbersRowsOfClients(cells, *clients));
 }
 
 }  // namespace
 
-std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
-                       std::vector<std::size_t> candidates, std::optional<std::size_t> client,
-                       const CsvData& data) {
+LabelGuess guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
+                      std::vector<std::size_t> candidates, std::optional<std::size_t> client,
+                      const CsvData& data) {
     const TargetKind target =
         data.target == TargetKind::Auto && data.use.needsClasses ? TargetKind::Class : data.target;
     const auto isUnfit = [&](std::size_t i) {
@@ -246,13 +249,16 @@ std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
         std::ranges::count_if(candidates, std::not_fn(isUnfit)) >= 2 && !othersArePixels(cells, candidates))
         std::erase_if(candidates, isUnfit);
     const LabelSearch search(schema.columns, cells, candidates, target, data.earlierReading);
-    if (const std::vector<std::string> rivals =
-            search.isCertain() ? std::vector<std::string>() : search.rivals();
-        !rivals.empty())
+    if (search.isCertain()) return {search.label()};
+    LabelGuess guess{search.label(), search.rivals()};
+    std::vector<std::string> rivals;
+    rivals.reserve(guess.rivals.size());
+    for (const std::size_t i : guess.rivals) rivals.push_back(schema.columns[i].title());
+    if (!rivals.empty())
         schema.warnings.push_back(
-            "The label is assumed to be " + plainCell(schema.columns[search.label()].title()) +
+            "The label is assumed to be " + plainCell(schema.columns[guess.label].title()) +
             ". Set data.label to confirm it, or to predict another column such as " + listOfNames(rivals, 3));
-    return search.label();
+    return guess;
 }
 
 std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,
@@ -280,7 +286,7 @@ std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<con
 
 int labelHint(const std::string& name) {
     const std::string folded = foldedSpelling(name);
-    if (hasNameAmong(name, {"label", "labels", "target"})) return 4;
+    if (hasNameAmong(name, {"label", "labels", "target"})) return kCertainHint;
     if (hasNameAmong(name, {"outcome", "survived", "diagnosis", "churn", "attrition", "exited"})) return 3;
     const bool compound = folded.ends_with("label") || folded.starts_with("label_") ||
                           folded.ends_with("_target") || folded.starts_with("target_");

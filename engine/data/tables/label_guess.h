@@ -13,15 +13,19 @@ namespace rondo {
 // Guesses which column of a table is the label. `cells` are by column of the schema, and `candidates` are the
 // indices of the columns that have no other role yet.
 
-inline constexpr std::size_t kFewClasses = 10;  ///< more different numbers are probably a quantity
+struct LabelGuess {
+    std::size_t label = 0;
+    std::vector<std::size_t> rivals =
+        {};  ///< the other columns that may be meant; empty if there is no doubt
+};
 
 /// Prefers a usual name, then the last or the first column, then the column with the fewest values. Comments
 /// at the end of the table are passed over, and so are constants, identifiers and what only repeats the
 /// `client` column. Adds a warning to `schema` if another column is plausible too. A quantity is chosen if
 /// the settings ask for one, or if it has the name of a usual target, such as a price.
-std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
-                       std::vector<std::size_t> candidates, std::optional<std::size_t> client,
-                       const CsvData& data);
+LabelGuess guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
+                      std::vector<std::size_t> candidates, std::optional<std::size_t> client,
+                      const CsvData& data);
 
 /// The last candidate, unless its values cannot be classes.
 std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,

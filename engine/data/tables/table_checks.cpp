@@ -1,18 +1,18 @@
 #include "engine/data/tables/table_checks.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <numeric>
 #include <set>
 
 #include "engine/base/text.h"
-#include "engine/base/typed_input.h"
 #include "engine/data/cells/categories.h"
-#include "engine/data/cells/row_reader.h"
 #include "engine/data/class_coverage.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
+#include "engine/data/numeric_target.h"
+#include "engine/data/tables/column_names.h"
 
 namespace rondo {
 
@@ -109,22 +109,60 @@ std::optional<std::size_t> likelyClientColumn(const DataSchema& schema, const Ta
     constexpr std::size_t kMinRowsPerClient = 10;
     for (std::size_t i = 0; i < schema.columns.size(); ++i) {
         const ColumnSchema& column = schema.columns[i];
-        const auto isCalled = [&](const char* owner) {
-            return std::ranges::any_of(std::array{"", " id", " name"}, [&](const char* ending) {
-                return sameName(column.name, std::string(owner) + ending);
-            });
-        };
-        constexpr std::array kOwners{"client",  "site",        "hospital", "clinic",  "centre",
-                                     "center",  "institution", "user",     "subject", "device",
-                                     "station", "school",      "store",    "farm"};
-        if (column.role == ColumnRole::Label || std::ranges::none_of(kOwners, isCalled)) continue;
+        if (column.role == ColumnRole::Label || column.reason == kNamesGroups ||
+            !isNamedLikeClient(column.name))
+            continue;
         const TableColumn& cells = rows.cells()[i];
         std::set<double> owners;
         for (std::size_t row = 0; row < cells.size(); ++row)
-            if (!std::isnan(cells.value(row))) owners.insert(cells.value(row));
+            if (!std::isnan(cells.key(row))) owners.insert(cells.key(row));
         if (owners.size() > 1 && kMinRowsPerClient * owners.size() <= cells.size()) return i;
     }
     return std::nullopt;
+}
+
+void warnOfLabelsByClient(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
+    const auto placeOf = [&](ColumnRole role) {
+        return static_cast<std::size_t>(std::ranges::find(schema.columns, role, &ColumnSchema::role) -
+                                        schema.columns.begin());
+    };
+    const std::size_t client = placeOf(ColumnRole::Client), clients = schema.clients().size();
+    constexpr std::size_t kMinClientsPerClass = 3;
+    if (schema.testSet == TestSet::Groups ||
+        clients < kMinClientsPerClass * std::max<std::size_t>(2, schema.classes.size()) ||
+        chosen.size() < 2 * clients)
+        return;
+    const TableColumn& labels = rows.cells()[placeOf(ColumnRole::Label)];
+    std::map<std::int32_t, double> labelOf;
+    for (const std::uint32_t row : chosen)
+        if (labelOf.try_emplace(rows.category(client, row), labels.value(row)).first->second !=
+            labels.value(row))
+            return;
+    schema.leaks.emplace_back("each client has a single label");
+    schema.warnings.push_back(
+        "Possible label leakage: " + schema.leaks.back() +
+        ", and the test rows come from the same clients. To test on new clients, set data.group to " +
+        plainCell(schema.columns[client].title()));
+}
+
+void warnOfIdentifiers(DataSchema& schema, const TableRows& rows, const std::vector<bool>& confirmed) {
+    std::vector<std::string> names;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature || column.type != ColumnType::Number || confirmed[i] ||
+            !isNamedLikeId(column.name))
+            continue;
+        const TableColumn& cells = rows.cells()[i];
+        std::set<double> values;
+        for (std::size_t row = 0; row < cells.size() && values.size() < kMinIdentifiers; ++row)
+            if (!std::isnan(cells.number(row))) values.insert(cells.number(row));
+        if (values.size() >= kMinIdentifiers || 2 * values.size() > cells.size())
+            names.push_back(column.name);
+    }
+    if (!names.empty())
+        schema.warnings.push_back(
+            "These numeric features look like identifiers: " + listOfNames(names) +
+            ". List them in data.ignore or data.categorical, or confirm them in data.numeric");
 }
 
 void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
@@ -139,7 +177,7 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
     const LookupFit baseline(pairs);
     if (!schema.target && baseline.errors < 10) return;
 
-    std::vector<std::string> copies, counters, separating;
+    std::vector<std::string> copies, separating;
     for (std::size_t i = 0; i < schema.columns.size(); ++i) {
         const ColumnSchema& column = schema.columns[i];
         if (column.role != ColumnRole::Feature) continue;
@@ -157,27 +195,22 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
                                                         : cells.number(some[k]);
         const LookupFit fit(pairs);
         const bool separates = !cells.hasWords() && fit.errors == 0 && fit.runs == baseline.runs;
-        const bool increases =
-            std::ranges::adjacent_find(pairs, std::greater_equal(), &LabelledValue::first) == pairs.end();
         if (5 * fit.values <= some.size() && 20 * fit.errors <= baseline.errors)
             copies.push_back(column.title());
         else if (separates)
-            (increases ? counters : separating).push_back(column.title());
+            separating.push_back(column.title());
     }
-    if (!copies.empty())
-        schema.warnings.push_back(
-            "Possible label leakage: " + listOfNames(copies) +
-            (copies.size() == 1 ? " alone predicts" : " each predict") +
-            " the label in nearly every row. List columns that are unknown at prediction "
-            "time in data.ignore");
-    if (!counters.empty())
-        schema.warnings.push_back(
-            "Possible label leakage: the rows are sorted by label, and their order can be read "
-            "from " +
-            listOfNames(counters) + ". List row numbers in data.ignore");
-    if (!separating.empty())
-        schema.notes.push_back("The classes are separated perfectly by " + listOfNames(separating) +
-                               ". If the label was computed from a column, list that column in data.ignore");
+    if (!copies.empty()) {
+        schema.leaks.push_back(listOfNames(copies) +
+                               (copies.size() == 1 ? " alone predicts" : " each predict") +
+                               " the label in nearly every row");
+        schema.warnings.push_back("Possible label leakage: " + schema.leaks.back() +
+                                  ". List columns that are unknown at prediction time in data.ignore");
+    }
+    if (separating.empty()) return;
+    schema.leaks.push_back("the classes are separated perfectly by " + listOfNames(separating));
+    schema.notes.push_back("The classes are separated perfectly by " + listOfNames(separating) +
+                           ". If the label was computed from a column, list that column in data.ignore");
 }
 
 void warnOfUnseenValues(DataSchema& schema, const TableRows& train, const SampleNumbers& trainRows,

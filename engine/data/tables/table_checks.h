@@ -16,6 +16,12 @@ namespace rondo {
 /// Warns of each feature that alone predicts the label in the `chosen` rows.
 void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen);
 
+/// Warns if each of many clients has a single label. A model can then score by recognising the client.
+void warnOfLabelsByClient(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen);
+
+/// Warns of numeric features with many values and a name such as store_id, unless they are `confirmed`.
+void warnOfIdentifiers(DataSchema& schema, const TableRows& rows, const std::vector<bool>& confirmed);
+
 /// Warns if a few of the `chosen` rows have most of the variance of a regression's label, or of a feature.
 void warnOfExtremeValues(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen);
 

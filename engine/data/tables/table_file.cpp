@@ -13,8 +13,9 @@
 #include "engine/base/user_path.h"
 #include "engine/data/cells/arff.h"
 #include "engine/data/cells/categories.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/cells/leaf.h"
 #include "engine/data/data_memory.h"
+#include "engine/data/data_words.h"
 #include "engine/data/tables/client_tables.h"
 #include "engine/data/tables/column_guess.h"
 
@@ -168,6 +169,8 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
     if (path.empty()) throw BadInput(Problem{setting, "is not set; choose a table"});
     if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, rules, watch);
     const std::string place = resolvedPath(path);
+    const bool isLeaf = isLeafFile(place);
+    if (isLeaf) most = SIZE_MAX;  // JSON cannot be read in part
     const std::string tooLarge = "is larger than " + std::to_string(kMaxTableBytes / 1'000'000'000) +
                                  " GB, the limit for a table; remove rows or columns";
     std::error_code unknown;
@@ -182,16 +185,21 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
     if (bytes.size() > kMaxTableBytes) file.refuse(tooLarge);
     const bool cut = bytes.size() == most;
     const std::string kind = bytes.starts_with("PK\3\4") ? "a workbook or a zip archive" : kindOfFile(bytes);
-    std::string text = textFrom(std::move(bytes));
-    if (!kind.empty() || text.find('\0') != std::string::npos)
-        file.refuse("is " + (kind.empty() ? "a binary file" : kind) + "; export the table as CSV");
+    if (!kind.empty()) file.refuse("is " + kind + "; export the table as CSV");
+    if (cut) bytes = withoutCutCharacter(std::move(bytes));
+    std::string text = file.recoded.textOf(path, std::move(bytes), rules.encoding);
+    if (text.find('\0') != std::string::npos)
+        file.refuse(
+            "is a binary file; export the table as CSV. For UTF-16 without a byte order mark, set "
+            "data.encoding to utf-16le");
     if (isLibsvm(text))
         file.refuse(
             "is in LIBSVM format, which is not supported. Load it with sklearn.datasets.load_svmlight_file, "
             "save it with numpy.savez(\"data.npz\", x=x.toarray(), y=y), and set data.kind to npy");
     watch.at(0);
     try {
-        if (auto csv = csvFromArff(text)) {
+        if (isLeaf) file.clientColumn = 0;
+        if (auto csv = isLeaf ? csvFromLeaf(text) : csvFromArff(text)) {
             text = *std::move(csv);
             header = HeaderRow::Yes;
         }
@@ -212,7 +220,10 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
 LayoutRules layoutRulesOf(const CsvData& data) {
     return {.earlierNames = data.earlierNames,
             .earlierReading = data.earlierReading || data.earlierNames,
-            .recorded = recordedFiles(data.use)};
+            .recorded = recordedFiles(data.use),
+            .ignoredFiles = data.ignoredFiles,
+            .encoding = data.encoding,
+            .privateRows = data.use.privateRows};
 }
 
 }  // namespace rondo

@@ -8,6 +8,7 @@
 #include "engine/base/result.h"
 #include "engine/data/cells/table.h"
 #include "engine/data/folders/folder_layout.h"
+#include "engine/data/recoded_text.h"
 #include "engine/data/schema.h"
 
 namespace rondo {
@@ -29,6 +30,9 @@ struct TableFile {
     bool namesClients = false;                    ///< joining has added a last column with each row's client
     std::optional<std::size_t> labelColumn = {};  ///< that joining has added from the files of labels
     std::vector<FileRecord> files = {};           ///< all at `path`, with the formats of those that were read
+    std::optional<std::size_t> clientColumn = {};  ///< of a format that has one
+    DataFolder layout = {};                        ///< of a folder
+    RecodedFiles recoded = {};
 
     /// "line 7", or "line 7 of east.csv".
     std::string lineName(std::size_t line) const;
@@ -45,8 +49,8 @@ struct TableFile {
     bool matchesByName(const std::vector<ColumnSchema>& columns) const;
 };
 
-/// Opens a CSV or ARFF file, or the first `most` bytes of it, or all tables of a folder. A first line with
-/// the names of the `expected` columns is a header, even above too few rows to recognise it by its form.
+/// Opens a CSV, ARFF or LEAF file, or the first `most` bytes of it, or all tables of a folder. A first line
+/// with the names of the `expected` columns is a header, even above too few rows to recognise it by its form.
 /// Throws BadInput.
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
                     const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {},

@@ -11,13 +11,14 @@
 #include "engine/base/text.h"
 #include "engine/data/cells/categories.h"
 #include "engine/data/cells/cell_number.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
-#include "engine/data/repeated_samples.h"
 #include "engine/data/tables/client_tables.h"
+#include "engine/data/tables/column_names.h"
+#include "engine/data/tables/label_doubt.h"
 #include "engine/data/tables/table_checks.h"
 #include "engine/data/tables/table_classes.h"
-#include "engine/data/tables/table_series.h"
+#include "engine/data/tables/table_record.h"
 
 namespace rondo {
 
@@ -125,16 +126,27 @@ TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t 
         schema_.target.emplace();
     else
         findClasses(choices, kept);
-    countMissing(kept);
     findClients(kept.train);
     bind();
-    chooseRows(kept);
+    chooseRows(kept, choices);
+    countMissing(kept);
+    bind();
     measureColumns();
-    checkScore(kept);
+    warnOfIdentifiers(schema_, reference(), choices.numeric);
+    warnOfExtremeValues(schema_, reference(), data.use.privateRows ? kept.test : kept.train);
     if (data.use.privateRows) warnOfUnknownCategories(schema_, train(), schema_.warnings);
     if (sealsTest()) warnOfUnknownCategories(schema_, test(), schema_.warnings);
     warnOfUnseenValues(schema_, train(), rows_.train, test(), rows_.test);
     warnOfLeaks(schema_, reference(), data.use.privateRows ? rows_.test : rows_.train);
+}
+
+std::string TableReading::testSetText() const {
+    if (schema_.testSet == TestSet::Files) return "The test set has the rows of the test files";
+    return testChoice_.sentence(schema_);
+}
+
+std::optional<std::size_t> TableReading::likelierLabel() const {
+    return rondo::likelierLabel(schema_, reference().cells(), label_, rivals_);
 }
 
 SampleShape TableReading::shape() const {
@@ -162,12 +174,10 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
     // A total number of training or test rows cannot be drawn client by client.
     schema_.rowsByClient = client_ && data_.use.privateRows && !data_.use.pooledRows && data_.train == 0 &&
                            (data_.test < 1 || !data_.testPath.empty());
-    if (!test_ && data_.use.privateRows && data_.holdOut == HoldOut::Latest)
-        throw BadInput(
-            Problem{"data.hold_out",
-                    "under differential privacy, the test rows must not depend on the other rows' dates; "
-                    "use random, or put the latest rows into a test file"});
     if (!test_ && data_.use.privateRows) {
+        requireRandomTestSet(data_);
+        requireUngroupedCopies(data_.groupCopies);
+        testChoice_.reason = "differential privacy does not let the training rows decide";
         // The test rows are set aside before any cell is looked at.
         std::vector<bool> heldOut(static_cast<std::size_t>(file.table.rows()));
         for (const std::uint32_t row : holdOutPrivateRows(file.table, watch)) heldOut[row] = true;
@@ -186,11 +196,12 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
 }
 
 void TableReading::openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch) {
-    DataFolder layout = layoutOfTables(data_.path, layoutRulesOf(data_));
+    DataFolder layout = train.layout;
     hasTestInFolder_ = data_.testPath.empty() && layout.has(DataFile::Role::Test);
     if (hasTestInFolder_) data_.testPath = data_.path;
     if (!data_.testPath.empty()) {
         LayoutRules rules = layoutRulesOf(data_);
+        if (data_.testPath != data_.path) rules.ignoredFiles.clear();
         if (data_.use.recorded && data_.testPath != data_.path)
             rules.recorded = data_.use.recorded->testFiles;
         TableFile file = openTable("data.test_path", data_.testPath, data_.header, most, watch,
@@ -215,24 +226,10 @@ void TableReading::openTestFiles(const TableFile& train, std::size_t most, const
     std::ranges::move(layout.notes(), std::back_inserter(schema_.notes));
     std::ranges::move(layout.warnings, std::back_inserter(schema_.warnings));
     if (test_) noteSkippedLines(schema_, test_->file());
-    recordFiles(train);
-    if (data_.groupCopies && !test_) requirePublicRows(data_.use);
-}
-
-void TableReading::recordFiles(const TableFile& train) {
-    schema_.files = train.files;
-    const bool isOneFolder = data_.testPath == data_.path;
-    if (test_ && !isOneFolder) schema_.testFiles = test_->file().files;
-    for (std::size_t i = 0; i < schema_.files.size(); ++i) {
-        if (schema_.files[i].role != FileRole::Test) continue;
-        if (isOneFolder)
-            schema_.files[i].format = test_->file().files.at(i).format;
-        else
-            schema_.files[i].role = FileRole::Unused;
-    }
-    schema_.testSet = data_.groupCopies ? TestSet::CopiesTogether : TestSet::Random;
-    if (data_.holdOut == HoldOut::Latest) schema_.testSet = TestSet::Latest;
-    if (test_) schema_.testSet = TestSet::Files;
+    RecodedFiles recoded = train.recoded;
+    if (test_) recoded.add(test_->file().recoded);
+    recoded.describeIn(schema_, data_.encoding);
+    recordFiles(schema_, train, test_ ? &test_->file() : nullptr);
 }
 
 SampleNumbers TableReading::holdOutPrivateRows(const Table& table, const LoadWatch& watch) {
@@ -254,26 +251,21 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
     const std::vector<Table::Column> surveyed = first.survey();
     const bool isFolder = train_->file().namesClients;
     const DataSchema* const recorded = data_.use.recorded.get();
-    if (recorded && (recorded->columns.size() != columns.size() ||
-                     std::ranges::count(recorded->columns, ColumnRole::Label, &ColumnSchema::role) != 1))
-        train_->file().refuse("has other columns than when the model was trained");
+    if (recorded) takeRecordedTypes(schema_, *recorded, train_->file());
     for (std::size_t i = 0; i < columns.size(); ++i) {
-        if (recorded) {
-            const ColumnSchema& was = recorded->columns[i];
-            columns[i].type = was.type == ColumnType::Pixel ? ColumnType::Number : was.type;
-            columns[i].dateOrder = was.dateOrder;
-        } else {
+        if (!recorded)
             guessType(columns[i], i, surveyed[i], choices, data_, i + (isFolder ? 2 : 1) == columns.size());
-        }
-        if (choices.ignored[i]) columns[i].role = ColumnRole::Ignored;
         if (i == client_) columns[i].role = ColumnRole::Client;
     }
-    first.require(schema_, ColumnRole::Feature);
+    // An ignored column is read too, because it may have the rows' dates or subjects.
     first.read(schema_, watch.part(0, 0.8), kMaxCategories);
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (choices.ignored[i] && i != client_) columns[i].role = ColumnRole::Ignored;
+    first.require(schema_, ColumnRole::Feature);
     if (recorded) {
-        takeRoles(*recorded);
+        takeRecordedRoles(schema_, *recorded, train_->file());
     } else {
-        guessRoles(schema_, first.cells(), surveyed, choices, data_);
+        rivals_ = guessRoles(schema_, first.cells(), surveyed, choices, data_);
         if (isFolder) ignoreColumnsOfFiles(schema_, first.cells(), choices);
     }
     noteIgnoredColumns(schema_, choices);
@@ -291,25 +283,6 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
         train_->read(schema_, watch.part(0.8, 1), SIZE_MAX, surveyed);
     else
         test_->read(schema_, watch.part(0.8, 1));
-}
-
-void TableReading::takeRoles(const DataSchema& recorded) {
-    std::size_t features = 0, pixels = 0;
-    for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
-        ColumnSchema& column = schema_.columns[i];
-        const ColumnSchema& was = recorded.columns[i];
-        // The settings decide which columns are read at all, and which one names the clients.
-        const bool isChosen = column.role != ColumnRole::Feature || was.role == ColumnRole::Client;
-        if (isChosen && column.role != was.role)
-            train_->file().refuse("is read with other settings than before");
-        column.role = was.role, column.type = was.type, column.reason = was.reason;
-        features += column.role == ColumnRole::Feature ? 1 : 0;
-        pixels += column.role == ColumnRole::Feature && column.type == ColumnType::Pixel ? 1 : 0;
-    }
-    if (recorded.image ? pixels != features || sideOfImage(pixels) == 0 : pixels > 0)
-        train_->file().refuse("does not have the pixels that the model was trained on");
-    schema_.image = recorded.image;
-    if (schema_.image) schema_.image->normalisation = {};
 }
 
 /// Finds the categories of the features, and the classes if the label is text.
@@ -535,7 +508,7 @@ void TableReading::findClients(const SampleNumbers& kept) {
                                    spellingPairs(similar, " and "));
 }
 
-void TableReading::chooseRows(SampleChoice kept) {
+void TableReading::chooseRows(SampleChoice kept, const ColumnChoices& choices) {
     if (const std::size_t unknown = std::erase_if(
             kept.train, [&](std::uint32_t row) { return !schema_.target && !train_->label(row); }))
         schema_.warnings.push_back("Dropped " + counted(unknown, "training row") +
@@ -547,55 +520,70 @@ void TableReading::chooseRows(SampleChoice kept) {
     rows_ = drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
     for (SampleNumbers* drawn : {&rows_.train, &rows_.test})
         for (std::uint32_t& row : *drawn) row = kept.train[row];
-    if (data_.holdOut == HoldOut::Latest && !test_)
-        holdOutLatest(kept.train);
-    else if (data_.groupCopies && !test_)
-        keepCopiesTogether(rows_, [this](std::uint32_t row) {
-            std::vector<float> inputs;
-            train_->appendInputs(schema_, row, inputs);
-            return hashOfBytes(std::as_bytes(std::span(inputs)));
-        });
+    if (!test_) holdOutRows(kept.train, choices);
     if (schema_.rowsByClient)
         rows_.train = std::move(kept.train);  // each client shuffles its own in every epoch
     if (test_)
         rows_.test = std::move(kept.test);
-    else if (const std::optional<std::size_t> client = client_)
+    else if (const std::optional<std::size_t> client = client_; client && testChoice_.set != TestSet::Groups)
         keepOneRowPerClient(rows_, schema_.columns[*client].categories.size(), [&](std::uint32_t row) {
             return static_cast<std::size_t>(train_->category(*client, row));
         });
+    if (!test_) warnOfLabelsByClient(schema_, *train_, rows_.train);
     if (data_.train > 0 && data_.train < std::ssize(rows_.train))
         rows_.train.resize(static_cast<std::size_t>(data_.train));
     schema_.train = std::ssize(rows_.train);
     schema_.test = std::ssize(rows_.test);
 }
 
-/// Keeps the number of test rows, and the random order of the others.
-void TableReading::holdOutLatest(const SampleNumbers& kept) {
-    const TableSeries series(schema_, *train_, kept, client_);
-    SampleNumbers latest = series.latest(rows_.test.size());
-    if (latest.empty()) return;  // every client has a single row, which is refused next
-    std::vector<bool> isLatest(train_->size());
-    for (const std::uint32_t row : latest) isLatest[row] = true;
-    rows_.train.insert(rows_.train.end(), rows_.test.begin(), rows_.test.end());
-    std::erase_if(rows_.train, [&](std::uint32_t row) { return isLatest[row]; });
-    rows_.test = std::move(latest);
-    const std::string rows = client_ ? "each client's " : "the ";
-    schema_.notes.push_back("The test set has " + rows +
-                            (series.dateColumn
-                                 ? "latest rows, by " + plainCell(schema_.columns[*series.dateColumn].title())
-                                 : "last rows, because no column has dates"));
+void TableReading::holdOutRows(const SampleNumbers& kept, const ColumnChoices& choices) {
+    const LabelledRows rows(schema_, *train_, kept);
+    Copies copies = copiesAmong(rows, data_);
+    testChoice_ = chooseTestSet(rows, copies, data_, choices.group, rows_.test.size());
+    const std::optional<std::size_t> column = testChoice_.column;
+    const bool hasGroups = testChoice_.set == TestSet::Groups;
+    if (hasGroups && column && ignoreGroupColumn(*column, choices)) copies = copiesAmong(rows, data_);
+    drawTestSet(rows_, testChoice_, rows, copies, data_, seed_);
+    if (const std::optional<std::size_t> client = client_; client && hasGroups)
+        dropClientsWithoutTraining(*client);
+    schema_.testSet = testChoice_.set;
+    schema_.testColumn = column ? schema_.columns[*column].position : 0;
+    if (testChoice_.set != TestSet::Random) schema_.notes.push_back(testSetText());
+    schema_.warnings.insert(schema_.warnings.end(), testChoice_.warnings.begin(), testChoice_.warnings.end());
+    copies.describeIn(schema_);
+    hasCopies_ = copies.areReal || copies.stayTogether;
 }
 
-/// Warns of what makes the test score misleading. The seed has no part in this.
-void TableReading::checkScore(const SampleChoice& kept) {
-    warnOfExtremeValues(schema_, reference(), data_.use.privateRows ? kept.test : kept.train);
-    if (test_ || schema_.image || data_.holdOut == HoldOut::Latest) return;
-    suggestsLatest_ = neighboursLeak(schema_, *train_, TableSeries(schema_, *train_, kept.train, client_));
-    if (suggestsLatest_)
-        schema_.warnings.emplace_back(
-            "Neighbouring rows are very alike, as in a time series, so a random test set may overstate the "
-            "score. "
-            "Set data.hold_out to latest to test on the latest rows");
+/// The name of a group says nothing about a new one. Returns false if the column stays as it is.
+bool TableReading::ignoreGroupColumn(std::size_t column, const ColumnChoices& choices) {
+    ColumnSchema& own = schema_.columns[column];
+    const TableColumn& cells = train_->cells()[column];
+    // A measurement that never changes, such as a patient's height, can also tell the groups apart.
+    const auto hasDecimals = [](double value) { return value > std::floor(value); };
+    const bool isMeasured = isNamedLikeQuantity(own.name) || std::ranges::any_of(cells.numbers, hasDecimals);
+    const bool isOnlyFeature =
+        std::ranges::count(schema_.columns, ColumnRole::Feature, &ColumnSchema::role) == 1;
+    if (own.role != ColumnRole::Feature || isMeasured || isOnlyFeature || choices.numeric[column] ||
+        choices.categorical[column])
+        return false;
+    own.role = ColumnRole::Ignored;
+    own.reason = kNamesGroups;
+    own.categories.clear();
+    return true;
+}
+
+void TableReading::dropClientsWithoutTraining(std::size_t column) {
+    std::vector<std::string>& names = schema_.columns[column].categories;
+    std::vector<bool> trains(names.size());
+    for (const std::uint32_t row : rows_.train)
+        trains.at(static_cast<std::size_t>(train_->category(column, row))) = true;
+    std::vector<std::string> training, heldOut;
+    for (std::size_t client = 0; client < names.size(); ++client)
+        (trains[client] ? training : heldOut).push_back(names[client]);
+    if (!heldOut.empty())
+        schema_.notes.push_back("Held out for testing, and therefore no clients: " + listOfNames(heldOut));
+    names = std::move(training);
+    bind();
 }
 
 void TableReading::measureColumns() {

@@ -4,10 +4,13 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "engine/data/held_back.h"
 #include "engine/data/tables/column_guess.h"
 #include "engine/data/tables/table_rows.h"
+#include "engine/data/tables/test_choice.h"
 
 namespace rondo {
 
@@ -30,17 +33,19 @@ class TableReading {
     std::size_t usableRows() const { return usableRows_; }     ///< in the file at data.path
     bool hasTestInFolder() const { return hasTestInFolder_; }  ///< the folder at data.path has the test files
     std::optional<std::size_t> clientColumn() const { return client_; }
-    bool suggestsLatest() const { return suggestsLatest_; }  ///< a random test set would leak
+    /// Which rows are the test set, and why. A sentence without its full stop.
+    std::string testSetText() const;
+    bool hasCopies() const { return hasCopies_; }
+    /// A column that is more likely meant than the guessed label (label_doubt.h).
+    std::optional<std::size_t> likelierLabel() const;
 
   private:
     ColumnChoices open(std::size_t most, const LoadWatch& watch);
     void openTestFiles(const TableFile& train, std::size_t most, const LoadWatch& watch);
-    void recordFiles(const TableFile& train);
     /// True if the encoding of the features must not depend on the test rows.
     bool sealsTest() const { return hasTestInFolder_ && !data_.earlierNames && !data_.use.privateRows; }
     SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
     void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
-    void takeRoles(const DataSchema& recorded);
     void findCategories(const ColumnChoices& choices);
     /// The numeric labels of the reference rows.
     std::vector<double> labelValues(const SampleChoice& kept) const;
@@ -50,10 +55,11 @@ class TableReading {
     SampleChoice dropIncompleteRows();
     void countMissing(const SampleChoice& kept);
     void findClients(const SampleNumbers& kept);
-    void chooseRows(SampleChoice kept);
-    void holdOutLatest(const SampleNumbers& kept);
+    void chooseRows(SampleChoice kept, const ColumnChoices& choices);
+    void holdOutRows(const SampleNumbers& kept, const ColumnChoices& choices);
+    bool ignoreGroupColumn(std::size_t column, const ColumnChoices& choices);
+    void dropClientsWithoutTraining(std::size_t column);
     void measureColumns();
-    void checkScore(const SampleChoice& kept);
     void bind();
     const TableRows& reference() const { return data_.use.privateRows ? test() : train(); }
 
@@ -63,7 +69,9 @@ class TableReading {
     std::unique_ptr<TableRows> train_, test_;  ///< test_ is null if its rows are held out from train_
     std::size_t label_ = 0, usableRows_ = 0;
     std::optional<std::size_t> client_;
-    bool hasTestInFolder_ = false, suggestsLatest_ = false;
+    std::vector<std::size_t> rivals_;  ///< of a guessed label
+    bool hasTestInFolder_ = false, hasCopies_ = false;
+    TestChoice testChoice_;
     SampleChoice rows_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "engine/data/cells/categories.h"
 #include "engine/data/cells/cell_number.h"
+#include "engine/data/data_words.h"
 #include "engine/data/tables/column_guess.h"
 
 namespace rondo {

@@ -3,14 +3,17 @@
 #include <algorithm>
 
 #include "engine/base/plain_number.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 #include "engine/data/tables/table_checks.h"
 #include "engine/data/tables/table_rows.h"
 
 namespace rondo {
 
 EncodedRows encodeTable(const std::string& file, const DataSchema& schema) {
-    TableRows rows(openTable({}, file, HeaderRow::Auto, SIZE_MAX, {}, schema.columns), schema.columns);
+    LayoutRules rules;
+    if (!schema.encoding.empty()) rules.encoding = schema.encoding;
+    TableRows rows(openTable({}, file, HeaderRow::Auto, SIZE_MAX, {}, schema.columns, false, rules),
+                   schema.columns);
     rows.require(schema, ColumnRole::Feature);
     rows.read(schema, {});
     DataSchema features = schema;  // A label that cannot be read must not prevent a prediction.
@@ -20,6 +23,9 @@ EncodedRows encodeTable(const std::string& file, const DataSchema& schema) {
     rows.bind(schema);
 
     EncodedRows encoded{.rows = static_cast<std::int64_t>(rows.size())};
+    DataSchema said{.fromTestRows = schema.fromTestRows};
+    rows.file().recoded.describeIn(said, rules.encoding);
+    encoded.warnings = std::move(said.warnings);
     if (!rows.file().matchesByName(schema.columns))
         encoded.warnings.emplace_back(
             "Columns are matched by position, because one of the tables has no header");

@@ -4,25 +4,34 @@
 #include <optional>
 #include <vector>
 
-#include "engine/data/held_back.h"
-#include "engine/data/tables/table_rows.h"
+#include "engine/data/tables/labelled_rows.h"
 
 namespace rondo {
 
-/// A table's rows as a series for each client, in the order of a date column, or else of the file.
-struct TableSeries {
-    /// `rows` must be bound to the schema, and `chosen` in the order of the file.
-    TableSeries(const DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen,
-                std::optional<std::size_t> clientColumn);
+/// The column that has the rows' dates or times, even if it is ignored as a feature. See DataUse for
+/// `byMinute`.
+std::optional<std::size_t> timeColumnOf(const LabelledRows& rows, bool byMinute);
 
-    std::optional<std::size_t> dateColumn;
+/// A table's rows as a series for each client, in the order of a column, or else of the file.
+struct TableSeries {
+    TableSeries(const LabelledRows& rows, std::optional<std::size_t> column, bool byMinute = false);
+
+    std::optional<std::size_t> timeColumn;
     std::vector<SampleNumbers> byClient;  ///< the oldest row first; a row without a date counts as oldest
 
     /// The latest rows of each client, about `count` in all. Every client keeps a row to train on.
     SampleNumbers latest(std::size_t count) const;
 };
 
-/// True if neighbouring rows are so alike that a random test set has near copies among the training rows.
-bool neighboursLeak(const DataSchema& schema, const TableRows& rows, const TableSeries& series);
+/// True if neighbouring rows are so alike that a random test set has near copies among the training rows. A
+/// table that is only sorted by a feature or by its label is no such series.
+bool neighboursLeak(const LabelledRows& rows, const TableSeries& series);
+
+/// A column with at least `min` values that each have a series of their own, as stations or machines do.
+std::optional<std::size_t> columnOfSeparateSeries(const LabelledRows& rows, const TableSeries& series,
+                                                  std::size_t min);
+
+/// True if neighbours are also alike where this column changes, as at the end of a month.
+bool continuesAcross(const LabelledRows& rows, const TableSeries& series, std::size_t column);
 
 }  // namespace rondo

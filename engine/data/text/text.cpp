@@ -8,7 +8,8 @@
 #include "engine/base/text_file.h"
 #include "engine/base/user_path.h"
 #include "engine/data/dataset.h"
-#include "engine/data/sources/data_files.h"
+#include "engine/data/kind_readers.h"
+#include "engine/data/recoded_text.h"
 
 namespace rondo {
 
@@ -22,7 +23,8 @@ constexpr std::size_t kMostSymbols = 255;  // label 255 is kNotCounted
 }
 
 /// Reads a text file, or its first `most` bytes up to the end of a line.
-std::string contentsOf(const std::string& path, std::size_t most) {
+std::string contentsOf(const TextData& data, std::size_t most, RecodedFiles& recoded) {
+    const std::string& path = data.path;
     const std::string file = resolvedPath(path);
     auto read = beginningOf(file, std::min(most, kMostTextBytes + 1));
     if (!read) refuseText(path, read.problems()[0].what + windowsPathHint(path));
@@ -33,9 +35,10 @@ std::string contentsOf(const std::string& path, std::size_t most) {
     if (bytes.size() == most) {
         const std::size_t end = std::min(bytes.rfind('\n'), most);
         bytes.resize(end - end % 2);  // no half character of UTF-16
+        if (!isUnicode(bytes)) bytes = withoutCutCharacter(std::move(bytes));
     }
     const std::string kind = kindOfFile(bytes);
-    std::string text = textFrom(std::move(bytes));
+    std::string text = recoded.textOf(path, std::move(bytes), data.encoding);
     if (text.empty()) refuseText(path, "is empty");
     const auto control = std::count_if(text.begin(), text.end(), [](char c) {
         return static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t' && c != '\f' && c != '\33';
@@ -111,13 +114,18 @@ Dataset piecesOf(const SymbolText& read, const TextData& spec, std::uint64_t see
 }  // namespace
 
 std::u32string alphabetOf(const TextData& data, std::size_t most) {
-    return toSymbols(contentsOf(data.path, most), data.path).alphabet;
+    RecodedFiles recoded;
+    return toSymbols(contentsOf(data, most, recoded), data.path).alphabet;
 }
 
 /// Symbols are the different characters of the file (SymbolText). Reads up to 64 MB; longer files and those
 /// that aren't text are problems of `data.path`.
 Dataset TextData::load(const LoadOptions& options) const {
-    return piecesOf(toSymbols(contentsOf(path, std::string::npos), path), *this, options.seed);
+    RecodedFiles recoded;
+    Dataset data =
+        piecesOf(toSymbols(contentsOf(*this, std::string::npos, recoded), path), *this, options.seed);
+    recoded.describeIn(data.schema, encoding);
+    return data;
 }
 
 Dataset readBytesOfText(const TextData& spec, std::uint64_t seed) {

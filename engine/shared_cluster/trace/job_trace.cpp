@@ -12,7 +12,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
-#include "engine/data/tables/column_guess.h"
+#include "engine/data/data_words.h"
 #include "engine/shared_cluster/trace/sacct.h"
 #include "engine/shared_cluster/trace/trace_rows.h"
 #include "engine/shared_cluster/trace/trace_times.h"

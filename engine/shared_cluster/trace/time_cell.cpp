@@ -5,7 +5,6 @@
 #include <charconv>
 #include <cmath>
 
-#include "engine/data/cells/cell_number.h"
 #include "engine/data/cells/local_date.h"
 
 namespace rondo {
@@ -96,8 +95,7 @@ std::optional<ClockReading> readClock(TimeScanner text) {
 
 std::optional<double> secondsOfDate(std::string_view text, DateOrder order) {
     text = text.substr(0, text.find_last_not_of(" T,_") + 1);
-    const CellNumber number = cellNumber(text);
-    const std::optional<double> days = number.date ? number.value : localDate(text).read(order);
+    const std::optional<double> days = localDate(text).read(order);
     return days ? std::optional(*days * kDaySeconds) : std::nullopt;
 }
 

@@ -23,7 +23,7 @@ struct TimeCell {
     Form form = Form::Date;
     double seconds = 0;
 };
-/// Unlike cellNumber() and localDate(), it keeps the seconds and the time zone of a date.
+/// A date keeps its seconds and its time zone.
 std::optional<TimeCell> timeCell(std::string_view cell, DateOrder order);
 
 }  // namespace rondo

@@ -5,7 +5,7 @@
 
 #include "engine/base/json/json_fault.h"
 #include "engine/base/text_file.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
 #include "engine/shared_cluster/trace/sacct.h"
 #include "engine/shared_cluster/trace/trace_columns.h"
 
@@ -38,7 +38,7 @@ Table tableOfTrace(std::string text, bool cut, const LoadWatch& watch) {
 bool isTraceText(const std::string& path, std::string_view bytes) {
     constexpr std::size_t kSniffedBytes = 4096;
     if (path.ends_with(".json") || path.ends_with(".rondo") || bytes.starts_with("RONDO")) return false;
-    const std::string text = textFrom(std::string(bytes.substr(0, kSniffedBytes)));
+    const std::string text = textFrom(withoutCutCharacter(std::string(bytes.substr(0, kSniffedBytes))));
     for (std::size_t at = text.find_first_not_of(" \t\n"); at != std::string::npos;
          at = text.find_first_not_of(" \t\n", text.find('\n', at)))
         if (text.compare(at, 2, "//") != 0) return text[at] != '{' && text.compare(at, 2, "/*") != 0;

@@ -92,7 +92,7 @@ struct CheckpointFormat : PlainJson {
 
     static void fields(auto& io, MaybeConst<HistoryEntry> auto& entry) {
         auto& [step, round, payloadBytes, seconds, trainLoss, testAccuracy, testLoss, consensusDistance,
-               backdoorAccuracy, epsilon, learningRate, testRmse, testR2, macroF1] = entry;
+               backdoorAccuracy, epsilon, learningRate, testRmse, testR2, macroF1, auc] = entry;
         io("step", step);
         io("round", round);
         io("payload_bytes", payloadBytes);
@@ -107,6 +107,7 @@ struct CheckpointFormat : PlainJson {
         newer(io, "test_rmse", testRmse);
         newer(io, "test_r2", testR2);
         newer(io, "macro_f1", macroF1);
+        newer(io, "auc", auc);
     }
     static void fields(auto& io, MaybeConst<FaultHappened> auto& fault) {
         auto& [stamp, kind, peer, step, seconds, factor] = fault;

@@ -86,8 +86,14 @@ ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bo
     if (!saved && model.trained && model.trained->privateRun && isFromFiles(model.trained->data))
         throw BadInput(Problem{"--inputs raw",
                                file + " has no schema, and its preprocessing used the private "
-                                      "training rows; train the model again to export it with raw inputs"});
-    ExportedData exported{schemaOf(model, file).shareable()};
+                                      "training rows; train the model again, or use --inputs preprocessed"});
+    ExportedData exported;
+    try {
+        exported.schema = schemaOf(model, file).shareable();
+    } catch (const BadInput& bad) {
+        throw BadInput(Problem{"--inputs raw",
+                               std::string(bad.what()) + ". Without the data, use --inputs preprocessed"});
+    }
     exported.origin = originOf(model.spec, model.trained->data, *exported.schema);
     if (raw) exported.raw = rawInputsOf(*exported.schema, model.plan.input);
     return exported;

@@ -179,6 +179,7 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
         report.testLoss = report.history.back().testLoss;
         report.testRmse = report.history.back().testRmse;
         report.testR2 = report.history.back().testR2;
+        report.auc = report.history.back().auc;
         report.trainLoss = report.history.back().trainLoss;
         report.backdoorAccuracy = report.history.back().backdoorAccuracy;
     }

@@ -298,6 +298,7 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         entry.testR2 = fit.r2;
     } else {
         entry.testAccuracy = scores.accuracy;
+        entry.auc = scores.auc;
         if (const auto macro =
                 scores.predicted.empty() ? std::nullopt : macroAverage(scores.confusion.byClass()))
             entry.macroF1 = macro->f1;

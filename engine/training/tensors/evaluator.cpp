@@ -41,8 +41,9 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
     const double n = static_cast<double>(samples.size());
     struct Part {
         double right = 0, loss = 0;
-        torch::Tensor labels, predicted;
+        torch::Tensor labels, predicted, margins = {};
     };
+    const bool isBinary = samples.shape.classes == 2 && !samples.shape.isSequence();
     std::vector<Part> sums(static_cast<std::size_t>((samples.size() + kAtOnce - 1) / kAtOnce));
     inParallel(sums.size(), n * replica.plan().forwardFlops() / kFlopsPerSecond, [&](std::size_t part) {
         useOneTorchThread();
@@ -59,7 +60,10 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
         sums[part] = {rightAnswers(logits, batch.targets),
                       replica.lossSum(logits, batch.targets).item<double>(), batch.targets.contiguous(),
                       logits.argmax(-1).contiguous()};
+        // Probabilities would round to 0 or 1, and so tie samples that the model ranks.
+        if (isBinary) sums[part].margins = (logits.select(1, 1) - logits.select(1, 0)).contiguous();
     });
+    std::vector<float> margins;
     Scores scores{.confusion = ConfusionMatrix(static_cast<int>(samples.shape.classes))};
     const int classes = scores.confusion.classes();
     for (const Part& sum : sums) {
@@ -71,6 +75,8 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
             scores.accuracy = std::nan("");
             continue;
         }
+        if (isBinary)
+            std::copy_n(sum.margins.data_ptr<float>(), sum.margins.numel(), std::back_inserter(margins));
         const auto* labels = sum.labels.data_ptr<std::int64_t>();
         const auto* predicted = sum.predicted.data_ptr<std::int64_t>();
         for (std::int64_t i = 0, count = sum.labels.numel(); i < count; ++i) {
@@ -81,6 +87,7 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
                 scores.confusion.add(static_cast<int>(labels[i]), static_cast<int>(predicted[i]));
         }
     }
+    if (isBinary) scores.auc = rocAuc(margins, samples.labels);
     scores.accuracy /= n;
     scores.loss /= n;
     return scores;

@@ -14,6 +14,7 @@ struct Scores {
     ConfusionMatrix confusion = ConfusionMatrix();  ///< for sequences, it counts tokens
     std::vector<std::uint8_t> predicted = {};       ///< by sample; empty for sequences
     std::vector<float> outputs = {};  ///< by sample in regression, which has only these and the loss
+    std::optional<double> auc = {};   ///< for two classes
 };
 
 /// Accuracy, mean loss and predictions over all samples. Leaves gradients unchanged. Cost: one forward pass

@@ -139,17 +139,22 @@ constexpr const char* kPreprocessImage = R"(
 def preprocess(self, x: Tensor) -> Tensor:
     if self.rescales:
         x = torch.clamp((x - self.black) / (self.white - self.black), 0.0, 1.0)
-    return (x - self.raw_mean) / self.raw_std
+    return (x - self.raw_mean.to(x.device)) / self.raw_std.to(x.device)
 )";
 
 constexpr const char* kPreprocessRow = R"(
 def preprocess(self, x: Tensor) -> Tensor:
     assert x.size(1) == self.raw_columns, "expected one value for each feature column"
-    x = torch.index_select(x, 1, self.raw_column)
-    x = torch.where(torch.isnan(x), self.raw_fill, x)
-    one_hot = torch.eq(x, self.raw_category).type_as(x)
-    return torch.where(torch.lt(self.raw_category, 0), (x - self.raw_shift) / self.raw_scale, one_hot)
+    x = torch.index_select(x, 1, self.raw_column.to(x.device))
+    x = torch.where(torch.isnan(x), self.raw_fill.to(x.device), x)
+    one_hot = torch.eq(x, self.raw_category.to(x.device)).type_as(x)
+    return torch.where(torch.lt(self.raw_category.to(x.device), 0), (x - self.raw_shift.to(x.device)) / self.raw_scale.to(x.device), one_hot)
 )";
+
+/// Unlike a buffer, it is not part of the state_dict, which then still fits the user's own module.
+void addConstant(torch::jit::Module& module, const char* name, const torch::Tensor& tensor) {
+    module.register_attribute(name, c10::TensorType::get(), tensor);
+}
 
 /// Defines the method `preprocess`; false if these inputs need none.
 bool definePreprocessing(torch::jit::Module& module, const RawInputs& raw) {
@@ -159,8 +164,8 @@ bool definePreprocessing(torch::jit::Module& module, const RawInputs& raw) {
         module.register_attribute("rescales", c10::BoolType::get(), !raw.image->keepsValues);
         const Normalisation scaling =
             raw.image->normalisation.empty() ? Normalisation{{0}, {1}} : raw.image->normalisation;
-        module.register_buffer("raw_mean", torch::tensor(scaling.mean, torch::kFloat).view({-1, 1, 1}));
-        module.register_buffer("raw_std", torch::tensor(scaling.std, torch::kFloat).view({-1, 1, 1}));
+        addConstant(module, "raw_mean", torch::tensor(scaling.mean, torch::kFloat).view({-1, 1, 1}));
+        addConstant(module, "raw_std", torch::tensor(scaling.std, torch::kFloat).view({-1, 1, 1}));
         module.define(kPreprocessImage);
         return true;
     }
@@ -175,11 +180,11 @@ bool definePreprocessing(torch::jit::Module& module, const RawInputs& raw) {
         scale.push_back(input.scale);
     }
     module.register_attribute("raw_columns", c10::IntType::get(), raw.dims.front());
-    module.register_buffer("raw_column", torch::tensor(column));
-    module.register_buffer("raw_fill", torch::tensor(fill));
-    module.register_buffer("raw_category", torch::tensor(category));
-    module.register_buffer("raw_shift", torch::tensor(shift));
-    module.register_buffer("raw_scale", torch::tensor(scale));
+    addConstant(module, "raw_column", torch::tensor(column));
+    addConstant(module, "raw_fill", torch::tensor(fill));
+    addConstant(module, "raw_category", torch::tensor(category));
+    addConstant(module, "raw_shift", torch::tensor(shift));
+    addConstant(module, "raw_scale", torch::tensor(scale));
     module.define(kPreprocessRow);
     return true;
 }

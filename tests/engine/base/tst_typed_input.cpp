@@ -123,8 +123,9 @@ class TestTypedInput : public QObject {
         row("UTF-8 with a mark", "\xEF\xBB\xBF" + text.toStdString());
         row("UTF-16 little", "\xFF\xFE" + utf16(text, false));
         row("UTF-16 big", "\xFE\xFF" + utf16(text, true));
-        row("UTF-16 little without a mark", utf16(text, false));
-        row("UTF-16 big without a mark", utf16(text, true));
+        row("UTF-32", std::string("\xFF\xFE\0\0", 4) +
+                          std::string(reinterpret_cast<const char*>(text.toStdU32String().data()),
+                                      4 * static_cast<std::size_t>(text.size())));
         row("Windows-1252",
             "Gr\xF6\xDF"
             "e\t\x84\x80\x93\nna\xEFve\n");
@@ -137,9 +138,14 @@ class TestTypedInput : public QObject {
     }
     void pairsAndDamage_ofEncodings() {
         const QString clef = QString::fromUtf8("a \xF0\x9D\x84\x9E\n");
-        QCOMPARE(textFrom(utf16(clef, false)), clef.toStdString());
-        QCOMPARE(textFrom("\xFF\xFE\x34\xD8"), "\uFFFD");                        // half a pair
-        QCOMPARE(textFrom("Größe, Maß, Übung\xC3"), "Größe, Maß, Übung\uFFFD");  // cut within a character
+        QCOMPARE(textFrom(utf16(clef, false), "utf-16le"), clef.toStdString());
+        QCOMPARE(textFrom("\xFF\xFE\x34\xD8"), "\uFFFD");  // half a pair
+        QCOMPARE(textFrom(withoutCutCharacter("Größe, Maß, Übung\xC3")), "Größe, Maß, Übung");
+        QCOMPARE(textFrom("Maß\xC3 gut", "utf-8"), "Maß\uFFFD gut");
+        QCOMPARE(textFrom("\xBF\xF3\xB3ty", "windows-1250"), "żółty");
+        QCOMPARE(textFrom("żółty", "windows-1250"), "żółty");
+        QCOMPARE(textFrom(std::string(100'000, '\xE9')), QString(100'000, u'é').toStdString());
+        QVERIFY(isKnownEncoding("shift_jis") && !isKnownEncoding("martian") && !isKnownEncoding(""));
         QCOMPARE(textFrom(""), "");
         QCOMPARE(textFrom("\xFF\xFE"), "");
     }

@@ -214,7 +214,7 @@ class TestCsv : public QObject {
         }
         QTest::newRow("empty") << QByteArray() << "data.path: FILE: …no data rows";
         QTest::newRow("workbook") << QByteArray("PK\3\4 and more") << "data.path: FILE: …workbook…CSV";
-        QTest::newRow("no text") << QByteArray(100, '\0') << "data.path: FILE: …binary…CSV";
+        QTest::newRow("no text") << QByteArray(100, '\0') << "data.path: FILE: …binary…CSV…data.encoding…";
         QTest::newRow("missing cell")
             << QByteArray("a,b\n1,x\n,y\n")
             << "data.path: FILE: line 3, column 1 (a): empty…a number…data.missing…";
@@ -235,7 +235,7 @@ class TestCsv : public QObject {
         QFETCH(QByteArray, text);
         QFETCH(QString, problem);
         const std::string path = file(text);
-        refuses(CsvData{.path = path, .target = TargetKind::Class},
+        refuses(CsvData{.path = path, .missing = MissingCells::Refuse, .target = TargetKind::Class},
                 problem.replace("FILE", QString::fromStdString(path)).toStdString());
     }
     void amounts_areClassesWithAWarning_orRanges() {
@@ -356,7 +356,7 @@ class TestCsv : public QObject {
     void missingCells_areFilledOrLeftOut_ifThatIsWanted() {
         const std::string path = file("n,colour,kind\n1,red,a\n,blue,b\n5,,a\n9,red,b\n7,red,\n3,blue,b\n"),
                           test = file("n,colour,kind\n2,red,a\n4,blue,b\n", "test.csv");
-        CsvData data{.path = path, .testPath = test, .standardise = false};
+        CsvData data{.path = path, .testPath = test, .standardise = false, .missing = MissingCells::Refuse};
         refuses(data, "data.path: " + path + ": line 3, column 1 (n): empty…data.missing…");
         data.missing = MissingCells::LeaveOut;
         const Dataset whole = loadDataset(data, 1);

@@ -3,6 +3,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
+#include "engine/base/random.h"
 #include "engine/data/same_data.h"
 #include "engine/stored/earlier_readings.h"
 #include "tests/support/test_main.h"
@@ -79,6 +80,54 @@ class TestFileRecord : public QObject {
         expectOneReading(data);
         data.testPath = write("other.csv", text);
         expectOneReading(data);
+    }
+
+    void drawnTable_isDividedWhole_andFollowsItsRecord() {
+        int divided = 0;
+        for (std::uint64_t seed = 0; seed < 150; ++seed) {
+            Random random(seed);
+            const std::uint64_t rows = 2 + random.below(seed % 2 == 0 ? 12 : 300), each = 1 + random.below(9);
+            const std::uint64_t copies = 1 + random.below(3), sites = 1 + random.below(5);
+            const double noise = random.uniform();
+            QString text = "n,site,patient,day,a,b,label\n";
+            double walk = 0;
+            for (std::uint64_t row = 0; row < rows; ++row) {
+                Random subject(seed + row / each);
+                walk += random.normal();
+                const QStringList cells{
+                    QString::number(3 * row),
+                    QString("s%1").arg(row / each % sites),
+                    random.below(20) == 0 ? "" : QString("p%1").arg(row / each),
+                    random.below(20) == 0 ? "" : QString("2024/1/%1 %2:00").arg(1 + row / 24).arg(row % 24),
+                    QString::number(subject.normal() + noise * random.normal()),
+                    QString::number(walk),
+                    seed % 3 == 0 ? QString::number(walk + noise) : QString::number(subject.below(3))};
+                text += (cells.join(u',') + u'\n').repeated(static_cast<qsizetype>(copies));
+            }
+            CsvData data{
+                .path = write("t.csv", text), .label = "label", .client = seed % 5 < 2 ? "site" : ""};
+            data.holdOut = static_cast<HoldOut>(random.below(4));
+            if (seed % 7 == 0) data.group = "site";
+            try {
+                const DataSchema schema = storedSchema(data);
+                QVERIFY(schema.train > 0 && schema.test > 0);
+                QCOMPARE(schema.train + schema.test, static_cast<std::int64_t>(rows * copies));
+                QCOMPARE(followed(data, schema).fingerprint, schema.fingerprint);
+                ++divided;
+            } catch (const BadInput& bad) {
+                QVERIFY2(rows < 40 || data.holdOut == HoldOut::Groups || !data.group.empty(), bad.what());
+            }
+        }
+        QVERIFY(divided > 100);
+    }
+
+    void leafFile_thatIsCutAnywhere_isRefused() {
+        const QString text =
+            R"({"users": ["a"], "user_data": {"a": {"x": [[1, [2]], [null, 4e2], [5, 6]], "y": [0, "1", 1]}}})";
+        QCOMPARE(storedSchema(CsvData{.path = write("whole.json", text)}).columns.size(), 4);
+        for (qsizetype size = 0; size < text.size(); ++size)
+            QVERIFY_THROWS_EXCEPTION(BadInput,
+                                     loadDataset(CsvData{.path = write("cut.json", text.first(size))}, 1));
     }
 
     void table_followsDecisionsThatTodayWouldNotMake() {

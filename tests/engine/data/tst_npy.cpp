@@ -126,7 +126,8 @@ class TestNpy : public QObject {
                                                                {"y_train.npy", labels},
                                                                {"x_test.npy", samples},
                                                                {"y_test.npy", labels}},
-                                                              true))},
+                                                              true)),
+                                   .standardise = false},
                            1);
     }
     static std::string problemOf(const std::function<void()>& use) {

@@ -1,3 +1,4 @@
+#include <QDateTime>
 #include <QTemporaryDir>
 #include <QTest>
 #include <algorithm>
@@ -6,6 +7,7 @@
 
 #include "engine/data/batches/client_split.h"
 #include "engine/data/cells/local_date.h"
+#include "engine/data/kind_readers.h"
 #include "engine/data/sources/overview.h"
 #include "engine/data/tables/table_samples.h"
 #include "engine/settings/quick_start.h"
@@ -115,10 +117,13 @@ class TestSchema : public QObject {
                 return noise(i) + (i % 7 < 3 ? ",F," : ",M,") + prefix + QString::number(101 + i % classes);
             });
         };
-        QCOMPARE(schemaOf({.path = wards("ward", "", 12)}).label, "ward");
-        QCOMPARE(schemaOf({.path = wards("ward", "", 60)}).label, "ward");
-        QCOMPARE(schemaOf({.path = wards("ward", "wing", 60)}).label, "ward");
-        QCOMPARE(schemaOf({.path = wards("price", "", 40)}).label, "sex");
+        const auto labelOf = [](const std::string& path) {
+            return tableOverview({.path = path}, SIZE_MAX, {}).schema.label;
+        };
+        QCOMPARE(labelOf(wards("ward", "", 12)), "ward");
+        QCOMPARE(labelOf(wards("ward", "", 60)), "ward");
+        QCOMPARE(labelOf(wards("ward", "wing", 60)), "ward");
+        QCOMPARE(labelOf(wards("price", "", 40)), "sex");
         const CsvData data{.path = wards("ward", "", 12)};
         const DataSchema saved = schemaOf({.path = data.path, .label = "sex"});
         QCOMPARE(loadDataset(withGuessesOf(saved, data), 1).schema.fingerprint, saved.fingerprint);
@@ -248,6 +253,46 @@ class TestSchema : public QObject {
                  written("yyyy-MM-dd", 11).fingerprint);
         QCOMPARE(localDate("1/13/1970 6:00 PM").read(DateOrder::Auto), std::optional(12.75));
         QVERIFY(!localDate("1.2.24").valid());
+    }
+
+    void dateWithTime_isAFeatureToTheMinute_andOrdersExactly_data() {
+        QTest::addColumn<QString>("text");
+        QTest::addColumn<QString>("written");
+        QTest::addColumn<QString>("exact");
+        const auto row = [](const char* text, const char* written, const char* exact) {
+            QTest::newRow(text) << text << written << exact;
+        };
+        row("2024/1/2 9:05", "2024-01-02T09:05Z", "2024-01-02T09:05Z");
+        row("2024-01-02T09:05:30.250Z", "2024-01-02T09:05Z", "2024-01-02T09:05:30.250Z");
+        row("2024-01-02 09:05:30,250", "2024-01-02T09:05Z", "2024-01-02T09:05:30.250Z");
+        row("2024-01-02 09:05:30.123456789012+05:30", "2024-01-02T09:05Z", "2024-01-02T09:05:30.123+05:30");
+        row("2024-01-02 23:59:59 -0800", "2024-01-02T23:59Z", "2024-01-02T23:59:59-08:00");
+        row("2024-01-02 09:05+01", "2024-01-02T09:05Z", "2024-01-02T09:05+01:00");
+        row("2024-01-02 09:05 UTC", "2024-01-02T09:05Z", "2024-01-02T09:05Z");
+        row("2.1.2024 9:05:07", "2024-01-02T09:05Z", "2024-01-02T09:05:07Z");
+        row("1/13/2024 12:05:07 am", "2024-01-13T00:05Z", "2024-01-13T00:05:07Z");
+        row("Sept 3, 2024 1:05PM", "2024-09-03T13:05Z", "2024-09-03T13:05Z");
+        row("Tue, 02 Jan 2024 09:05:00 GMT", "2024-01-02T09:05Z", "2024-01-02T09:05Z");
+        row("02-JAN-69", "1969-01-02T00:00Z", "1969-01-02T00:00Z");
+    }
+    void dateWithTime_isAFeatureToTheMinute_andOrdersExactly() {
+        QFETCH(QString, text);
+        QFETCH(QString, written);
+        QFETCH(QString, exact);
+        const auto millisecondsOf = [](const QString& iso) {
+            return QDateTime::fromString(iso, Qt::ISODateWithMs).toMSecsSinceEpoch();
+        };
+        constexpr double kPerDay = 86'400'000;
+        const LocalDate date = localDate(text.toStdString());
+        const double days = date.read(DateOrder::Auto).value_or(0);
+        QCOMPARE(std::llround(days * kPerDay), millisecondsOf(written));
+        QCOMPARE(std::llround((days + date.toExactTime) * kPerDay), millisecondsOf(exact));
+    }
+    void codes_areNoDates() {
+        for (const char* text : {"2024-02-30", "555-123-4567", "192.168.1.10", "1.234.567", "Jan. 2024",
+                                 "Marble 3 2020", "12:30:45", "2024-01-02 99:00", "2024-01-02x",
+                                 "-2024-01-02", "::::::", "1 2 2024", "99999999999-1-1"})
+            QVERIFY2(!localDate(text).valid(), text);
     }
 
     void squareTable_isAnImageOnlyWithEvidence_andIsScaledByItsRange() {

@@ -252,7 +252,7 @@ class TestTable : public QObject {
         try {
             QTemporaryFile file;
             QVERIFY(file.open() && file.write(text) == text.size() && file.flush());
-            loadDataset(CsvData{.path = file.fileName().toStdString()}, 1);
+            loadDataset(CsvData{.path = file.fileName().toStdString(), .missing = MissingCells::Refuse}, 1);
             QFAIL("taken");
         } catch (const BadInput& bad) {
             VERIFY_FACTS(bad.what(), "…: " + problem.toStdString() + "…");

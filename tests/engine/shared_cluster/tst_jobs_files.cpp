@@ -136,7 +136,8 @@ class TestJobsFiles : public QObject {
         written(folder_.filePath("run.json"), R"({"workers": 3, "stop": {"steps": 7}})");
         const QString text = R"({"Scheduler": {"kind": "SRTF", "interval-seconds": 0},
             "jobs": [{"seconds": "1,5"}, {"run": "run.json"}, {"run": "run.json"}, {"run": "run.json", "devices": 2, "set": ["stop.steps=9"]}]})";
-        const QByteArray utf16(reinterpret_cast<const char*>(text.utf16()), text.size() * 2);
+        const QByteArray utf16 =
+            "\xFF\xFE" + QByteArray(reinterpret_cast<const char*>(text.utf16()), text.size() * 2);
         const JobsPlan plan =
             required(planOf(required(loadJobsJson(written(folder_.filePath("jobs.json"), utf16))), {}));
         QVERIFY(plan.spec.scheduler.kind == PolicyKind::Srtf && !plan.spec.scheduler.intervalSeconds);

@@ -63,8 +63,8 @@ inline Prediction fullPrediction() {
 inline Report fullReport() {
     HistoryEntry entry;
     auto& [step, round, payloadBytes, at, entryTrainLoss, entryAccuracy, entryTestLoss, consensusDistance,
-           entryBackdoor, entryEpsilon, learningRate, entryRmse, entryR2, entryF1] = entry;
-    entryF1 = 0.85;
+           entryBackdoor, entryEpsilon, learningRate, entryRmse, entryR2, entryF1, entryAuc] = entry;
+    entryF1 = 0.85, entryAuc = 0.95;
     entryRmse = entryR2 = std::nullopt;
     step = 4, round = 8, payloadBytes = 1200, at = 0.5;
     entryTrainLoss = 0.1, entryAccuracy = 0.9, entryTestLoss = 0.2, consensusDistance = 0.01,
@@ -72,7 +72,7 @@ inline Report fullReport() {
 
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, testRmse,
-           testR2, exactTestLoss, classes, seconds, wallSeconds, samplesPerSecond, slowestStepSeconds,
+           testR2, auc, exactTestLoss, classes, seconds, wallSeconds, samplesPerSecond, slowestStepSeconds,
            coreWait, weightsSha256, weightsL2, updateL2, history, links, traffic, rankTraffic, siteTraffic,
            phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory, largeModel,
            outside, clients, clientScores, worstClientAccuracy, clientScoresAreEstimates, compression,
@@ -133,6 +133,7 @@ inline Report fullReport() {
     faults = {
         {{.rank = Rank{1}, .at = Nanoseconds{123'456'789}}, FaultKind::DegradeLink, Rank{0}, 2, 0.1, 4}};
     slowestStepSeconds = 0.125;
+    auc = 0.95;
     secondEigenvalue = 0.8, backdoorAccuracy = 0.3;
     epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;
@@ -168,7 +169,12 @@ inline Report fullReport() {
 /// The same with the keys that a regression has instead of accuracies.
 inline Report fullRegressionReport() {
     Report report = fullReport();
-    report.data.testSet = TestSet::Files;
+    report.data.testSet = TestSet::Groups;
+    report.data.testColumn = 2;
+    report.data.copiesTogether = true;
+    report.data.encoding = "latin2";
+    report.data.leaks = {"a leak"};
+    report.auc = report.history.back().auc = std::nullopt;
     report.data.files = {
         {"east.csv", FileRole::Train, "east", "y.csv", {";", 3, 1, 2, {"a", "b"}, {7}, ",", {2}}}};
     report.data.testFiles = {{"", FileRole::Test}};

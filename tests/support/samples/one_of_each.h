@@ -87,6 +87,7 @@ inline std::vector<Event> oneOfEach() {
         PredictionsCounted{stamp(-1, 32, 49), 2, 2, {0, 1, 0}, {5, 1, 4}, {0.5F, 1}},
         ValuesPredicted{stamp(-1, 33, 50), 2, "price", 40, {1, 2}, {1.5F, 2}},
         Evaluated{stamp(-1, 34, 51), 2, 0.5, 0.25, 0, 100, RegressionScores{8.5, 0.75}},
+        Evaluated{stamp(-1, 36, 51), 2, 0.5, 0.25, 0.9, 100, {}, 0.8},
         ThreadsAssigned{stamp(-1, 35, 52), 3, {2, 7}},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };

@@ -46,7 +46,9 @@ void AccuracyExplainer::refreshAction() {
     const std::optional<Report>& report = store_.result();
     QString why = report ? QString::fromStdString(whyNotExplainable(*report)) : tr("Finish a run first.");
     if (focus_.liarsHidden()) why = tr("The explanation would give away the attack, which is hidden.");
-    action_.setText(tr("Explain the %1").arg(QString::fromStdString(scoreNoun(mainScoreOf(store_)))));
+    const bool isRare = report && judgedScoreOf(*report) == Metric::Auc;
+    action_.setText(tr("Explain the %1")
+                        .arg(QString::fromStdString(scoreNoun(isRare ? Metric::Auc : mainScoreOf(store_)))));
     action_.setEnabled(why.isEmpty());
     action_.setToolTip(why.isEmpty()
                            ? tr("Compares this run with one worker, and shows which settings cause the gap.")

@@ -59,11 +59,16 @@ QStringList runningStatus(const RunController& controller, const RunStore& store
 
 QString resultStatus(const Report& report) {
     QString text;
+    if (judgedScoreOf(report) == Metric::Auc)
+        text += tr(" · test AUC %1").arg(metricText(Metric::Auc, report.auc.value_or(0)));
     if (report.testAccuracy) text += tr(" · %1 test accuracy").arg(percentText(*report.testAccuracy));
     if (report.testRmse) text += tr(" · test RMSE %1").arg(metricText(Metric::TestRmse, *report.testRmse));
     if (report.testR2) text += tr(" · R² %1").arg(metricText(Metric::TestR2, *report.testR2));
     if (report.testAccuracy && report.data.majority)
         text += tr(" (majority class: %1)").arg(percentText(report.data.majority->accuracy));
+    // A narrow bar shows only the first score.
+    if (const qsizetype second = text.indexOf(u" · ", 1); !report.data.leaks.empty() && !text.isEmpty())
+        text.insert(second < 0 ? text.size() : second, tr(" (possible leak)"));
     if (report.testLoss) text += tr(" · test loss %1").arg(significantText(*report.testLoss));
     if (report.serving && report.serving->latencyMs.p95)
         text += tr(" · p95 latency %1").arg(millisecondsText(*report.serving->latencyMs.p95));
@@ -84,7 +89,11 @@ QStringList endedStatus(const RunController& controller, const RunStore& store) 
         state += isSlowed(store.spec()) ? tr(" (slowed)") : tr(" (full speed)");
     const auto& report = store.result();
     if (!report) return {state, shortest};
-    if (report->error.empty()) return leadingParts(state + resultStatus(*report)) << shortest;
+    if (report->error.empty()) {
+        QStringList wordings = leadingParts(state + resultStatus(*report));
+        if (!report->data.leaks.empty()) wordings.insert(wordings.size() - 1, state + tr(" · possible leak"));
+        return wordings << shortest;
+    }
     return {tr("%1: %2").arg(state, QString::fromStdString(report->error)) + resultStatus(*report), state};
 }
 

@@ -59,7 +59,8 @@ QString TickedRunsCheck::start() {
             return tr("An accuracy cannot be compared with the R² of a regression.");
         haveSameTarget &= run.spec.stop.accuracy == first.spec.stop.accuracy;
     }
-    measure_ = {haveSameTarget ? Metric::SecondsToTarget : mainScoreOf(first.spec)};
+    const Metric score = first.judgedScore() == Metric::Auc ? Metric::Auc : mainScoreOf(first.spec);
+    measure_ = {haveSameTarget ? Metric::SecondsToTarget : score};
     isShown_ = true;
     checker_->start(tickedSettings(), measure_);
     return {};

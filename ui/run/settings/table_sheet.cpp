@@ -1,18 +1,23 @@
 #include "ui/run/settings/table_sheet.h"
 
+#include <QCheckBox>
 #include <QComboBox>
 #include <QDialogButtonBox>
 #include <QFileInfo>
 #include <QGridLayout>
 #include <QHeaderView>
 #include <QLabel>
+#include <QMenu>
 #include <QPushButton>
 #include <QTableWidget>
 #include <algorithm>
+#include <array>
+#include <memory>
 #include <utility>
 
 #include "engine/base/user_path.h"
-#include "engine/data/cells/row_reader.h"
+#include "engine/data/data_words.h"
+#include "engine/data/tables/client_tables.h"
 #include "engine/settings/quick_start.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"
@@ -25,6 +30,8 @@ namespace rondo::ui {
 namespace {
 
 constexpr std::size_t kInspectedBytes = 4'000'000, kPreviewRows = 5;
+constexpr std::array kHoldOuts{HoldOut::Random, HoldOut::Latest, HoldOut::Groups};
+constexpr std::array kDrawnTestSets{TestSet::Random, TestSet::Latest, TestSet::Groups};
 
 QString titleOf(const TableFile& file, std::size_t column) {
     const Table::Column& own = file.table.columns()[column];
@@ -37,6 +44,11 @@ std::string listedNameOf(const TableFile& file, std::size_t column) {
     const std::string name = file.referenceTo(column);
     return name.find_first_of(",;") == std::string::npos ? name
                                                          : std::to_string(file.table.columns()[column].place);
+}
+
+TableFile openedTable(const CsvData& data) {
+    return openTable("data.path", data.path, data.header, kInspectedBytes, {}, {}, data.keepTotals,
+                     layoutRulesOf(data));
 }
 
 /// The table's settings with a split by a named column as its client column.
@@ -64,33 +76,33 @@ bool TableSheet::open(SettingsDocument& document, QWidget& window, const QString
     if (const QFileInfo place(QString::fromStdString(resolvedPath(table->path)));
         !place.isFile() && !place.isDir())
         return false;
-    TableSheet* sheet = nullptr;
-    try {
-        sheet = new TableSheet(spec,
-                               openTable("data.path", table->path, table->header, kInspectedBytes, {}, {},
-                                         table->keepTotals, layoutRulesOf(*table)),
-                               action, &window);
-    } catch (const BadInput&) {
-        return false;  // the form and the run report the problem
-    }
-    connect(sheet, &QDialog::accepted, &document, [sheet, &document, accepted] {
-        document.modify("data", [sheet](RunSpec& run) { run = sheet->appliedTo(run); });
+    auto sheet = std::unique_ptr<TableSheet>(new TableSheet(spec, action, &window));
+    // Leaving out a file may mend a folder. The form and the run report any other problem.
+    if (sheet->file_.table.columns().empty() && sheet->files_->menu()->actions().size() < 2) return false;
+    connect(sheet.get(), &QDialog::accepted, &document, [own = sheet.get(), &document, accepted] {
+        document.modify("data", [own](RunSpec& run) { run = own->appliedTo(run); });
         accepted();
     });
-    sheet->QDialog::open();
+    sheet.release()->QDialog::open();  // the window owns it
     return true;
 }
 
-TableSheet::TableSheet(const RunSpec& spec, TableFile file, const QString& action, QWidget* parent)
+TableSheet::TableSheet(const RunSpec& spec, const QString& action, QWidget* parent)
     : Themed(parent),
-      file_(std::move(file)),
+      file_{{}, {}, Table(std::string())},
       data_(withClientOfSplit(spec)),
       clientAtStart_(data_.client),
       label_(new QComboBox),
       client_(new QComboBox),
+      group_(new QComboBox),
+      copies_(new QCheckBox(tr("&Keep copies together"))),
       kind_(new SegmentedControl(tr("Label type"), {tr("A class"), tr("A number")})),
-      holdOut_(new SegmentedControl(tr("Test set"), {tr("Random rows"), tr("Latest rows")})),
+      holdOut_(
+          new SegmentedControl(tr("Test set"), {tr("Random rows"), tr("Latest rows"), tr("Whole groups")})),
       suggestedClient_(styledButton({}, ButtonStyle::Link)),
+      files_(new QPushButton),
+      labelHint_(styledLabel({}, TextStyle::Caption)),
+      rowsHint_(styledLabel(tr("Click a column's name to leave it out."), TextStyle::Caption)),
       testHint_(styledLabel({}, TextStyle::Caption)),
       summary_(styledLabel({}, TextStyle::Caption)),
       warnings_(styledLabel({}, TextStyle::Caption)),
@@ -100,7 +112,7 @@ TableSheet::TableSheet(const RunSpec& spec, TableFile file, const QString& actio
     setAttribute(Qt::WA_DeleteOnClose);
     auto* column = new QVBoxLayout(this);
     addChoices();
-    column->addWidget(styledLabel(tr("Click a column's name to leave it out."), TextStyle::Caption));
+    column->addWidget(rowsHint_);
     rows_->setAccessibleName(tr("First rows of the table"));
     makePlain(*rows_);
     rows_->setEditTriggers(QAbstractItemView::NoEditTriggers);
@@ -126,14 +138,20 @@ TableSheet::TableSheet(const RunSpec& spec, TableFile file, const QString& actio
     connect(buttons, &QDialogButtonBox::rejected, this, &QDialog::reject);
     connect(rows_->horizontalHeader(), &QHeaderView::sectionClicked, this,
             [this](int section) { toggleColumn(previewed_.at(static_cast<std::size_t>(section))); });
-    read();
+    openFiles();
     label_->setFocus();
 }
 
 void TableSheet::addChoices() {
     auto* grid = new QGridLayout;
     static_cast<QVBoxLayout*>(layout())->addLayout(grid);
-    auto addRow = [grid, row = 0](const QString& name, QWidget* control, QWidget* hint) mutable {
+    int row = 0;
+    const auto addHint = [&](QLabel* hint) {
+        hint->setTextFormat(Qt::PlainText);  // it quotes files
+        hint->setWordWrap(true);
+        grid->addWidget(hint, row++, 1, 1, 2);
+    };
+    const auto addRow = [&](const QString& name, QWidget* control, QWidget* hint) {
         auto* label = new QLabel(name);
         label->setBuddy(control);
         grid->addWidget(label, row, 0);
@@ -141,17 +159,27 @@ void TableSheet::addChoices() {
         if (hint) grid->addWidget(hint, row, 2, Qt::AlignLeft);
         ++row;
     };
+    if (clientTablesIn(data_.path).size() > 1) {
+        addRow(tr("&Files"), files_, nullptr);
+    } else {
+        files_->setParent(this);
+        files_->hide();
+    }
     addRow(tr("&Predict the column"), label_, nullptr);
+    addHint(labelHint_);
     addRow(tr("It &is"), kind_, nullptr);
     addRow(tr("C&lient column"), client_, suggestedClient_);
-    addRow(tr("&Test set"), holdOut_, testHint_);
+    addRow(tr("&Test set"), holdOut_, group_);
+    addHint(testHint_);
+    grid->addWidget(copies_, row, 1, 1, 2, Qt::AlignLeft);
+    labelHint_->setProperty("problem", true);
+    files_->setAutoDefault(false);
+    files_->setMenu(new QMenu(files_));
     grid->setColumnStretch(2, 1);
     suggestedClient_->setAutoDefault(false);
     label_->setAccessibleName(tr("Label column"));
     client_->setAccessibleName(tr("Client column"));
-    client_->addItem(file_.namesClients ? tr("The files' names") : tr("None"));
-    for (std::size_t i = 0; i + (file_.namesClients ? 1 : 0) < file_.table.columns().size(); ++i)
-        for (QComboBox* box : {label_, client_}) box->addItem(titleOf(file_, i));
+    label_->setPlaceholderText(tr("Choose a column"));
 
     connect(label_, &QComboBox::activated, this,
             [this](int index) { chooseLabel(static_cast<std::size_t>(index)); });
@@ -164,10 +192,88 @@ void TableSheet::addChoices() {
         data_.target = index == 0 ? TargetKind::Class : TargetKind::Number;
         read();
     });
+    addTestChoices();
+}
+
+void TableSheet::addTestChoices() {
+    group_->setAccessibleName(tr("Group column"));
+    group_->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
+    group_->setMinimumContentsLength(12);
+    group_->setPlaceholderText(tr("Choose a column"));
     connect(holdOut_, &SegmentedControl::chosen, this, [this](int index) {
-        data_.holdOut = index == 0 ? HoldOut::Random : HoldOut::Latest;
+        chooseTestSet(kHoldOuts.at(static_cast<std::size_t>(index)), std::nullopt);
+    });
+    connect(group_, &QComboBox::activated, this,
+            [this](int index) { chooseTestSet(HoldOut::Groups, static_cast<std::size_t>(index)); });
+    connect(copies_, &QCheckBox::clicked, this, [this](bool isOn) {
+        data_.groupCopies = isOn;
         read();
     });
+}
+
+void TableSheet::chooseTestSet(HoldOut holdOut, std::optional<std::size_t> group) {
+    data_.holdOut = holdOut;
+    data_.group = group ? file_.referenceTo(*group) : std::string();
+    // Without one of its columns, the table could get another label.
+    if (group && data_.label.empty() && overview_ && !overview_->likelierLabel)
+        data_.label = overview_->schema.label;
+    read();
+}
+
+void TableSheet::openFiles() {
+    try {
+        file_ = openedTable(data_);
+        listFiles(file_.layout);
+    } catch (const BadInput&) {
+        file_.table = Table(std::string());  // reading it says why
+        file_.namesClients = false;
+        LayoutRules rules = layoutRulesOf(data_);
+        const std::vector<std::string> ignored = std::exchange(rules.ignoredFiles, {});
+        DataFolder layout = layoutOfTables(data_.path, rules);
+        for (DataFile& file : layout.files)
+            if (std::ranges::count(ignored, listedNameOfFile(file.name)) > 0) file.role = FileRole::Unused;
+        listFiles(layout);
+    }
+    for (QComboBox* box : {label_, client_, group_}) box->clear();
+    client_->addItem(file_.namesClients ? tr("The files' names") : tr("None"));
+    if (file_.clientColumn) client_->setItemText(0, tr("The files' users"));
+    const std::size_t columns = file_.table.columns().size();
+    for (QWidget* preview : std::initializer_list<QWidget*>{rowsHint_, rows_})
+        preview->setVisible(columns > 0);
+    for (QWidget* choice : std::initializer_list<QWidget*>{label_, kind_, client_})
+        choice->setEnabled(columns > 0);
+    for (std::size_t i = 0; i < columns; ++i) {
+        group_->addItem(titleOf(file_, i));
+        if (file_.namesClients && i + 1 == columns) break;
+        for (QComboBox* box : {label_, client_}) box->addItem(titleOf(file_, i));
+    }
+    read();
+}
+
+void TableSheet::listFiles(const DataFolder& layout) {
+    QMenu& menu = *files_->menu();
+    menu.clear();
+    int used = 0;
+    for (const DataFile& file : layout.files) {
+        QAction* action =
+            menu.addAction(QString::fromStdString(plainCell(file.name, 60)).replace(u'&', "&&"));
+        action->setCheckable(true);
+        action->setChecked(file.role != FileRole::Unused);
+        action->setEnabled(action->isChecked() ||
+                           std::ranges::count(data_.ignoredFiles, listedNameOfFile(file.name)) > 0);
+        used += action->isChecked() ? 1 : 0;
+        // Toggling rebuilds the menu, so it waits until the click has been handled.
+        connect(
+            action, &QAction::triggered, this, [this, file] { toggleFile(file); }, Qt::QueuedConnection);
+    }
+    files_->setText(tr("%1 of %2 are used").arg(used).arg(layout.files.size()));
+}
+
+void TableSheet::toggleFile(const DataFile& file) {
+    for (const std::string& name : {file.name, file.labelsName})
+        if (!name.empty() && std::erase(data_.ignoredFiles, listedNameOfFile(name)) == 0)
+            data_.ignoredFiles.push_back(listedNameOfFile(name));
+    openFiles();
 }
 
 void TableSheet::themeChanged() {
@@ -179,6 +285,7 @@ void TableSheet::themeChanged() {
     rows_->horizontalHeader()->setFixedHeight(row + theme().space(1));
     rows_->setFixedHeight((static_cast<int>(kPreviewRows) + 2) * row);
     setMinimumWidth(50 * theme().fontPixels);
+    holdOut_->setMinimumWidth(23 * theme().fontPixels);
     showRows();
     QMetaObject::invokeMethod(this, &TableSheet::fitHeight,
                               Qt::QueuedConnection);  // once the labels have their fonts
@@ -186,7 +293,8 @@ void TableSheet::themeChanged() {
 
 std::optional<std::size_t> TableSheet::columnCalled(const std::string& name) const {
     try {
-        return name.empty() ? std::nullopt : std::optional(file_.columnCalled(name, {}));
+        return name.empty() || file_.table.columns().empty() ? std::nullopt
+                                                             : std::optional(file_.columnCalled(name, {}));
     } catch (const BadInput&) {
         return std::nullopt;  // reading the table reports it
     }
@@ -200,7 +308,8 @@ void TableSheet::chooseLabel(std::size_t column) {
     data_.label = file_.referenceTo(column);
     data_.target = TargetKind::Auto;
     removeFrom(data_.ignore, column);
-    if (columnCalled(data_.client) == column) data_.client.clear();
+    for (std::string* other : {&data_.client, &data_.group})
+        if (columnCalled(*other) == column) other->clear();
     read();
 }
 
@@ -220,7 +329,7 @@ void TableSheet::toggleColumn(std::size_t column) {
     const ColumnSchema& own = overview_->schema.columns[column];
     if (own.role == ColumnRole::Label || own.role == ColumnRole::Client) return;
     // Without one of its columns, the table could get another label.
-    if (data_.label.empty()) data_.label = overview_->schema.label;
+    if (data_.label.empty() && !overview_->likelierLabel) data_.label = overview_->schema.label;
     const std::size_t listed = data_.ignore.size();
     for (std::vector<std::string>* list : {&data_.ignore, &data_.numeric, &data_.categorical})
         if (list == &data_.ignore || own.role == ColumnRole::Feature) removeFrom(*list, column);
@@ -247,42 +356,71 @@ void TableSheet::read() {
 }
 
 void TableSheet::showChoices() {
-    constexpr int kMaxWarnings = 3;
     const auto label =
         overview_ ? columnWithRole(overview_->schema, ColumnRole::Label) : columnCalled(data_.label);
-    label_->setCurrentIndex(label ? static_cast<int>(*label) : -1);
+    const auto rival = overview_ ? overview_->likelierLabel : std::nullopt;
+    label_->setCurrentIndex(label && !rival ? static_cast<int>(*label) : -1);
+    labelHint_->setVisible(label && rival);
+    if (label && rival)
+        labelHint_->setText(tr("“%1” looks like the label, but the other columns do not predict it. They do "
+                               "predict “%2”. Which one do you mean?")
+                                .arg(titleOf(file_, *label), titleOf(file_, *rival)));
     const auto client = columnCalled(data_.client);
     client_->setCurrentIndex(client ? static_cast<int>(*client) + 1 : 0);
     const bool isNumber =
         overview_ ? overview_->schema.target.has_value() : data_.target == TargetKind::Number;
     kind_->setCurrent(isNumber ? 1 : 0);
+    if (rival) kind_->setCurrent(-1);
     const auto likely = overview_ ? overview_->likelyClient : std::nullopt;
     suggestedClient_->setVisible(likely.has_value());
     if (likely)
         suggestedClient_->setText(
             tr("Make each %1 a client").arg(titleOf(file_, *likely).replace(u'&', "&&")));
-    const bool hasTestFiles = overview_ && overview_->hasTestFiles;
-    holdOut_->setEnabled(!hasTestFiles);
-    holdOut_->setCurrent(hasTestFiles ? -1 : static_cast<int>(data_.holdOut));
-    const bool suggestsLatest = overview_ && overview_->suggestsLatest;
-    testHint_->setText(hasTestFiles ? tr("The test files are used.") : QString());
-    if (suggestsLatest) testHint_->setText(tr("Choose Latest rows: this looks like a time series."));
-    restyle(*testHint_, "problem", suggestsLatest);
-    accept_->setEnabled(overview_.has_value());
-
-    summary_->setText(overview_ ? QString::fromStdString(overview_->schema.summary) : QString());
-    QStringList warnings;
-    if (!overview_) warnings << problem_.left(1).toUpper() + problem_.mid(1) + u'.';
-    for (const std::string& warning : overview_ ? overview_->schema.warnings : std::vector<std::string>()) {
-        // The choices above answer these.
-        const bool isAsked = warning.find("Set data.label") != std::string::npos ||
-                             warning.find("Set data.hold_out") != std::string::npos;
-        if (!isAsked && warnings.size() < kMaxWarnings)
-            warnings << tr("Warning: %1.").arg(inFormLabels(QString::fromStdString(warning), {}));
-    }
-    warnings_->setText(warnings.join('\n'));
-    warnings_->setVisible(!warnings.isEmpty());
+    accept_->setEnabled(overview_ && !rival);
+    summary_->setText(overview_ && !rival ? QString::fromStdString(overview_->schema.summary) : QString());
+    showTestSet();
+    showWarnings();
     if (isVisible()) fitHeight();
+}
+
+void TableSheet::showTestSet() {
+    const DataSchema* schema = overview_ ? &overview_->schema : nullptr;
+    const auto chosen = schema ? std::ranges::find(kDrawnTestSets, schema->testSet) - kDrawnTestSets.begin()
+                               : std::ranges::find(kHoldOuts, data_.holdOut) - kHoldOuts.begin();
+    holdOut_->setEnabled(schema ? schema->testSet != TestSet::Files : group_->count() > 0);
+    holdOut_->setCurrent(chosen < std::ssize(kHoldOuts) ? static_cast<int>(chosen) : -1);
+    std::optional<std::size_t> group = columnCalled(data_.group);
+    for (std::size_t i = 0; schema && i < schema->columns.size(); ++i)
+        if (schema->columns[i].position == schema->testColumn) group = i;
+    group_->setVisible(chosen < std::ssize(kHoldOuts) &&
+                       kHoldOuts.at(static_cast<std::size_t>(chosen)) == HoldOut::Groups);
+    group_->setCurrentIndex(group ? static_cast<int>(*group) : -1);
+    copies_->setVisible(overview_ && overview_->hasCopies);
+    copies_->setChecked(schema && schema->copiesTogether);
+    QString hint = overview_ ? QString::fromStdString(overview_->testSetText) + u'.' : QString();
+    if (overview_ && !overview_->whole && data_.holdOut == HoldOut::Auto && holdOut_->isEnabled())
+        hint += tr(" The run decides again when it has read all rows.");
+    testHint_->setText(hint);
+}
+
+void TableSheet::showWarnings() {
+    constexpr int kMaxWarnings = 3;
+    QStringList lines;
+    if (!overview_) lines << problem_.left(1).toUpper() + problem_.mid(1) + u'.';
+    const DataSchema schema = overview_ ? overview_->schema : DataSchema();
+    for (const std::string& leak : schema.leaks)
+        lines << tr("The score may be too high, because %1.").arg(QString::fromStdString(leak));
+    for (const std::string& warning : schema.warnings) {
+        const auto mentions = [&](const std::string& text) {
+            return warning.find(text) != std::string::npos;
+        };
+        // The first choice above answers the warning about the label.
+        if (!mentions("Set data.label") && std::ranges::none_of(schema.leaks, mentions) &&
+            lines.size() < kMaxWarnings)
+            lines << tr("Warning: %1.").arg(inFormLabels(QString::fromStdString(warning), {}));
+    }
+    warnings_->setText(lines.join('\n'));
+    warnings_->setVisible(!lines.isEmpty());
 }
 
 /// Wrapped text needs a height that a dialog's minimum size does not include.

@@ -76,7 +76,7 @@ double lowestShownR2(CurveChart::Runs runs) {
 
 void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yHigh = kAxisHeadroom;
-    frame.yLow = infoOf(quantity).unit == CurveUnit::R2 ? lowestShownR2(runs) : 0;
+    frame.yLow = quantity == CurveQuantity::R2 ? lowestShownR2(runs) : 0;
     if (infoOf(quantity).unit == CurveUnit::Fraction || infoOf(quantity).unit == CurveUnit::R2) return;
     VisibleRange own, beside;
     for (const PlottedRun* run : runs) {

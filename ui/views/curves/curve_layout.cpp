@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/results/class_scores.h"
 #include "ui/run/store/data_names.h"
 #include "ui/views/curves/curve_canvas.h"
 
@@ -124,6 +125,9 @@ PlotChoice::Runs CurveCanvas::plottedRuns() const {
     const auto& next = metrics_.preview();
     runs.isRegression =
         store_.hasRun() || !next ? mainScoreOf(store_) == Metric::TestR2 : next->data().shape.isRegression();
+    if (const auto& counted = store_.all<PredictionsCounted>();
+        !counted.empty() && runs.occurring[indexOf(CurveQuantity::Auc)])
+        runs.hasRareClass = hasRareClass(majorityFraction(ConfusionMatrix(counted.back()).byClass()));
     runs.isAboutSpeed = kept_ && !kept_->question().measure.empty() && kept_->question().isAboutSpeed();
     return runs;
 }

@@ -14,9 +14,25 @@ namespace {
 /// Spreadsheets rely on the order of the columns, so new ones come last.
 constexpr auto kSheetQuantities = [] {
     using enum CurveQuantity;
-    return std::array{Loss,           Accuracy,   Backdoor, Epsilon,           TestLoss, F1,
-                      ClientAccuracy, Drift,      StepTime, PredictedStepTime, Link,     Capacity,
-                      Traffic,        Efficiency, Bubble,   Staleness,         R2,       Rmse};
+    return std::array{Loss,
+                      Accuracy,
+                      Backdoor,
+                      Epsilon,
+                      TestLoss,
+                      F1,
+                      ClientAccuracy,
+                      Drift,
+                      StepTime,
+                      PredictedStepTime,
+                      Link,
+                      Capacity,
+                      Traffic,
+                      Efficiency,
+                      Bubble,
+                      Staleness,
+                      R2,
+                      Rmse,
+                      Auc};
 }();
 
 using ExactCurves = std::map<CurveQuantity, std::vector<CurvePoint>>;

@@ -108,8 +108,8 @@ void takeOtherCurves(KeptRun& run, const RunStore& store) {
     run.backdoor = curves[Backdoor].points();
     run.privacy = curves[Epsilon].points();
     run.progress = curves[Progress].points();
-    for (const CurveQuantity quantity :
-         {TestLoss, Rmse, F1, ClientAccuracy, Staleness, Drift, Link, Traffic, StepTime, Efficiency, Bubble})
+    for (const CurveQuantity quantity : {TestLoss, Rmse, F1, Auc, ClientAccuracy, Staleness, Drift, Link,
+                                         Traffic, StepTime, Efficiency, Bubble})
         if (!curves[quantity].empty())
             run.otherCurves[QLatin1String(infoOf(quantity).name)] = curves[quantity].points();
     if (!curves[F1].empty()) run.metrics[Metric::MacroF1] = curves[F1].last().value;

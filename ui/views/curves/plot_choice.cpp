@@ -96,6 +96,8 @@ std::vector<CurveQuantity> PlotChoice::plots(const Runs& runs, std::size_t count
     const bool isUsual = all.empty();
     if (isUsual)
         for (const CurveQuantity usual : usualPlots(runs)) all.push_back(forTaskOf(runs, usual));
+    if (isUsual && runs.hasRareClass && runs.occurring[indexOf(Auc)])
+        std::ranges::replace(all, Accuracy, Auc);
     std::vector<CurveQuantity> byImportance;
     for (std::size_t place = 0; place < all.size(); ++place) {
         const auto wanted = replacements_[place];
@@ -107,7 +109,7 @@ std::vector<CurveQuantity> PlotChoice::plots(const Runs& runs, std::size_t count
     if (isUsual && runs.isAboutSpeed) byImportance.insert(byImportance.end(), {StepTime, Bubble, TestLoss});
     if (isUsual)
         byImportance.insert(byImportance.end(),
-                            {Backdoor, Accuracy, R2, Epsilon, TestLoss, Progress, StepTime});
+                            {Backdoor, Accuracy, Auc, R2, Epsilon, TestLoss, Progress, StepTime});
     byImportance.insert(byImportance.end(), all.begin(), all.end());
     const auto rank = [&](CurveQuantity quantity) { return std::ranges::find(byImportance, quantity); };
     while (all.size() > std::max<std::size_t>(1, count)) all.erase(std::ranges::max_element(all, {}, rank));

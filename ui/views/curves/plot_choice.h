@@ -20,6 +20,7 @@ class PlotChoice {
         bool hasRateSchedule = false;
         bool isAboutSpeed = false;  ///< the question that the runs answer
         bool isRegression = false;
+        bool hasRareClass = false;
     };
 
     /// Replaces the usual plots, unless the list is empty.

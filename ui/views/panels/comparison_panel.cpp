@@ -314,6 +314,9 @@ int ComparisonPanel::leaveOutColumns() {
         else if (dashes > 0)
             leaveOut(*table_, {column});
     }
+    const auto& entries = kept_.entries();
+    if (entries.empty() || entries.back().run->metrics.judgedScore() != Metric::Auc)
+        leaveOut(*table_, {columnFor(Metric::Auc)});
     return leaveOut(
         *table_, {BytesToTarget, StepsToTarget, columnFor(Metric::MacroF1), columnFor(Metric::ClientEnergy),
                   columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload), SecondsToTarget,

@@ -182,6 +182,14 @@ void ResultsPanel::makePage() {
                     TextStyle::Caption)
             ->setAlignment(Qt::AlignCenter);
     } else {
+        for (const std::string& leak :
+             store_.result() ? store_.result()->data.leaks : std::vector<std::string>()) {
+            QLabel* warning =
+                addSentence(tr("The score may be too high, because %1.").arg(QString::fromStdString(leak)),
+                            TextStyle::Caption);
+            warning->setTextFormat(Qt::PlainText);  // it quotes a file
+            warning->setProperty("problem", true);
+        }
         auto* tables = new QHBoxLayout;
         tables->setSpacing(theme().space(8));
         const auto each = (shown_.size() - 1) / static_cast<std::size_t>(tables_) + 1;

@@ -109,7 +109,7 @@ class TestRunStarting final : public QObject {
         const auto& data = std::get<CsvData>(spec.data);
         QCOMPARE(data.label, "hours");
         QCOMPARE(data.client, "site");
-        QVERIFY(data.ignore == std::vector<std::string>{"age"} && data.holdOut == HoldOut::Random);
+        QVERIFY(data.ignore == std::vector<std::string>{"age"} && data.holdOut == HoldOut::Auto);
         QVERIFY(clientsOf(spec) && clientsOf(spec)->clients == 3 && spec.clipNorm == 1);
         QVERIFY(!ask());
     }

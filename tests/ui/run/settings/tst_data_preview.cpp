@@ -151,6 +151,7 @@ class TestDataPreview final : public QObject {
 
     void problemsStandInItsPlace_andSpeakOfTheirCause() {
         open(file("gap.csv", "a,b,kind\n1,2,x\n3,,y\n5,6,x\n"));
+        document_->change("data.missing", "refuse", true);
         QTRY_VERIFY(preview().words().contains("line 3, column 2 (b): empty, expected a number"));
         open(flowers());
         QTRY_VERIFY(preview().words().startsWith("60 rows"));
@@ -162,6 +163,7 @@ class TestDataPreview final : public QObject {
 
     void problemOfARun_isntSaidTwice() {
         open(file("gap.csv", "a,b,kind\n1,2,x\n3,,y\n5,6,x\n"));
+        document_->change("data.missing", "refuse", true);
         QTRY_VERIFY(preview().words().contains("empty"));
         auto* words = preview().findChild<QLabel*>(QStringLiteral("understood"));
         QVERIFY(words->isVisible());
@@ -173,6 +175,7 @@ class TestDataPreview final : public QObject {
 
     void tableThatWasMended_isLookedAtAgain() {
         open(file("mended.csv", "a,b,kind\n1,2,x\n3,,y\n5,6,x\n"));
+        document_->change("data.missing", "refuse", true);
         QTRY_VERIFY(preview().words().contains("empty"));
         file("mended.csv", "a,b,kind\n1,2,x\n3,4,y\n5,6,x\n");
         QTRY_VERIFY(preview().words().startsWith("3 rows"));

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <string>
+
+// What the name of a column suggests about its values.
+
+namespace rondo {
+
+bool isNamedLikeId(const std::string& name);
+/// True for what is measured repeatedly: patient, user_id, "Engine no".
+bool isNamedLikeSubject(const std::string& name);
+/// True for who may own data: hospital, user_id, "Store name".
+bool isNamedLikeClient(const std::string& name);
+bool isNamedLikeQuantity(const std::string& name);
+/// True for date and timestamp, but not for time and year, which may also be a duration or a house's age.
+bool isNamedLikeDate(const std::string& name);
+/// True for time, t, year, day and the like.
+bool isNamedLikeTime(const std::string& name);
+/// True for record, seq and invoice_no, and for what isNamedLikeId() accepts.
+bool isNamedLikeCounter(const std::string& name);
+
+}  // namespace rondo

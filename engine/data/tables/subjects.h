@@ -1,0 +1,14 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "engine/data/tables/labelled_rows.h"
+
+namespace rondo {
+
+/// A column that names many subjects, such as patients, whose rows are much more alike than other rows of the
+/// same client with the same label. It may be ignored as a feature. `rows` must have no copies.
+std::optional<std::size_t> subjectColumnOf(const LabelledRows& rows);
+
+}  // namespace rondo
