@@ -70,7 +70,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_WORKER_PACKAGE_NAME rondo-worker)
 set(CPACK_DEBIAN_WORKER_PACKAGE_DEPENDS libopenblas0-pthread)
-set(CPACK_DEBIAN_WORKER_PACKAGE_RECOMMENDS openssh-client)
+set(CPACK_DEBIAN_WORKER_PACKAGE_RECOMMENDS "openssh-client, bubblewrap")
 set(CPACK_DEBIAN_WORKER_PACKAGE_SUGGESTS python3-torch)
 set(CPACK_COMPONENT_WORKER_DESCRIPTION "distributed machine learning in a terminal
 rondo-cli trains a model with data parallelism, model parallelism or federated

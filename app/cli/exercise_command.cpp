@@ -115,7 +115,20 @@ std::string gradesFile(const std::string& csv) {
 
 int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
     const ScratchFolder scratch("submissions");
-    const auto submissions = valueOrThrow(submissionsIn(exercise, options.path, scratch.path(), options.csv));
+    auto submissions = valueOrThrow(submissionsIn(exercise, options.path, scratch.path(), options.csv));
+    const auto noted =
+        std::ranges::count_if(submissions, [](const Submission& one) { return !one.notes.empty(); });
+    std::vector<std::string> hidden{options.path, scratch.path()};
+    if (!options.csv.empty()) hidden.push_back(options.csv);
+    const Sandbox sandbox(limitedLaunch({}, options, command), exercise.folder, hidden);
+    const std::string unprotected =
+        sandbox.whyUnavailable().empty()
+            ? ""
+            : "It ran without a sandbox and could read your files and other submissions, because " +
+                  sandbox.whyUnavailable() + '.';
+    for (Submission& submission : submissions)
+        if (!unprotected.empty() && !submission.script.empty())
+            submission.notes += (submission.notes.empty() ? "" : " ") + unprotected;
     std::string csv = "student,passed,correct,";
     for (const ExerciseCost column : kCostColumns) csv.append(nameOf(column)).append("_ratio,");
     csv += "feedback,notes,points,student_id\n";
@@ -124,8 +137,8 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
     for (const Submission& submission : submissions) {
         command.showProgress("Grading " + std::to_string(grades.size() + 1) + " of " +
                              std::to_string(submissions.size()));
-        const ExerciseCheck check =
-            gradeSubmission(exercise, submission, limitedLaunch(submission.script, options, command));
+        const ExerciseCheck check = gradeSubmission(
+            exercise, submission, limitedLaunch(submission.script, options, command), sandbox);
         if (command.stopToken().stop_requested()) break;
         ungraded += check.graded == false ? 1 : 0;
         csv += gradeRow(submission, check, options.points);
@@ -137,8 +150,9 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
     const bool complete = grades.size() == submissions.size();
     const bool saved = complete && !options.csv.empty() && writeFile(options.csv, gradesFile(csv));
     std::string summary = "Wrote " + counted(grades.size(), "grade") + " to " + options.csv + ".\n";
-    if (const auto noted =
-            std::ranges::count_if(submissions, [](const Submission& one) { return !one.notes.empty(); }))
+    if (!unprotected.empty())
+        summary += "The submissions ran without a sandbox, because " + sandbox.whyUnavailable() + ".\n";
+    if (noted > 0)
         summary += "The notes column has something to check for " + counted(noted, "student") + ".\n";
     command.printResult(boost::json::object{{"exercise", exercise.name}, {"submissions", grades}},
                         saved ? summary : csv);

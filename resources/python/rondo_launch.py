@@ -1,5 +1,6 @@
 """Started by rondo-cli as:
     rondo_launch.py (MEMORY_BYTES | --real FOLDER WORLD_SIZE | --gloo FOLDER WORLD_SIZE MEMORY_BYTES) SCRIPT [ARGUMENTS]
+    rondo_launch.py --paths
 and by the window as:
     rondo_launch.py --convert FILE EXPRESSION FOLDER SIZES
 
@@ -29,6 +30,16 @@ def answer(reason: str) -> None:
     os.write(ENGINE_DESCRIPTOR, json.dumps([{"do": "fail" if reason else "clock", "text": reason}]).encode() + b"\n")
 
 
+def needed_paths() -> str:
+    """The interpreter, and then what it needs to import PyTorch, one path a line."""
+    import torch
+    roots = (sys.prefix, sys.base_prefix, sys.exec_prefix, sys.base_exec_prefix)
+    paths = [os.path.join(root, part) for root in roots for part in ("bin", "lib", "lib64", "pyvenv.cfg")]
+    paths += [*sys.path, os.path.dirname(torch.__file__), *os.environ.get("LD_LIBRARY_PATH", "").split(os.pathsep)]
+    paths += [os.path.dirname(sys.executable), os.path.dirname(os.path.realpath(sys.executable))]
+    return "\n".join([sys.executable, *sorted({os.path.normpath(path) for path in paths if os.path.isabs(path) and os.path.exists(path)})])
+
+
 def main() -> None:
     reason = why_unusable()
     answer(reason)
@@ -39,6 +50,9 @@ def main() -> None:
     elif not reason and sys.argv[1] == "--gloo":
         from rondo import gloo_check
         gloo_check.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5:])
+    elif not reason and sys.argv[1] == "--paths":
+        os.read(ENGINE_DESCRIPTOR, 1024)  # The engine has then read the first answer.
+        answer(needed_paths())
     elif not reason and sys.argv[1] == "--convert":
         from rondo.models.from_file import convert_file
         answer(convert_file(sys.argv[2], sys.argv[3], sys.argv[4], list(map(int, sys.argv[5:]))))

@@ -16,7 +16,9 @@ GlooVerdict checkOnGloo(const ScriptLaunch& launch, std::int64_t ranks) {
     };
     if (launch.onProgress) launch.onProgress("Checking on real Gloo");
     try {
-        const ScratchFolder stores("gloo");
+        // A sandbox lets the ranks write only to their working directory.
+        const ScratchFolder stores("gloo", launch.wrapper.empty() ? std::filesystem::temp_directory_path()
+                                                                  : std::filesystem::path(launch.folder));
         std::vector<std::string> arguments{"--gloo", stores.path(), std::to_string(ranks),
                                            std::to_string(launch.maxBytes), launch.script};
         arguments.insert(arguments.end(), launch.arguments.begin(), launch.arguments.end());

@@ -33,6 +33,7 @@ std::string significantLines(const std::string& code) {
 /// A script or notebook that may be a student's solution.
 struct Candidate {
     std::string path, entry, script, problem;
+    std::string folder = {};  ///< see Submission
     std::size_t codeHash = 0;
     bool isUnrelated = false;  ///< it has neither the starter's name nor its function
     bool isStarter = false;
@@ -86,7 +87,13 @@ class SubmissionCollector {
         if (!readable || !isScript) return;
         Candidate candidate{file.path, file.entry, file.onDisk};
         try {
-            if (fs::path(file.onDisk).filename() != file.name) candidate.script = unpacked(file, work);
+            if (fs::path(file.onDisk).filename() != file.name) {
+                candidate.script = unpacked(file, work);
+                candidate.folder = work.folder;
+            } else if (!isEntry) {
+                candidate.folder =
+                    file.onDisk.substr(0, file.onDisk.size() - (file.path.size() - file.entry.size()));
+            }
             describe(candidate, valueOrThrow(readScript(candidate.script)).code);
         } catch (const BadInput& bad) {
             candidate.problem = file.path + ": " + bad.problems().front().what;
@@ -181,7 +188,7 @@ class SubmissionCollector {
             if (!work.problem.empty()) notes += (notes.empty() ? "" : " ") + work.problem + '.';
             if (one->problem.empty() && !one->isStarter) sameCode_[one->codeHash].push_back(chosen_.size());
             chosen_.push_back({entry, download_ / one->path, one->problem.empty() ? one->script : "",
-                               one->problem, notes, work.id});
+                               one->problem, notes, work.id, one->folder});
         }
     }
 
@@ -226,6 +233,41 @@ class SubmissionCollector {
         sameCode_;  ///< indices into `chosen_`, by the code's hash
 };
 
+/// Copies the script, and then the student's other files up to a limit, those near the top first. Links are
+/// left out, because they may lead to a classmate. Returns the copy of the script.
+fs::path copyOwnFiles(const Submission& submission, const fs::path& target) {
+    constexpr std::size_t kMaxEntries = 2000;
+    std::uintmax_t bytesLeft = 50'000'000;
+    const fs::path script = submission.script,
+                   root = submission.folder.empty() ? script.parent_path() : fs::path(submission.folder);
+    const auto copy = [&](const fs::path& file) {
+        fs::path to = target / file.lexically_relative(root);
+        fs::create_directories(to.parent_path());
+        std::error_code unreadable;
+        fs::copy_file(file, to, unreadable);
+        return to;
+    };
+    fs::path copied = copy(script);
+    if (submission.folder.empty()) return copied;
+    std::vector<fs::path> entries{root};
+    std::error_code error;
+    for (std::size_t next = 0; next < std::min(entries.size(), kMaxEntries); ++next) {
+        const fs::path entry = entries[next];
+        const fs::file_status status =
+            next == 0 ? fs::status(entry, error) : fs::symlink_status(entry, error);
+        if (fs::is_directory(status)) {
+            const auto known = std::ssize(entries);
+            entries.insert(entries.end(), fs::directory_iterator(entry, error), fs::directory_iterator());
+            std::sort(entries.begin() + known, entries.end());
+        } else if (const auto size = fs::file_size(entry, error);
+                   fs::is_regular_file(status) && size <= bytesLeft) {
+            bytesLeft -= size;
+            copy(entry);
+        }
+    }
+    return copied;
+}
+
 }  // namespace
 
 Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& download,
@@ -238,15 +280,16 @@ Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const st
     return problems.empty() ? collector.submissions() : problems;
 }
 
-ExerciseCheck gradeSubmission(const Exercise& exercise, const Submission& submission, ScriptLaunch launch) {
+ExerciseCheck gradeSubmission(const Exercise& exercise, const Submission& submission, ScriptLaunch launch,
+                              const Sandbox& sandbox) {
     if (submission.script.empty())
         return {.exercise = exercise.name, .feedback = submission.problem, .graded = true};
-    const ScratchFolder scratch("grade");
-    launch.script = submission.script;
+    const ScratchFolder own("submission"), scratch("grade");
+    launch.script = copyOwnFiles(submission, own.path());
     launch.folder = scratch.path();
     launch.onOutput = {};
     launch.onProgress = {};
-    return checkSolution(exercise, launch).check;
+    return checkSolution(exercise, sandbox.around(std::move(launch), own.path())).check;
 }
 
 }  // namespace rondo

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/outside/exercise/exercise.h"
+#include "engine/outside/exercise/sandbox.h"
 #include "engine/outside/script/launch.h"
 #include "engine/results/exercise_result.h"
 
@@ -16,6 +17,7 @@ struct Submission {
     std::string problem;  ///< the feedback, if there is nothing to check
     std::string notes;    ///< sentences about what the teacher should check
     std::string studentId = {};  ///< as Moodle or Canvas has it in the file's name
+    std::string folder = {};     ///< holds `script` and only this student's files; empty for a single file
 };
 
 /// One submission for each student in a folder or zip archive, by name. Scripts in archives are unpacked into
@@ -23,7 +25,9 @@ struct Submission {
 Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& download,
                                               const std::string& scratch, const std::string& ignored = {});
 
-/// It runs in an empty folder, so that stray files do not land among the submissions.
-ExerciseCheck gradeSubmission(const Exercise& exercise, const Submission& submission, ScriptLaunch launch);
+/// Checks a copy of the student's own files, so that it cannot import a classmate's. It runs in an empty
+/// folder, so that stray files do not land among the submissions.
+ExerciseCheck gradeSubmission(const Exercise& exercise, const Submission& submission, ScriptLaunch launch,
+                              const Sandbox& sandbox);
 
 }  // namespace rondo

@@ -14,7 +14,7 @@
 
 namespace rondo {
 
-/// A script to run on the simulated cluster. It runs with the user's rights.
+/// A script to run on the simulated cluster. It runs with the user's rights, unless it has a wrapper.
 struct ScriptLaunch {
     std::string script;
     std::vector<std::string> arguments = {};
@@ -26,6 +26,8 @@ struct ScriptLaunch {
     std::optional<double> maxSeconds = {};  ///< of wall-clock time, once PyTorch is imported
     std::int64_t maxBytes = 0;              ///< that each rank may allocate; 0 for no limit
     bool records = false;
+    std::vector<std::string> wrapper =
+        {};  ///< a command that starts Python as its child (exercise/sandbox.h)
 
     std::stop_token stop = {};
     std::function<void(const std::string& line, bool isError)> onOutput = {};

@@ -14,22 +14,6 @@ namespace rondo {
 
 namespace {
 
-/// The executables of this name on the PATH, or the one at this path.
-std::vector<std::string> executablesNamed(const std::string& name) {
-    const char* path = std::getenv("PATH");
-    std::istringstream folders(name.find('/') != std::string::npos ? "." : path ? path : "/usr/bin");
-    std::vector<std::string> found;
-    std::set<std::filesystem::path> seen;
-    std::error_code error;
-    for (std::string folder; std::getline(folders, folder, ':');) {
-        const std::string file = normalPath(std::filesystem::path(folder) / name);
-        if (::access(file.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(file, error) &&
-            seen.insert(std::filesystem::canonical(folder, error)).second)
-            found.push_back(file);
-    }
-    return found;
-}
-
 /// Empty if this Python can run scripts.
 std::string whyUnusable(PythonProcess& python) {
     try {
@@ -45,6 +29,21 @@ std::string normalPath(const std::string& path) {
     return std::filesystem::absolute(path).lexically_normal().string();
 }
 
+std::vector<std::string> executablesNamed(const std::string& name) {
+    const char* path = std::getenv("PATH");
+    std::istringstream folders(name.find('/') != std::string::npos ? "." : path ? path : "/usr/bin");
+    std::vector<std::string> found;
+    std::set<std::filesystem::path> seen;
+    std::error_code error;
+    for (std::string folder; std::getline(folders, folder, ':');) {
+        const std::string file = normalPath(std::filesystem::path(folder) / name);
+        if (::access(file.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(file, error) &&
+            seen.insert(std::filesystem::canonical(folder, error)).second)
+            found.push_back(file);
+    }
+    return found;
+}
+
 std::unique_ptr<PythonProcess> startPython(const ScriptLaunch& launch,
                                            const std::vector<std::string>& arguments,
                                            const PythonProcess::Listener& listener,
@@ -57,9 +56,11 @@ std::unique_ptr<PythonProcess> startPython(const ScriptLaunch& launch,
     const std::string name = chosen.empty() ? "python3" : chosen;
     std::string reasons;
     for (const std::string& program : executablesNamed(name)) {
-        std::vector<std::string> command{program, entry};
+        std::vector<std::string> command = launch.wrapper;
+        command.insert(command.end(), {program, normalPath(entry)});
         command.insert(command.end(), arguments.begin(), arguments.end());
         auto python = std::make_unique<PythonProcess>(std::move(command), launch.folder, listener, gpus);
+        if (!launch.wrapper.empty()) python->markAsWrapped();
         const std::string reason = whyUnusable(*python);
         if (reason.empty()) return python;
         reasons.append(program).append(" ").append(reason).append(". ");

@@ -8,6 +8,8 @@
 namespace rondo {
 
 std::string normalPath(const std::string& path);
+/// The executables of this name on the PATH, or the one at this path.
+std::vector<std::string> executablesNamed(const std::string& name);
 
 /// Starts rondo_launch.py with these arguments, in the first Python of the launch that has PyTorch. Throws
 /// BadInput if there is none, and ScriptInterrupted.

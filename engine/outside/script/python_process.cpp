@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "engine/base/platform/bubblewrap.h"
 #include "engine/base/platform/descriptors.h"
 
 namespace rondo {
@@ -163,7 +164,9 @@ std::vector<RankRequest> PythonProcess::exchange(const boost::json::object& answ
 }
 
 std::optional<RankRequest> PythonProcess::position() {
-    ::kill(pid_, SIGUSR1);
+    const std::optional<pid_t> python = isWrapped_ ? platform::firstChildOf(pid_) : pid_;
+    if (!python) return std::nullopt;
+    ::kill(*python, SIGUSR1);
     const Nanoseconds deadline = steadyNow() + std::chrono::seconds(1);
     while (steadyNow() < deadline && ends_[kRequests].number >= 0) {
         pump();

@@ -35,6 +35,9 @@ class PythonProcess {
     PythonProcess(const PythonProcess&) = delete;
     PythonProcess& operator=(const PythonProcess&) = delete;
 
+    /// The command is a wrapper, and Python is its only child.
+    void markAsWrapped() { isWrapped_ = true; }
+
     /// Waits for the next batch of requests, and passes on everything that was printed before it. Throws
     /// ScriptInterrupted, or std::runtime_error if Python has ended.
     std::vector<RankRequest> receive();
@@ -62,6 +65,7 @@ class PythonProcess {
 
     Listener listener_;
     pid_t pid_ = -1;
+    bool isWrapped_ = false;
     std::array<Descriptor, kChannels> ends_;
     std::array<std::string, kChannels> unread_;
 };
