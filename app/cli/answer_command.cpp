@@ -7,7 +7,8 @@
 namespace rondo::cli {
 
 int answerCommand(const AnswerOptions& options) {
-    const HostToJoin host = hostToJoin(options.join, codeGiven(options.code), options.fingerprint);
+    const HostToJoin host =
+        hostToJoin(options.join, codeGiven(options.code), options.fingerprint, options.plain);
     const JoinReport report("rondo-cli answer", options.parent, false);
     std::promise<JoinStatus> ended;
     std::future<JoinStatus> ending = ended.get_future();

@@ -115,7 +115,8 @@ class EventOutput {
 }  // namespace
 
 int watchCommand(const WatchOptions& options) {
-    const HostToJoin host = hostToJoin(options.join, codeGiven(options.code), options.fingerprint);
+    const HostToJoin host =
+        hostToJoin(options.join, codeGiven(options.code), options.fingerprint, options.plain);
     EventOutput output(options);
     BlockQueue blocks;
     const auto leave = [&] { blocks.end({.why = "left", .joined = true}); };

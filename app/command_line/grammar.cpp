@@ -598,13 +598,14 @@ void addModelsAndRecordings(Grammar& cli) {
 
 /// The options that `worker`, `watch` and `answer` share.
 void addJoining(Grammar& cli, auto& options, const char* nameHelp) {
-    cli.option("--join URL", options.join, "The host's address: ws://HOST:PORT or wss://HOST:PORT")
-        ->required();
+    cli.option("--join URL", options.join, "The host's address, such as wss://192.168.1.20:7077")->required();
     cli.option("--code CODE", options.code,
-               "The join code that the host shows, such as K7M-Q2X. Use - to read it from standard input, "
+               "The join code that the host shows, such as K7M-Q2X-ABCDE-FGHJK. Use - to read it from "
+               "standard input, "
                "which hides it from other users of this computer")
         ->required();
     cli.option("--fingerprint HEX|FILE", options.fingerprint, kFingerprintHelp);
+    cli.flag("--plain", options.plain, kPlainHelp);
     cli.option("--name NAME", options.name, nameHelp);
     cli.flag("--json", options.parent.json, "Print the status as JSON lines on standard error");
     cli.flag("--leave-on-eof", options.parent.leaveOnEof, "Leave the class when standard input is closed");
@@ -620,11 +621,16 @@ void addClasses(Grammar& cli) {
     cli.option("--code CODE", host.code,
                "The six-character join code, or - to read it from standard input. Default: a new code, or "
                "the previous one if a class at this address was interrupted");
-    cli.flag("--secure", host.secure,
-             "Encrypt connections with TLS (wss://). The join code then includes the start of the "
-             "certificate's fingerprint");
-    cli.option("--fingerprint FILE", host.fingerprint,
-               "With --secure, write the certificate's fingerprint to a file for the machines that join");
+    CLI::Option* secure =
+        cli.flag("--secure", host.secure,
+                 "Serve the page for browsers over HTTPS too. Browsers then warn about its certificate");
+    CLI::Option* fingerprint =
+        cli.option("--fingerprint FILE", host.fingerprint,
+                   "Write the certificate's fingerprint to a file for the machines that join");
+    cli.flag("--plain", host.plain,
+             "Encrypt nothing, and use one code for workers and browsers. Anyone on the network can then "
+             "read the samples")
+        ->excludes(secure, fingerprint);
     CLI::Option* noBrowsers =
         cli.flag("--no-browsers", host.noBrowsers,
                  "Don't serve the web page on which phones and laptops can watch the run");

@@ -63,7 +63,8 @@ std::string nameOrComputer(const std::string& option) {
     return *name ? name : "worker";
 }
 
-HostToJoin hostToJoin(const std::string& join, const std::string& code, const std::string& fingerprint) {
+HostToJoin hostToJoin(const std::string& join, const std::string& code, const std::string& fingerprint,
+                      bool plain) {
     HostToJoin host;
     const auto url = net::readUrl(join);
     if (!url) throw BadInput(Problem{"--join", url.error()});
@@ -73,14 +74,11 @@ HostToJoin hostToJoin(const std::string& join, const std::string& code, const st
     host.code = *read;
     if (!fingerprint.empty()) host.fingerprint = fingerprintOf(fingerprint);
 
-    if (host.url.secure && !host.fingerprint && host.code.fingerprint.empty())
-        throw BadInput(Problem{"--code", shown(host.code) +
-                                             " is too short for an encrypted host; use its full code, "
-                                             "such as K7M-Q2X-ABCDE-FGHJK, or add --fingerprint"});
-    if (!host.url.secure && (host.fingerprint || !host.code.fingerprint.empty()))
-        throw BadInput(Problem{"--join", textOf(host.url) + " is not encrypted, but " +
-                                             (host.fingerprint ? "--fingerprint" : "a code of this length") +
-                                             " is for an encrypted host; use wss://"});
+    if (plain && (host.url.secure || host.fingerprint || !host.code.fingerprint.empty()))
+        throw BadInput(
+            Problem{"--plain",
+                    "wss://, a long code and --fingerprint belong to an encrypted class; omit this option"});
+    host.url.secure = !plain;
     return host;
 }
 

@@ -22,13 +22,13 @@ std::string nameOrComputer(const std::string& option);
 struct HostToJoin {
     net::Url url;
     net::JoinCode code;
-    std::optional<net::Fingerprint>
-        fingerprint;  ///< none: the code holds its beginning, or the host doesn't encrypt
+    std::optional<net::Fingerprint> fingerprint;  ///< if it was given
 };
 
 /// `fingerprint`: 64 hexadecimal digits, with or without colons, or a file that holds them; empty: not given.
-/// Throws BadInput, which names the option, also if a fingerprint is given for ws:// or missing for wss://.
-HostToJoin hostToJoin(const std::string& join, const std::string& code, const std::string& fingerprint);
+/// Only `plain` turns encryption off, and not the address. Throws BadInput, which names the option.
+HostToJoin hostToJoin(const std::string& join, const std::string& code, const std::string& fingerprint,
+                      bool plain);
 
 /// Writes to standard error how joining a host goes: in words, or with --json as a line of JSON. Any thread.
 class JoinReport {

@@ -104,7 +104,8 @@ struct HostOptions {
     CheckpointOptions checkpoints;
     OutputOptions output;
     std::string listen = ":7077";
-    bool secure = false;
+    bool secure = false;      ///< the page for browsers uses HTTPS
+    bool plain = false;       ///< no encryption, and one code for all
     bool noBrowsers = false;  ///< don't serve the page for browsers
     std::string code;  ///< as typed, or - for standard input; empty: a new one, or that of the host before
     std::string fingerprint;  ///< file for the certificate's fingerprint
@@ -128,6 +129,7 @@ struct ParentOptions {
 };
 struct WorkerOptions {
     std::string join, code, fingerprint, name;
+    bool plain = false;
     std::string data;    ///< folder with samples of this machine's own
     bool relay = false;  ///< reach other workers through the host only
     bool once = false, quiet = false;
@@ -141,6 +143,7 @@ struct WorkerOptions {
 struct ForkServerOptions {};
 struct WatchOptions {
     std::string join, code, fingerprint, name;
+    bool plain = false;
     std::string record;   ///< file
     bool stream = false;  ///< writes the events to standard output
     bool quiet = false;
@@ -148,6 +151,7 @@ struct WatchOptions {
 };
 struct AnswerOptions {
     std::string join, code, fingerprint, name;
+    bool plain = false;
     ParentOptions parent = {};
 };
 struct ReplayOptions {

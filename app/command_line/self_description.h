@@ -21,7 +21,9 @@ inline constexpr const char* kAnyFile = "<file>";
 
 // Help text that both programs use.
 inline constexpr const char* kFingerprintHelp =
-    "The certificate fingerprint of a wss:// host: 64 hexadecimal digits, or a file that contains them";
+    "The fingerprint of the host's certificate: 64 hexadecimal digits, or a file that contains them";
+inline constexpr const char* kPlainHelp =
+    "Connect without encryption, to a host that was started with --plain";
 inline constexpr const char* kManualPointer =
     "The manual is in share/rondo/manual (resources/manual in the sources).";
 

@@ -86,7 +86,7 @@ std::string problemOf(const QString& file) {
 /// Other computers' addresses and what goes with them.
 struct ClassArguments {
     std::string join, watch, code, name, fingerprint;
-    bool secure() const { return join.starts_with("wss://") || watch.starts_with("wss://"); }
+    bool plain = false;
 };
 struct Arguments {
     std::string file, screenshots, theme, size, html, animation, course;
@@ -119,8 +119,8 @@ std::string problemOf(const ClassArguments& given, const std::string& file, bool
                                           {"--name", &given.name},
                                           {"--fingerprint", &given.fingerprint}})
             if (!value->empty())
-                return std::string(name) + ": this option needs --join or --watch ws://HOST:PORT";
-        return {};
+                return std::string(name) + ": this option needs --join or --watch wss://HOST:PORT";
+        return given.plain ? "--plain: this option needs --join or --watch" : "";
     }
     if (!given.join.empty() && !given.watch.empty() && given.join != given.watch)
         return "--join and --watch: both must name the same address, because a code is valid for only one "
@@ -132,15 +132,19 @@ std::string problemOf(const ClassArguments& given, const std::string& file, bool
     if (given.code.empty())
         return option + " needs --code with the join code that the host shows, such as K7M-Q2X";
     if (!given.name.empty() && given.join.empty()) return "--name: this option needs --join";
-    if (!given.fingerprint.empty() && !given.secure())
-        return "--fingerprint: this option needs an encrypted host, whose address begins with wss://";
+    if (!given.fingerprint.empty() && given.plain)
+        return "--fingerprint and --plain: a host without encryption has no certificate";
     const auto code = readJoinCode(given.code);
     return code ? std::string() : "--code: " + code.error();
 }
 
 ui::JoinPlace placeOf(const ClassArguments& given, const std::string& address) {
-    return {QString::fromStdString(address), QString::fromStdString(given.code),
-            QString::fromStdString(given.fingerprint), QString::fromStdString(given.name)};
+    return {QString::fromStdString(address),
+            QString::fromStdString(given.code),
+            QString::fromStdString(given.fingerprint),
+            QString::fromStdString(given.name),
+            {},
+            given.plain};
 }
 
 /// Overwrites the code among the arguments, which `ps` shows to other users.
@@ -246,11 +250,12 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
         ->needs(browser)
         ->check(CLI::Range(0, 65535).description({}));
     ClassArguments& given = arguments.otherClass;
-    add("--join", "URL", given.join, "Join the class at ws://HOST:PORT or wss://HOST:PORT as a worker");
+    add("--join", "URL", given.join, "Join the class at wss://HOST:PORT as a worker");
     add("--watch", "URL", given.watch, "Watch the runs of the class at this address");
     add("--code", "CODE", given.code, "The join code that the host shows, such as K7M-Q2X");
     add("--name", "NAME", given.name, "This worker's name in the class. Default: the computer's hostname");
     add("--fingerprint", "HEX|FILE", given.fingerprint, kFingerprintHelp);
+    app.add_flag("--plain", given.plain, kPlainHelp);
     addExportOptions(app, arguments, request.runPage);
     app.add_option("--draw-lesson", request.onlyLesson)->needs("--export-course")->group("");
     app.footer(std::string("To train without a window, use rondo-cli.\n") + kManualPointer);

@@ -75,6 +75,10 @@ class HostWorkerPool final : public WorkerPool {
     std::string nameOf(MemberId member) override;
     void arrange(std::span<const MemberId> members, std::span<BeginWorld> world) override;
     std::string offer(std::shared_ptr<const Dataset> data) override;
+    void withhold(std::shared_ptr<const Dataset> data) override { samples_.withhold(std::move(data)); }
+    std::string offerShare(MemberId member, SampleShare share) override {
+        return samples_.offerShare(member, std::move(share));
+    }
     void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
     std::vector<MemberId> preparing() override;
     void expectTransfers(std::int64_t modelBytes) override;

@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "engine/results/memory_need.h"
+#include "engine/settings/validate.h"
 #include "engine/training/coordinator/coordinated_run.h"
 #include "engine/training/serving_run/remote_replicas.h"
 #include "engine/training/serving_run/serving_run.h"
@@ -156,6 +157,19 @@ std::vector<pid_t> Room::localProcesses() const {
     return local_ ? local_->processes() : std::vector<pid_t>();
 }
 
+RunSpec Room::withDefaultClients(const RunSpec& spec) {
+    std::vector<MemberId> workers = pool_->workers();
+    workers.resize(std::min(workers.size(), static_cast<std::size_t>(spec.workers)));
+    RunSpec changed = withMachinesAsClients(spec);
+    const auto hasOwnData = [this](MemberId member) { return pool_->hasOwnData(member); };
+    if (changed == spec || std::ranges::none_of(workers, hasOwnData)) return spec;
+    Problems problems = validate(changed);
+    for (Problem& problem : problems)
+        problem.what += ". Each machine is one client, unless algorithm.clients is set";
+    if (!problems.empty()) throw BadInput(std::move(problems));
+    return changed;
+}
+
 TrainingResult Room::train(const RunSpec& spec, RunControl& control, const TrainingOptions& options) {
     pool_->expect(spec);
     TrainingResult result = [&] {
@@ -214,6 +228,7 @@ TrainingResult trainAsSet(const RunSpec& spec, RunControl& control, EventSink& s
         here.host.address = "127.0.0.1";
         if (spec.runOn == RunOn::Gloo) {
             requireGloo();
+            here.host.secure = true;
             here.gloo = std::make_shared<GlooStore>();
         }
         room.emplace(std::move(here), sink);

@@ -54,6 +54,9 @@ class Room {
 
     /// Members with these names get the first ranks, in this order. The others follow as they have joined.
     void orderWorkers(const std::vector<std::string>& names) { pool_->orderWorkers(names); }
+    /// For a new run: withMachinesAsClients(spec) if one of its machines has its own data, and otherwise
+    /// `spec`. Throws BadInput if the changed settings are invalid.
+    RunSpec withDefaultClients(const RunSpec& spec);
     /// Carries out a run with the first members.
     TrainingResult train(const RunSpec& spec, RunControl& control, const TrainingOptions& options = {});
     /// Trains in this process, with the invited phones as its clients. `spec` comes from withPhones().

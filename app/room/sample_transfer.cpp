@@ -7,6 +7,7 @@
 #include "engine/comm/communicator.h"
 #include "engine/data/samples_codec.h"
 #include "engine/training/ranks/data_source.h"
+#include "engine/training/ranks/worker_share.h"
 
 namespace rondo::cli {
 
@@ -29,10 +30,28 @@ std::vector<std::byte> joinBlocks(std::vector<std::vector<std::byte>> blocks, st
     return bytes;
 }
 
+BadInput needsCopy(const std::string& rest) {
+    return BadInput(
+        Problem{"data", "the host's dataset exceeds the " + std::to_string(SampleReceiver::kMost >> 30) +
+                            " GiB that it can send, so this machine needs a copy at the same path" + rest});
+}
+
+std::shared_ptr<const Dataset> loadOwnCopy(const RunSpec& spec, const std::stop_token& stop) {
+    try {
+        return loadData(spec, stop);
+    } catch (const BadInput& missing) {
+        throw needsCopy(std::string(": ") + missing.what());
+    }
+}
+
+void requireSame(const PackedSamples& own, const std::string& sha256) {
+    if (own.sha256() != sha256) throw needsCopy(", but its samples differ from the host's");
+}
+
 }  // namespace
 
 std::string SampleSender::offer(std::shared_ptr<const Dataset> data) {
-    auto offer = std::make_shared<Offer>(std::move(data));
+    auto offer = std::make_shared<Offer>(std::move(data), std::vector<std::byte>());
     {
         const std::lock_guard lock(mutex_);
         if (last_.lock() == offer->data) offer->sha256 = lastSha256_;
@@ -42,7 +61,24 @@ std::string SampleSender::offer(std::shared_ptr<const Dataset> data) {
     const std::lock_guard lock(mutex_);
     last_ = offer->data;
     lastSha256_ = offer->sha256;
+    data_ = offer->data;
     offer_ = offer;
+    return offer->sha256;
+}
+
+void SampleSender::withhold(std::shared_ptr<const Dataset> data) {
+    const std::lock_guard lock(mutex_);
+    data_ = std::move(data);
+    offer_.reset();
+}
+
+std::string SampleSender::offerShare(net::MemberId member, SampleShare share) {
+    std::vector<std::byte> preamble = share.preamble();
+    auto offer = std::make_shared<Offer>(
+        std::make_shared<const Dataset>(Dataset{std::move(share.samples), {}}), std::move(preamble));
+    offer->sha256 = offer->packed.sha256();
+    const std::lock_guard lock(mutex_);
+    shares_[member] = offer;
     return offer->sha256;
 }
 
@@ -51,24 +87,28 @@ void SampleSender::withdraw() {
     for (const auto& [member, transfer] : transfers_)
         host_.send(member, net::NoBlob{transfer.offer->sha256, "the run is over"});
     transfers_.clear();
+    shares_.clear();
     offer_.reset();
+    data_.reset();
     bytesSent_ = 0;
 }
 
 std::shared_ptr<const Dataset> SampleSender::offered() const {
     const std::lock_guard lock(mutex_);
-    return offer_ ? offer_->data : nullptr;
+    return data_;
 }
 
 void SampleSender::wanted(net::MemberId member, const net::Want& want) {
     const std::lock_guard lock(mutex_);
-    if (!offer_ || offer_->sha256 != want.sha256) {
+    const auto share = shares_.find(member);
+    const std::shared_ptr<const Offer> offer = share == shares_.end() ? offer_ : share->second;
+    if (!offer || offer->sha256 != want.sha256) {
         host_.send(member, net::NoBlob{want.sha256, "no current run uses this dataset"});
         return;
     }
-    const auto [found, isNew] = transfers_.try_emplace(member, Transfer{offer_, lastId_ + 1});
-    if (!isNew) return;  // the member has asked before
-    ++lastId_;
+    const auto before = transfers_.find(member);
+    if (before != transfers_.end() && before->second.offer->sha256 == want.sha256) return;
+    const auto found = transfers_.insert_or_assign(member, Transfer{offer, ++lastId_}).first;
     Transfer& transfer = found->second;
     host_.send(member, net::BlobComes{want.sha256, transfer.id,
                                       static_cast<std::int64_t>(transfer.offer->packed.size())});
@@ -88,6 +128,7 @@ void SampleSender::drained(net::MemberId member) {
 void SampleSender::gone(net::MemberId member) {
     const std::lock_guard lock(mutex_);
     transfers_.erase(member);
+    shares_.erase(member);
 }
 
 bool SampleSender::sendMore(net::MemberId member, Transfer& transfer) {
@@ -119,6 +160,16 @@ bool SampleReceiver::expect(const std::string& sha256) {
 }
 
 std::optional<Samples> SampleReceiver::await(const std::stop_token& stop) {
+    const auto bytes = awaitBytes(stop);
+    return bytes ? std::optional(valueOrThrow(unpackSamples(*bytes))) : std::nullopt;
+}
+
+std::optional<SampleShare> SampleReceiver::awaitShare(const std::stop_token& stop) {
+    const auto bytes = awaitBytes(stop);
+    return bytes ? std::optional(valueOrThrow(unpackShare(*bytes))) : std::nullopt;
+}
+
+std::optional<std::vector<std::byte>> SampleReceiver::awaitBytes(const std::stop_token& stop) {
     std::vector<std::vector<std::byte>> blocks;
     std::int64_t size = 0;
     std::string wanted;
@@ -138,13 +189,11 @@ std::optional<Samples> SampleReceiver::await(const std::stop_token& stop) {
         if (tooLarge) return std::nullopt;
     }
     // Without the lock, since it takes a second a gigabyte.
-    const std::vector<std::byte> bytes = joinBlocks(std::move(blocks), size);
+    std::vector<std::byte> bytes = joinBlocks(std::move(blocks), size);
     if (sha256(bytes) != wanted)
         throw BadInput(
             Problem{"data", "the dataset from the host does not match the SHA-256 that the host announced"});
-    auto samples = unpackSamples(bytes);
-    if (!samples) throw BadInput(samples.problems());
-    return *std::move(samples);
+    return bytes;
 }
 
 std::optional<int> SampleReceiver::percent() {
@@ -194,18 +243,17 @@ void SampleReceiver::received(const net::FrameHeader& header, std::span<const st
 
 std::shared_ptr<const Dataset> readOwnCopy(const RunSpec& spec, const std::string& sha256,
                                            const std::stop_token& stop) {
-    const std::string needsCopy = "the host's dataset exceeds the " +
-                                  std::to_string(SampleReceiver::kMost >> 30) +
-                                  " GiB that it can send, so this machine needs a copy at the same path";
-    std::shared_ptr<const Dataset> data;
-    try {
-        data = loadData(spec, stop);
-    } catch (const BadInput& missing) {
-        throw BadInput(Problem{"data", needsCopy + ": " + missing.what()});
-    }
-    if (PackedSamples(data->train).sha256() != sha256)
-        throw BadInput(Problem{"data", needsCopy + ", but its samples differ from the host's"});
+    auto data = loadOwnCopy(spec, stop);
+    requireSame(PackedSamples(data->train), sha256);
     return data;
+}
+
+SampleShare readOwnShare(const RunSpec& spec, Rank worker, const std::string& sha256,
+                         const std::stop_token& stop) {
+    const auto data = loadOwnCopy(spec, stop);
+    SampleShare share = shareOfWorker(spec, data->train, splitForShares(spec, data->train), worker);
+    requireSame(PackedSamples(share.samples, share.preamble()), sha256);
+    return share;
 }
 
 }  // namespace rondo::cli

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/data/batches/sample_share.h"
 #include "engine/data/dataset.h"
 #include "engine/data/samples_codec.h"
 #include "net/membership/host.h"
@@ -30,7 +31,11 @@ class SampleSender {
     /// Members may ask for these samples from now on, by the SHA-256 that it returns. Computing that takes a
     /// second a gigabyte, unless the data is the same as last time.
     std::string offer(std::shared_ptr<const Dataset> data);
-    /// Ends the offer, also for members that have only a part of the samples.
+    /// Keeps the data for offered(), but lets no member ask for it.
+    void withhold(std::shared_ptr<const Dataset> data);
+    /// Only this member may ask for these samples, by the SHA-256 that it returns.
+    std::string offerShare(net::MemberId member, SampleShare share);
+    /// Ends all offers, also for members that have only a part of the samples.
     void withdraw();
     std::shared_ptr<const Dataset> offered() const;
     /// Of the present offer, to all members together.
@@ -43,7 +48,8 @@ class SampleSender {
 
   private:
     struct Offer {
-        explicit Offer(std::shared_ptr<const Dataset> set) : data(std::move(set)), packed(data->train) {}
+        Offer(std::shared_ptr<const Dataset> set, std::vector<std::byte> preamble)
+            : data(std::move(set)), packed(data->train, std::move(preamble)) {}
         std::shared_ptr<const Dataset> data;
         PackedSamples packed;
         std::string sha256;
@@ -60,7 +66,9 @@ class SampleSender {
     net::Host& host_;
     std::atomic<std::int64_t> bytesSent_ = 0;
     mutable std::mutex mutex_;
-    std::shared_ptr<const Offer> offer_;
+    std::shared_ptr<const Dataset> data_;
+    std::shared_ptr<const Offer> offer_;  ///< to all members
+    std::map<net::MemberId, std::shared_ptr<const Offer>> shares_;
     std::map<net::MemberId, Transfer> transfers_;
     std::uint32_t lastId_ = 0;
     /// The data that was offered last, if it still exists.
@@ -79,6 +87,8 @@ class SampleReceiver {
     /// have them or sends others, and CommError once `stop` is requested; what has come by then is kept for
     /// the next call.
     std::optional<Samples> await(const std::stop_token& stop);
+    /// The same for what SampleSender::offerShare() has offered.
+    std::optional<SampleShare> awaitShare(const std::stop_token& stop);
 
     /// How much has arrived; none if await() would not block, or nothing is expected.
     std::optional<int> percent();
@@ -89,6 +99,7 @@ class SampleReceiver {
     static constexpr std::int64_t kMost = std::int64_t{4} << 30;
 
   private:
+    std::optional<std::vector<std::byte>> awaitBytes(const std::stop_token& stop);
     void refuse(const std::string& why);  // mutex held
     void forget();                        // mutex held
 
@@ -107,5 +118,8 @@ class SampleReceiver {
 /// unless their training samples have this SHA-256.
 std::shared_ptr<const Dataset> readOwnCopy(const RunSpec& spec, const std::string& sha256,
                                            const std::stop_token& stop);
+/// The same for a worker's share.
+SampleShare readOwnShare(const RunSpec& spec, Rank worker, const std::string& sha256,
+                         const std::stop_token& stop);
 
 }  // namespace rondo::cli

@@ -142,6 +142,8 @@ class WorkerSession::Session {
                      },
                  .data = [this](const RunSpec& spec,
                                 const std::stop_token& stop) { return dataFor(spec, stop); },
+                 .share = [this](const RunSpec& spec, Rank rank,
+                                 const std::stop_token& stop) { return shareFor(spec, rank, stop); },
                  .ownData = options.ownData,
                  .tellOwner = [this](const std::string& sentence) { showOwnDataNote(sentence); },
                  .ownsProcess = true,
@@ -441,10 +443,7 @@ class WorkerSession::Session {
     }
     /// Generated here as the settings say, or, if the data are files of the host, its samples.
     std::shared_ptr<const Dataset> dataFor(const RunSpec& spec, const std::stop_token& stop) {
-        const std::string sha256 = [&] {
-            const std::lock_guard lock(mutex_);
-            return dataSha256_;
-        }();
+        const std::string sha256 = wantedSha256();
         if (auto kept = keptData(sha256)) return kept;
         if (sha256.empty()) return loadData(spec, stop);
         if (samples_.expect(sha256)) member_.send(net::Want{sha256});
@@ -453,6 +452,20 @@ class WorkerSession::Session {
         const std::lock_guard lock(mutex_);
         identity_.data = {sha256, std::make_shared<const Dataset>(Dataset{*std::move(samples), {}})};
         return identity_.data.second;
+    }
+    std::shared_ptr<const SampleShare> shareFor(const RunSpec& spec, Rank rank, const std::stop_token& stop) {
+        const std::string sha256 = wantedSha256();
+        if (identity_.share.second && identity_.share.first == sha256) return identity_.share.second;
+        identity_.share = {};
+        if (samples_.expect(sha256)) member_.send(net::Want{sha256});
+        std::optional<SampleShare> share = samples_.awaitShare(stop);
+        if (!share) share = readOwnShare(spec, rank, sha256, stop);
+        identity_.share = {sha256, std::make_shared<const SampleShare>(*std::move(share))};
+        return identity_.share.second;
+    }
+    std::string wantedSha256() {
+        const std::lock_guard lock(mutex_);
+        return dataSha256_;
     }
     /// For peers that can't be connected to directly. None before the host has given a token.
     std::optional<net::RelayAccess> relay() {

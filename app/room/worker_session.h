@@ -54,6 +54,7 @@ class WorkerSession {
         std::optional<RemoteRank::FinalState> interrupted = {};
         /// The host's samples with their hash, so that a broken connection costs no second download.
         std::pair<std::string, std::shared_ptr<const Dataset>> data = {};
+        std::pair<std::string, std::shared_ptr<const SampleShare>> share = {};  ///< likewise
         std::optional<Nanoseconds> outOfReachSince = steadyNow();  ///< none while the host answers
     };
     net::MemberEnd runOnce(net::IoThread& io, Identity& identity);

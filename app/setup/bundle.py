@@ -209,7 +209,7 @@ def version_of(build: Path) -> str:
 def main() -> None:
     build, folder = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve()
     suffix = f"{version_of(build)}-linux-{platform.machine()}"
-    worker = "    bin/rondo-cli worker --join ws://HOST:PORT --code CODE    joins a class\n" \
+    worker = "    bin/rondo-cli worker --join wss://HOST:PORT --code CODE    joins a class\n" \
              "    bin/rondo-cli run welcome                                 trains in the terminal\n"
 
     bundle = Bundle(folder / f"rondo-worker-{suffix}")

@@ -77,7 +77,8 @@ class WorkerLauncher::Attempt {
                    launcher_.launchId_, std::to_string(job_.number)});
         for (Reply reply = nextReply(); reply.word == "lacks"; reply = nextReply()) copyWorker(reply.text);
         report(Stage::Starting);
-        sendWords({std::to_string(host_.workers), textOf(url), launcher_.options_.code, "--give-up 120",
+        sendWords({std::to_string(host_.workers), textOf(url), launcher_.options_.code,
+                   hostUrl_.secure ? "--give-up 120" : "--give-up 120 --plain",
                    tunnelPort_ != 0 ? "--tunnel " + std::to_string(hostUrl_.port) : ""});
         for (int slot = 0; slot < host_.workers; ++slot) sendWords({host_.workerName(slot)});
         if (!awaitJoins()) {

@@ -104,4 +104,9 @@ void RoomEvents::publish(std::span<Event> batch) {
     if (run_) run_->publish(batch);  // drops the changes of members
 }
 
+void RoomEvents::publishPrivately(const Event& event) {
+    const std::shared_lock lock(mutex_);
+    if (run_) run_->publishPrivately(event);
+}
+
 }  // namespace rondo::cli

@@ -43,6 +43,7 @@ class RunEvents final : public EventSink {
     std::uint64_t dropped() const override;
     std::string failure() const override;
     void publish(std::span<Event> batch) override;
+    void publishPrivately(const Event& event) override { window_.publish(event); }
 
   private:
     void record(std::span<const Event> batch);
@@ -67,6 +68,7 @@ class RoomEvents final : public EventSink {
     std::uint64_t dropped() const override;
     std::string failure() const override;
     void publish(std::span<Event> batch) override;
+    void publishPrivately(const Event& event) override;
 
   private:
     EventSink& window_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "app/trainer/kept_room.h"
 #include "net/websocket/url.h"
 
 namespace rondo::cli {
@@ -26,6 +25,8 @@ RoomChanged placeOf(const net::HostPlace& place) {
     change.code = shown(place.code);
     change.joinLine = place.joinLine;
     change.detail = place.problem;
+    change.pageCode = shown(place.pageCode);
+    change.securePage = place.securePage;
     if (place.fingerprint) change.fingerprint = digitsOf(*place.fingerprint);
     return change;
 }
@@ -70,23 +71,27 @@ void EngineRoom::openNow(const OpenRoom& command) {
     options.placeChanged = [this](const net::HostPlace& place) { report(placeOf(place)); };
     options.host.address = listen->host;
     options.host.port = listen->port;
-    options.host.secure = command.secure;
+    options.host.secure = !command.plain;
+    options.host.securePage = command.secure && !command.plain;
     options.host.browsers = command.browsers;
     options.host.calledOff = calledOff_.get_token();
     if (!command.code.empty()) {
         auto code = net::readJoinCode(command.code);
         if (!code) return report(notOpen(code.error()));
-        code.value().fingerprint.clear();  // each room has a new certificate
+        code.value().fingerprint.clear();  // follows from the certificate
         options.host.code = *std::move(code);
     }
     try {
-        const KeptRoom kept(listen->host, listen->port, true);
-        KeptRoom::Kept own;
-        if (command.keepsCode) {
-            own = kept.readOrMake(command.secure);
-            options.host.code = own.code = options.host.code.value_or(own.code);
-            options.host.identity = own.identity;
-        }
+        using enum KeptRoom::Purpose;
+        const KeptRoom kept(LaterClasses, listen->host, listen->port);
+        KeptRoom::Kept own =
+            command.keepsCode ? kept.readOrMake()
+                              : KeptRoom::Kept{net::makeJoinCode(), std::make_shared<const net::Identity>()};
+        own.code = options.host.code.value_or(own.code);
+        if (auto before = KeptRoom(RestartOfWindow, listen->host, listen->port).identityFor(own.code))
+            own.identity = std::move(before);
+        options.host.code = own.code;
+        options.host.identity = own.identity;
         events_.hold();
         auto opened = std::make_unique<Room>(std::move(options), events_);
         const net::HostPlace& place = opened->open();
@@ -94,6 +99,7 @@ void EngineRoom::openNow(const OpenRoom& command) {
             kept.keep(own);
         else
             kept.forget();
+        forRestart_.emplace(RestartOfWindow, listen->host, place.port).keep(own);
         code_ = shown(place.code);
         room_ = std::move(opened);
         viewers_.set(&room_->host().viewers());
@@ -117,7 +123,10 @@ void EngineRoom::end(bool classIsOver) {
     calledOff_.request_stop();
     if (!room()) return;
     viewers_.set(nullptr);
-    if (classIsOver) room_->dismiss();
+    if (classIsOver) {
+        room_->dismiss();
+        forRestart_->forget();
+    }
     room_ = nullptr;
 }
 

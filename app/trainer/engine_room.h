@@ -8,6 +8,7 @@
 
 #include "app/room/room.h"
 #include "app/trainer/engine_events.h"
+#include "app/trainer/kept_room.h"
 #include "engine/training/messages/control_commands.h"
 
 namespace rondo::cli {
@@ -39,6 +40,8 @@ class EngineRoom {
     void require(const RunSpec& spec);
     /// Trains with the members; `events` gets the events of the run. On another thread; the room must stay
     /// open.
+    /// See Room::withDefaultClients. Only after require().
+    RunSpec withDefaultClients(const RunSpec& spec) { return room_->withDefaultClients(spec); }
     TrainingResult train(const RunSpec& spec, RunControl& control, EventSink& events,
                          const TrainingOptions& options);
 
@@ -52,9 +55,10 @@ class EngineRoom {
     Viewers& viewers_;
     RoomEvents events_;
     std::thread opening_;
-    std::stop_source calledOff_;  ///< the look-up of a name to listen at
-    std::unique_ptr<Room> room_;  // used by the thread that opens it until it has ended
-    std::string code_;            // of the last room, as typed
+    std::stop_source calledOff_;          ///< the look-up of a name to listen at
+    std::unique_ptr<Room> room_;          // used by the thread that opens it until it has ended
+    std::string code_;                    // of the last room, as typed
+    std::optional<KeptRoom> forRestart_;  ///< of the open room
 };
 
 }  // namespace rondo::cli

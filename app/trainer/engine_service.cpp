@@ -262,7 +262,10 @@ void EngineService::begin(const StartRun& start) {
             throw BadInput(std::move(problems));
         options.resume = checkpointIn(start.resumeFile);
         requireCheckpoints(*spec, options);
-        if (spec->runOn == RunOn::Lab) room_.require(*spec);
+        if (spec->runOn == RunOn::Lab) {
+            room_.require(*spec);
+            if (!options.resume) *spec = room_.withDefaultClients(*spec);
+        }
     } catch (const BadInput& problem) {
         return refuse(problem.what());
     }

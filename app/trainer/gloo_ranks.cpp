@@ -195,7 +195,7 @@ bool gather(Room& room, StoreClient& store, const RoomNote& note, const GlooRank
 
 WorkerSession::Options sessionOf(const GlooRank& place, std::string host, std::uint16_t port,
                                  const net::JoinCode& code, bool quiet) {
-    return {.url = {false, std::move(host), port},
+    return {.url = {true, std::move(host), port},
             .code = code,
             .fingerprint = {},
             .name = "rank-" + std::to_string(place.rank),
@@ -252,6 +252,7 @@ TrainingResult trainAsRankZero(const GlooRank& place, const RunSpec& spec, RunCo
                         place.masterHost + " is not an address of this machine; start rank 0 on the master"});
         Room::Options here;
         here.host.address = listensAt(place);
+        here.host.secure = true;
         here.gloo = std::make_shared<GlooStore>(launched ? 0 : place.masterPort, here.host.address);
         const std::string home = here.host.address.empty() ? "127.0.0.1" : here.host.address;
         const StoreClient::WaitLimits patience{SteadyClock::now() + place.patience, stop};

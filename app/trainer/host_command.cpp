@@ -13,11 +13,13 @@
 #include "app/trainer/listed_workers.h"
 #include "app/trainer/run_files.h"
 #include "engine/algorithms/federated/phone_run.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "engine/stored/released_names.h"
 #include "net/browser/phone_class.h"
 #include "net/websocket/url.h"
 
@@ -37,15 +39,23 @@ void reportReady(int ready, std::int64_t workers, const char* noun, const Output
 }
 
 /// The code given with --code; else that of a host which ended here before its class was over, since its
-/// machines still dial with it; else a new one. With --secure also a certificate.
-KeptRoom::Kept codeOf(const HostOptions& options, const KeptRoom& kept) {
-    KeptRoom::Kept own = kept.readOrMake(options.secure);
-    if (!options.code.empty()) {
-        auto typed = net::readJoinCode(codeGiven(options.code));
-        if (!typed) throw BadInput(Problem{"--code", typed.error()});
-        own.code = *std::move(typed);
+/// machines still dial with it; else a new one. A code that is used again has the same certificate.
+KeptRoom::Kept codeOf(const HostOptions& options, const KeptRoom& interrupted) {
+    if (options.code.empty()) return interrupted.readOrMake();
+    const auto typed = net::readJoinCode(codeGiven(options.code));
+    if (!typed) throw BadInput(Problem{"--code", typed.error()});
+    KeptRoom::Kept own{{typed->secret, {}}, interrupted.identityFor(*typed)};
+    if (!own.identity) {
+        const KeptRoom lasting(KeptRoom::Purpose::GivenCodes);
+        const KeptRoom::Kept certificate = lasting.readOrMake();
+        if (!options.plain && !lasting.identityFor(certificate.code)) lasting.keep(certificate);
+        own.identity = certificate.identity;
     }
-    own.code.fingerprint.clear();  // follows from the certificate
+    if (!options.plain && !net::ExpectedCertificate{{}, typed->fingerprint}.fits(own.identity->fingerprint()))
+        std::fputs(
+            "note: the certificate of that code is not on this computer, so the code's last ten characters "
+            "have changed\n",
+            stderr);
     return own;
 }
 
@@ -53,9 +63,6 @@ KeptRoom::Kept codeOf(const HostOptions& options, const KeptRoom& kept) {
 net::Url checked(const HostOptions& options, const RunSpec& spec) {
     const auto listen = net::readListenAddress(options.listen);
     if (!listen) throw BadInput(Problem{"--listen", listen.error()});
-    if (!options.fingerprint.empty() && !options.secure)
-        throw BadInput(Problem{"--fingerprint", "there is no certificate to write to " + options.fingerprint +
-                                                    " without --secure"});
     if (!options.simulation.empty() && serves(spec))
         throw BadInput(
             Problem{"--save-simulation", "only a training run measures the class; omit this option"});
@@ -102,6 +109,43 @@ bool waitForPhones(net::PhoneClass& phones, const HostOptions& options, const st
     return false;
 }
 
+/// Whether the user's settings name the number of clients, and their fraction.
+std::pair<bool, bool> givenClients(const SettingsOptions& settings) {
+    boost::json::value given = loadUnchecked(settings);
+    return {findSetting(given, "algorithm.clients") != nullptr,
+            findSetting(given, "algorithm.fraction") != nullptr};
+}
+
+/// A run in which each machine became one client resumes with those clients.
+SettingsOptions withSavedClients(const HostOptions& options) {
+    SettingsOptions settings = options.settings;
+    if (options.checkpoints.resume.empty()) return settings;
+    const auto saved = readCheckpointHeader(options.checkpoints.resume);
+    const ClientsSpec* clients = saved ? clientsOf(saved->spec) : nullptr;
+    if (!clients || clients->clients == ClientsSpec().clients) return settings;
+    const auto [hasCount, hasFraction] = givenClients(settings);
+    if (hasCount) return settings;
+    settings.assignments.push_back("algorithm.clients=" + std::to_string(clients->clients));
+    if (!hasFraction) settings.assignments.push_back("algorithm.fraction=" + plainNumber(clients->fraction));
+    return settings;
+}
+
+/// Throws BadInput.
+RunSpec specForMachines(const HostOptions& options, const RunSpec& spec, Room& room) {
+    if (!options.checkpoints.resume.empty() || withMachinesAsClients(spec) == spec) return spec;
+    const auto [hasCount, hasFraction] = givenClients(options.settings);
+    RunSpec changed = hasCount ? spec : room.withDefaultClients(spec);
+    if (changed == spec) return spec;
+    if (hasFraction) clientsOf(changed)->fraction = clientsOf(spec)->fraction;
+    if (Problems problems = validate(changed); !problems.empty()) throw BadInput(std::move(problems));
+    if (!options.output.quiet)
+        std::fputs(
+            "note: each machine is one client, because machines bring their own data and algorithm.clients "
+            "is not set\n",
+            stderr);
+    return changed;
+}
+
 bool tellsOfDeparture(const std::string& logLine) {
     using State = net::MemberState;
     return std::ranges::any_of(std::array{State::Lost, State::Left, State::Removed}, [&](State state) {
@@ -132,14 +176,14 @@ bool saveSimulation(const std::string& file, const Report& report) {
 }  // namespace
 
 int hostCommand(const HostOptions& options) {
-    const auto [loaded, resumeNote] = loadToTrain(options.settings, options.checkpoints);
+    const auto [loaded, resumeNote] = loadToTrain(withSavedClients(options), options.checkpoints);
     const OnMachines hosted = options.phones ? OnMachines{specForPhones(loaded, 0), {}} : onMachines(loaded);
     const RunSpec& spec = hosted.spec;
     const net::Url listen = checked(options, spec);
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
     training.startWithoutAfter = options.startWithoutAfter;
-    const KeptRoom kept(listen.host, listen.port);
+    const KeptRoom kept(KeptRoom::Purpose::RestartOfHost, listen.host, listen.port);
     const KeptRoom::Kept own = codeOf(options, kept);
     for (const std::string& setting : hosted.leftOut)
         if (!options.output.quiet)
@@ -164,7 +208,8 @@ int hostCommand(const HostOptions& options) {
         opening.host.address = listen.host;
         opening.host.port = listen.port;
         opening.host.calledOff = control.stopToken();
-        opening.host.secure = options.secure;
+        opening.host.secure = !options.plain;
+        opening.host.securePage = options.secure;
         opening.host.browsers = !options.noBrowsers;
         opening.host.code = own.code;
         opening.host.identity = own.identity;
@@ -190,7 +235,8 @@ int hostCommand(const HostOptions& options) {
             !writeFile(options.fingerprint, net::hexOf(*place.fingerprint) + "\n"))
             return kRunFailed;
         printJoinLine(place.joinLine, options.output.json);
-        if (!options.noBrowsers && !options.output.json && !options.output.quiet)
+        // Nothing else tells the code of an encrypted class's page.
+        if (!options.noBrowsers && (!options.plain || !(options.output.json || options.output.quiet)))
             std::fprintf(stderr, "%s in a browser: %s\n", options.phones ? "Draw and train" : "Watch",
                          net::pageLinkOf(place).c_str());
         if (!options.output.json && !options.output.quiet) printOtherAddresses(place);
@@ -207,7 +253,7 @@ int hostCommand(const HostOptions& options) {
             if (!room.waitFor([&] { return listed.expected(); }, control.stopToken(), onChange))
                 return kRunFailed;
             listed.awaitSpares(control.stopToken());
-            result = room.train(spec, control, outputs.watching(training));
+            result = room.train(specForMachines(options, spec, room), control, outputs.watching(training));
         }
         room.dismiss();
         kept.forget();

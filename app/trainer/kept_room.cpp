@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cstddef>
 #include <cstdlib>
 #include <ctime>
@@ -26,11 +27,13 @@ std::filesystem::path stateFolder() {
 
 }  // namespace
 
-KeptRoom::KeptRoom(const std::string& address, std::uint16_t port, bool permanent) : permanent_(permanent) {
+KeptRoom::KeptRoom(Purpose purpose, const std::string& address, std::uint16_t port)
+    : permanent_(purpose == Purpose::LaterClasses || purpose == Purpose::GivenCodes) {
     const std::filesystem::path folder = stateFolder();
-    if (port == 0 || folder.empty()) return;
-    std::string name = (permanent ? "class " : "host ") + (address.empty() ? "everywhere" : address) + " " +
-                       std::to_string(port);
+    if ((port == 0 && purpose != Purpose::GivenCodes) || folder.empty()) return;
+    constexpr std::array kNames{"host", "window", "class", "certificate"};
+    std::string name = kNames.at(static_cast<std::size_t>(purpose));
+    if (port != 0) name += ' ' + (address.empty() ? "everywhere" : address) + ' ' + std::to_string(port);
     for (char& c : name)
         if (c == '/') c = '_';
     file_ = folder / name;
@@ -63,13 +66,15 @@ std::optional<KeptRoom::Kept> KeptRoom::read() const {
     return kept;
 }
 
-KeptRoom::Kept KeptRoom::readOrMake(bool secure) const {
+KeptRoom::Kept KeptRoom::readOrMake() const {
     Kept own = read().value_or(Kept{net::makeJoinCode(), nullptr});
-    if (!secure)
-        own.identity = nullptr;
-    else if (!own.identity)
-        own.identity = std::make_shared<const net::Identity>();
+    if (!own.identity) own.identity = std::make_shared<const net::Identity>();
     return own;
+}
+
+std::shared_ptr<const net::Identity> KeptRoom::identityFor(const net::JoinCode& code) const {
+    const std::optional<Kept> own = read();
+    return own && own->code.secret == code.secret ? own->identity : nullptr;
 }
 
 void KeptRoom::keep(const Kept& room) const {
@@ -82,7 +87,7 @@ void KeptRoom::keep(const Kept& room) const {
     const int file =
         ::open(file_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR);
     if (file < 0) return;
-    const std::string text = room.code.secret + '\n' + (room.identity ? room.identity->text() : "");
+    const std::string text = room.code.secret + '\n' + room.identity->text();
     const bool whole = ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
     ::close(file);
     if (!whole) forget();

@@ -10,22 +10,28 @@
 
 namespace rondo::cli {
 
-/// Keeps a host's code and certificate in a file until its class is over. If the host ends before that and is
-/// started again at the same address, it uses them again, so that machines which still dial can join. Only
-/// the user can read the file; it is valid for 12 hours. A permanent one is for all later classes at that
-/// address.
+/// Keeps a host's code and certificate in a file, so that the machines which know them can join a later host
+/// at the same address. Only the user can read the file.
 class KeptRoom {
   public:
+    enum class Purpose {
+        RestartOfHost,    ///< until the class is over, and for at most 12 hours
+        RestartOfWindow,  ///< the same for the window's training process
+        LaterClasses,
+        GivenCodes  ///< the certificate that goes with any --code, at any address
+    };
     /// Where the host listens; an empty address means all. With port 0 nothing is kept, since the next host
     /// gets another.
-    KeptRoom(const std::string& address, std::uint16_t port, bool permanent = false);
+    KeptRoom(Purpose purpose, const std::string& address = {}, std::uint16_t port = 0);
 
     struct Kept {
         net::JoinCode code;
-        std::shared_ptr<const net::Identity> identity;  ///< null: it didn't encrypt
+        std::shared_ptr<const net::Identity> identity;
     };
-    /// What was kept, or else a new code. It has a certificate only if the host is to be `secure`.
-    Kept readOrMake(bool secure) const;
+    /// What was kept, or else a new code and certificate.
+    Kept readOrMake() const;
+    /// What was kept, if it has this code. Otherwise null.
+    std::shared_ptr<const net::Identity> identityFor(const net::JoinCode& code) const;
     /// Does nothing if the file can't be written.
     void keep(const Kept& room) const;
     void forget() const;

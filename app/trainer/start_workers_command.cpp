@@ -58,7 +58,7 @@ int startWorkersCommand(const StartWorkersOptions& options) {
     std::vector<net::Url> addresses;
     addresses.reserve(options.addresses.size());
     for (const std::string& address : options.addresses)
-        addresses.push_back(hostToJoin(address, code, {}).url);
+        addresses.push_back(valueOrThrow(net::readUrl(address)));
     WindowQuestions questions;
     WorkerLauncher launcher(
         {addresses, code, std::bind_front(&WindowQuestions::ask, &questions), printLaunchStatus, false});

@@ -27,7 +27,8 @@ RemoteRank::OwnData ownData(const std::string& path) {
 }  // namespace
 
 int workerCommand(const WorkerOptions& options) {
-    const HostToJoin host = hostToJoin(options.join, codeGiven(options.code), options.fingerprint);
+    const HostToJoin host =
+        hostToJoin(options.join, codeGiven(options.code), options.fingerprint, options.plain);
     const JoinReport report("rondo-cli worker", options.parent, options.quiet);
     PollConsole polls({.host = host, .name = options.name});
     const auto onStatus = [&](const JoinStatus& status) {

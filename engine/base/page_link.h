@@ -7,14 +7,14 @@
 
 namespace rondo {
 
-/// Where the host at `url` serves its voting page: ws:// becomes http://, and wss:// becomes https://.
-inline std::string pageOrigin(std::string_view url) {
-    return url.starts_with("ws") ? "http" + std::string(url.substr(2)) : std::string(url);
+/// Where the host at `url`, which is ws:// or wss://, serves its voting page.
+inline std::string pageOrigin(std::string_view url, bool usesHttps) {
+    return (usesHttps ? "https" : "http") + std::string(url.substr(url.find(':')));
 }
 
-/// The link that opens the voting page with the code: http://192.168.1.20:7077/#K7MQ2X.
-inline std::string pageLink(std::string_view url, const JoinCode& code) {
-    return pageOrigin(url) + "/#" + code.secret;
+/// The link that opens the voting page with its code: http://192.168.1.20:7077/#K7MQ2X.
+inline std::string pageLink(std::string_view url, bool usesHttps, const JoinCode& pageCode) {
+    return pageOrigin(url, usesHttps) + "/#" + pageCode.secret;
 }
 
 }  // namespace rondo

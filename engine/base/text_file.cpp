@@ -134,10 +134,9 @@ Result<std::string> readBytes(const std::string& file, std::size_t most, const s
     return Problem{file, "is larger than " + limit + ", the limit for " + what};
 }
 
-Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what,
-                                 const std::string& encoding) {
+Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what) {
     auto bytes = readBytes(file, most, what);
-    return bytes ? Result<std::string>(textFrom(std::move(bytes).value(), encoding)) : bytes;
+    return bytes ? Result<std::string>(textFrom(std::move(bytes).value())) : bytes;
 }
 
 }  // namespace rondo

@@ -31,7 +31,6 @@ Result<std::string> beginningOf(const std::string& file, std::size_t most, const
 Result<std::string> readBytes(const std::string& file, std::size_t most, const std::string& what);
 
 /// The whole file as text.
-Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what,
-                                 const std::string& encoding = kDefaultEncoding);
+Result<std::string> readTextFile(const std::string& file, std::size_t most, const std::string& what);
 
 }  // namespace rondo

@@ -8,6 +8,7 @@
 #include <numeric>
 #include <utility>
 
+#include "engine/data/numeric_target.h"
 #include "engine/data/repeated_samples.h"
 
 namespace rondo {
@@ -89,6 +90,7 @@ void completeSchema(Dataset& data, const DataSpec& spec) {
         schema.image->background = backgroundOf(schema.fromTestRows ? data.test : data.train);
     }
     if (!isFromFiles(spec)) return;
+    if (schema.target) roundDeciles(*schema.target);
     warnOfTestOverlap(data, spec);
     warnOfCopiedClients(data);
     schema.majority = majorityOf(data.test);

@@ -52,7 +52,9 @@ SampleNumbers stratifiedOrder(const std::vector<SampleNumbers>& groups,
 
 }  // namespace
 
-std::int64_t heldBackOf(std::int64_t samples, double test, const std::string& path, const std::string& noun) {
+std::int64_t heldBackOf(std::int64_t samples, std::optional<double> given, const std::string& path,
+                        const std::string& noun) {
+    const double test = given.value_or(kDefaultTestFraction);
     if (samples < 2)
         throw BadInput(
             Problem{"data.path", path + ": has only one " + noun + ", too few to hold out a test set"});

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,8 @@ namespace rondo {
 /// How many of `samples` are held back if `test`, the setting, is a share below 1 or from 1 on a number.
 /// Throws BadInput that names data.test if none would be left to learn from; `path` and `noun` ("row") are
 /// for its words.
-std::int64_t heldBackOf(std::int64_t samples, double test, const std::string& path, const std::string& noun);
+std::int64_t heldBackOf(std::int64_t samples, std::optional<double> given, const std::string& path,
+                        const std::string& noun);
 
 /// Places of samples in their set.
 using SampleNumbers = std::vector<std::uint32_t>;

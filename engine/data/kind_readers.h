@@ -17,6 +17,7 @@ struct FileFacts {
     std::int64_t train = 0;    ///< training samples
     std::int64_t clients = 0;  ///< different values in a table's client column; 0 if it has none
     std::vector<std::string> clientNames = {}, classNames = {};  ///< empty without such clients
+    bool holdsOutTest = false;
 };
 
 /// What is understood of data in files, for people to check before a run.

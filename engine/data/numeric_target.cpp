@@ -115,6 +115,14 @@ void appendTarget(Samples& samples, const TargetSchema& target, double value) {
     samples.labels.push_back(static_cast<std::uint8_t>(label));
 }
 
+void roundDeciles(TargetSchema& target) {
+    const double range = target.deciles.back() - target.deciles.front();
+    if (!(range > 0) || !std::isfinite(range)) return;  // most samples have this value
+    const double digits = std::floor(std::log10(range)) - 2, scale = std::pow(10, std::abs(digits));
+    for (double& decile : target.deciles)
+        decile = digits < 0 ? std::round(decile * scale) / scale : std::round(decile / scale) * scale;
+}
+
 std::string regressionNote() {
     return "Rondo chose regression because the label has many different values. Set data.target to class if "
            "they are categories";

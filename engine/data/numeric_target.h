@@ -28,6 +28,9 @@ void fitTarget(DataSchema& schema, std::vector<double> reference, bool standardi
 
 /// Gives the sample whose features were appended last its target and its label.
 void appendTarget(Samples& samples, const TargetSchema& target, double value);
+/// Rounds the deciles to about 1% of their range. Each is one sample's target until then, and a schema is no
+/// secret.
+void roundDeciles(TargetSchema& target);
 
 /// Tells the user of the guess, for DataSchema::notes.
 std::string regressionNote();

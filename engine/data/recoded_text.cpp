@@ -2,24 +2,38 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "engine/base/text_file.h"
 #include "engine/data/data_words.h"
 
 namespace rondo {
 
+namespace {
+
+/// The first few different ones, in the order of their codes. A whole word could identify a sample.
+std::string lettersBeyondAscii(std::string_view text) {
+    constexpr std::size_t kMaxLetters = 6;
+    const auto continues = [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80; };
+    std::set<std::string_view> letters;
+    for (std::size_t at = 0; at < text.size() && letters.size() < kMaxLetters;) {
+        const std::size_t begin = at++;
+        while (at < text.size() && continues(text[at])) ++at;
+        if (at - begin > 1) letters.insert(text.substr(begin, at - begin));
+    }
+    std::string list;
+    for (const std::string_view letter : letters) list.append(list.empty() ? "" : " ").append(letter);
+    return plainCell(list);
+}
+
+}  // namespace
+
 std::string RecodedFiles::textOf(const std::string& path, std::string bytes, const std::string& encoding) {
     const bool isRecoded = !isUnicode(bytes);
     std::string text = textFrom(std::move(bytes), encoding);
     if (!isRecoded) return text;
     names.push_back(std::filesystem::path(path).filename().string());
-    const auto letter =
-        std::ranges::find_if(text, [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
-    if (letter == text.end() || !example.empty()) return text;
-    constexpr std::string_view kBreaks = " \t\n,;|\"";
-    const auto at = static_cast<std::size_t>(letter - text.begin());
-    const std::size_t begin = text.find_last_of(kBreaks, at) + 1;
-    example = plainCell(std::string_view(text).substr(begin, text.find_first_of(kBreaks, at) - begin));
+    if (example.empty()) example = lettersBeyondAscii(text);
     return text;
 }
 
@@ -33,8 +47,8 @@ void RecodedFiles::describeIn(DataSchema& schema, const std::string& encoding) c
     if (names.empty()) return;
     std::string text = listOfNames(names, 3) + (names.size() == 1 ? " is" : " are") +
                        " not Unicode, so Rondo uses the encoding " + plainCell(encoding);
-    // Under differential privacy, the word could identify a training row.
-    if (!example.empty() && !schema.fromTestRows) text += ", which gives \"" + example + '"';
+    // Under differential privacy, nothing may depend on a training row.
+    if (!example.empty() && !schema.fromTestRows) text += ", which gives characters such as " + example;
     if (encoding != kDefaultEncoding) return schema.notes.push_back(text);
     schema.warnings.push_back(text +
                               ". If the letters are wrong, set data.encoding or save the file as UTF-8");

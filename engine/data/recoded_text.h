@@ -10,7 +10,7 @@ namespace rondo {
 /// The files of a dataset that are not Unicode, and so were read with `data.encoding`.
 struct RecodedFiles {
     std::vector<std::string> names;
-    std::string example;  ///< their first word with a letter beyond ASCII
+    std::string example;  ///< a few of their characters beyond ASCII
 
     /// Converts the bytes of a file to text, and adds the file if it is not Unicode. Throws like textFrom().
     std::string textOf(const std::string& path, std::string bytes, const std::string& encoding);

@@ -44,7 +44,7 @@ std::uint64_t featuresOf(const std::vector<std::int64_t>& dims) {
 
 }  // namespace
 
-PackedSamples::PackedSamples(const Samples& samples) {
+PackedSamples::PackedSamples(const Samples& samples, std::vector<std::byte> preamble) {
     const auto add = [&](std::span<const std::byte> bytes) {
         parts_.push_back({bytes, size_});
         size_ += bytes.size();
@@ -61,6 +61,7 @@ PackedSamples::PackedSamples(const Samples& samples) {
         addWritten([&](FieldWriter& io) { io.varint(array.size()); });
         add(std::as_bytes(std::span(array)));
     };
+    if (!preamble.empty()) add(between_.emplace_back(std::move(preamble)));
     add(std::as_bytes(std::span(kMagic)));
     addWritten([&](FieldWriter& io) {
         writeList(io, samples.shape.dims);

@@ -15,7 +15,8 @@ namespace rondo {
 /// these must outlive it unchanged. Thread: any, once constructed.
 class PackedSamples {
   public:
-    explicit PackedSamples(const Samples& samples);
+    /// `preamble` comes before the samples.
+    explicit PackedSamples(const Samples& samples, std::vector<std::byte> preamble = {});
     PackedSamples(const PackedSamples&) = delete;
     PackedSamples& operator=(const PackedSamples&) = delete;
 

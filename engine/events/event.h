@@ -377,14 +377,17 @@ struct RoomChanged {
     static constexpr EventFacts facts{.is = EventClass::Transition};
     Stamp stamp;
     bool open = false;
-    std::string url;          ///< ws://192.168.1.20:7077
+    std::string url;          ///< wss://192.168.1.20:7077
     std::string others;       ///< further URLs of this computer, one a line
-    std::string code;         ///< K7M-Q2X
+    std::string code;         ///< of workers and viewers: K7M-Q2X-ABCDE-FGHJK
     std::string joinLine;     ///< what a student types
     std::string fingerprint;  ///< of a wss room: 64 hexadecimal digits
     std::string detail;       ///< why it isn't open; may be empty
+    std::string pageCode;     ///< of browsers: K7M-Q2X
+    bool securePage = false;  ///< the page is served over HTTPS
     static void fields(auto& io, auto& e) {
-        io(e.stamp, e.open, e.url, e.others, e.code, e.joinLine, e.fingerprint, e.detail);
+        io(e.stamp, e.open, e.url, e.others, e.code, e.joinLine, e.fingerprint, e.detail, e.pageCode,
+           e.securePage);
     }
     bool operator==(const RoomChanged&) const = default;
 };

@@ -24,7 +24,19 @@ class EventSink {
     virtual std::string failure() const { return {}; }
     virtual void publish(std::span<Event> batch) = 0;  ///< may move from the events
     void publish(Event event) { publish(std::span<Event>(&event, 1)); }
+    /// For an event about single samples of private data. Only the window that started the run gets it, so a
+    /// sink drops it unless it leads there.
+    virtual void publishPrivately(const Event&) {}
 };
+
+/// Publishes an event about single samples: to all readers if the run shares its samples, and otherwise
+/// privately.
+inline void publishSamples(EventSink& sink, const RunSpec& spec, Event event) {
+    if (sharesSamples(spec))
+        sink.publish(std::move(event));
+    else
+        sink.publishPrivately(event);
+}
 
 /// Passes every batch to several sinks in turn, without spans and messages for sinks that need none. The list
 /// doesn't change during a run.
@@ -60,6 +72,9 @@ class FanOut final : public EventSink {
             });
             if (!copy.empty()) sink->publish(std::span<Event>(copy));
         }
+    }
+    void publishPrivately(const Event& event) override {
+        for (EventSink* sink : sinks_) sink->publishPrivately(event);
     }
 
   private:

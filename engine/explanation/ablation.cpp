@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/run_size.h"
 #include "engine/base/result.h"
 #include "engine/data/same_data.h"
@@ -125,6 +126,8 @@ std::string whyNotExplainable(const RunSpec& spec) {
     if (isOutside(spec)) return "Only Rondo's own runs can be trained again, not scripts or traces.";
     if (!traitsOf(spec).trains) return "This run serves requests, so it learns nothing.";
     if (spec.weights.modelled || traitsOf(spec).represented) return "A shape-only model learns nothing.";
+    if (const std::string why = whyNoiseIsUnrepeatable(spec); !why.empty())
+        return "This run cannot be repeated: " + why + '.';
     return {};
 }
 

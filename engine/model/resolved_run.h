@@ -18,6 +18,7 @@ struct DataFacts {
     bool shapeKnown = true;                    ///< false if `shape` stands in for that of missing files
     std::vector<std::string> clientNames = {},
                              classNames = {};  ///< empty unless the data has its own clients
+    bool holdsOutTest = false;  ///< the files have no test set, so it is taken from the training samples
     bool operator==(const DataFacts&) const = default;
 };
 

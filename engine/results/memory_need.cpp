@@ -22,9 +22,11 @@ std::vector<MemoryNeed> memoryFor(const DataSpec& data) {
         [&](const auto& d) -> std::vector<MemoryNeed> {
             // Files whose samples have any size take as much as they do on the disk: not foreseen here.
             const double each = filesDecideShape(data) ? 0 : static_cast<double>(d.shape().bytes());
-            return {{"data.train", counted(d.train, "sample"), each * static_cast<double>(d.train)},
-                    {"data.test", counted(static_cast<std::int64_t>(d.test), "sample"),
-                     each * static_cast<double>(d.test)}};
+            std::vector<MemoryNeed> needs{
+                {"data.train", counted(d.train, "sample"), each * static_cast<double>(d.train)}};
+            if constexpr (std::is_integral_v<decltype(d.test)>)
+                needs.push_back({"data.test", counted(d.test, "sample"), each * static_cast<double>(d.test)});
+            return needs;
         },
         data);
 }

@@ -41,6 +41,7 @@ class NoticeLog final : public EventSink {
         }
         next_.publish(batch);
     }
+    void publishPrivately(const Event& event) override { next_.publishPrivately(event); }
 
     /// Keeps a sentence that is not a warning.
     void keep(const std::string& sentence) {

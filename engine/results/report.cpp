@@ -238,6 +238,9 @@ struct ReportFields {
                 io("privacy", *privacy);
         if constexpr (Io::reads)
             io.object("privacy", [&](Io& inner) {
+                bool secure = false;
+                if (inner.has("secure", false)) inner("secure", secure);
+                r.secureRounds = secure ? r.rounds : 0;
                 if (!inner.has("machine_clients", false)) return;
                 r.machinePrivacy = {0, kUnboundedEpsilon};
                 inner("machine_clients", r.machinePrivacy->clients);

@@ -51,6 +51,10 @@ void checkDifferentialPrivacy(const ResolvedRun& run, RuleCheck& check) {
         chosenPerRound(*clientsOf(spec)) == 0)
         return;
     checkBudget(*dp, spec, check);
+    check.require(
+        !run.data().holdsOutTest || givenTestOf(spec.data), "data.test",
+        "differential privacy does not protect test samples, and their categories are stored with the model. "
+        "Add public test files, or give the fraction of your samples that may be public, such as 0.2");
     // Nothing may reveal more about a client than its part in the noisy sum.
     requireWholeRounds(spec, "differential privacy assumes that every round samples its clients afresh",
                        check);

@@ -116,6 +116,16 @@ void resetSimulatedCosts(ClusterSpec& cluster) {
     cluster.compressionCost = ClusterSpec().compressionCost;
 }
 
+RunSpec withMachinesAsClients(RunSpec spec) {
+    ClientsSpec* clients = clientsOf(spec);
+    if (!clients || clients->clients != ClientsSpec().clients ||
+        std::holds_alternative<ColumnSplit>(spec.split))
+        return spec;
+    clients->clients = spec.workers;
+    if (clients->fraction == ClientsSpec().fraction) clients->fraction = 1;
+    return spec;
+}
+
 OnMachines onMachines(RunSpec spec) {
     std::vector<std::string> leftOut;
     // A class can shape fair links, unless they stand for a simulated cluster.

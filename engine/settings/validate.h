@@ -29,6 +29,9 @@ struct OnMachines {
 
 /// Throws BadInput for settings that real machines can't run.
 OnMachines onMachines(RunSpec spec);
+/// For a class in which machines bring their own data. If the number of clients is the default, each worker
+/// becomes one client. All of them then train in every round, unless `algorithm.fraction` was changed.
+RunSpec withMachinesAsClients(RunSpec spec);
 /// Removes the links and speeds of a cluster that only the simulator can provide, such as a simulated class.
 /// Returns false if it is not such a cluster.
 bool dropSharedNetwork(ClusterSpec& cluster);

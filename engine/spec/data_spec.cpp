@@ -15,10 +15,14 @@ void generated(SpecVisitor& v, std::int64_t& train, std::int64_t& test) {
     v.integer({"test", "Test samples", "Number of generated test samples"}, test, {1, RunLimits::samples});
 }
 /// Of people's own files, which often have no samples for the test.
-void ownSamples(SpecVisitor& v, double& test, std::int64_t& train) {
-    v.real({"test", "Test samples",
-            "Samples held out if the files have no test set: a fraction if below 1, otherwise a count"},
-           test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
+void ownSamples(SpecVisitor& v, std::optional<double>& test, std::int64_t& train) {
+    v.optionalReal(
+        {.key = "test",
+         .label = "Test samples",
+         .help = "Samples held out if the files have no test set: a fraction if below 1, otherwise a "
+                 "count; 0.2 if empty",
+         .unset = !test},
+        test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
     v.integer(
         {"train", "Training samples", "Train on a random subset of at most this size; 0 uses all samples"},
         train, {0, RunLimits::samples});
@@ -180,11 +184,13 @@ void CsvData::describe(SpecVisitor& v) {
             "numeric column into classes, write: price in 4 ranges"},
            label);
     classOrNumber(v, target);
-    v.real({.key = "test",
-            .label = "Test rows",
-            .help = "Rows held out for testing: a fraction if below 1, otherwise a count",
-            .applies = testPath.empty()},
-           test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
+    v.optionalReal(
+        {.key = "test",
+         .label = "Test rows",
+         .help = "Rows held out for testing: a fraction if below 1, otherwise a count; 0.2 if empty",
+         .applies = testPath.empty(),
+         .unset = !test},
+        test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
     choose(
         v,
         {.key = "hold_out",
@@ -389,6 +395,20 @@ bool isFromFiles(const DataSpec& data) {
             return requires {
                 kind.path;
             };
+        },
+        data);
+}
+
+bool isUsersOwn(const DataSpec& data) {
+    return isFromFiles(data) && !std::holds_alternative<IdxData>(data) &&
+           !std::holds_alternative<CifarData>(data);
+}
+
+std::optional<double> givenTestOf(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) -> std::optional<double> {
+            if constexpr (std::is_same_v<decltype(kind.test), std::optional<double>>) return kind.test;
+            return std::nullopt;
         },
         data);
 }

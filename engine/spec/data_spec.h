@@ -20,6 +20,9 @@ struct LoadOptions;
 /// In regression, a sample's label is the decile of its target. Non-IID splits and colours use it.
 inline constexpr std::int64_t kTargetQuantiles = 10;
 
+/// The fraction of the user's samples that is held out for testing unless `test` is given.
+inline constexpr double kDefaultTestFraction = 0.2;
+
 /// Shape of one sample, {1, 28, 28}, {2}, or {T} of a sequence, and the classes its labels are from.
 struct SampleShape {
     std::vector<std::int64_t> dims;
@@ -172,7 +175,6 @@ struct DataUse {
     /// data/same_data.h).
     std::shared_ptr<const DataSchema> recorded = {};
     bool recordsDecisions = true;  ///< false for a reading that a schema cannot express
-    bool ordersByMinute = false;   ///< ignores seconds and time zones, as some saved runs did
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell
@@ -182,10 +184,10 @@ struct CsvData {
     static constexpr std::string_view expectedPath = "a CSV file or a spreadsheet";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    std::string label = {};     ///< its column, by name or by number from 1; guessed if empty
-    double test = 0.2;          ///< rows held back: below 1 their share, from 1 on their number
+    std::string label = {};           ///< its column, by name or by number from 1; guessed if empty
+    std::optional<double> test = {};  ///< held-out rows: a fraction if below 1, otherwise a count
     std::string testPath = {};  ///< a table of its own with the rows held back; `test` is then without effect
-    std::int64_t train = 0;     ///< at most so many rows; 0 = all
+    std::int64_t train = 0;     ///< the max number of training rows; 0 uses all
     bool standardise = true;    ///< number columns to mean 0 and variance 1
     MissingCells missing = MissingCells::Fill;
     HeaderRow header = HeaderRow::Auto;
@@ -222,10 +224,10 @@ struct ImagesData {
     static constexpr std::string_view expectedPath = "a folder with one subfolder of images per class";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    std::int64_t side = 28;  ///< pixels to which all pictures are scaled, in height and width
-    bool colour = false;     ///< three channels instead of one
-    double test = 0.2;       ///< held back unless there is a folder for it: below 1 a share, else a number
-    std::int64_t train = 0;  ///< at most so many; 0 = all
+    std::int64_t side = 28;           ///< pixels to which all pictures are scaled, in height and width
+    bool colour = false;              ///< three channels instead of one
+    std::optional<double> test = {};  ///< as in CsvData, unless there is a test folder
+    std::int64_t train = 0;           ///< see CsvData
     std::optional<double> pixelMax =
         {};                      ///< the value that means white in 16-bit files; guessed if not given
     bool clientFolders = false;  ///< each subfolder is a client, with class folders of its own
@@ -247,9 +249,9 @@ struct NpyData {
     static constexpr std::string_view expectedPath = "an .npz file, or a folder with .npy files";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    double test = 0.2;        ///< held back unless there are arrays for it: below 1 a share, else a number
-    std::int64_t train = 0;   ///< at most so many; 0 = all
-    bool standardise = true;  ///< scale each feature of a row to mean 0 and variance 1
+    std::optional<double> test = {};  ///< as in CsvData, unless there are test arrays
+    std::int64_t train = 0;           ///< see CsvData
+    bool standardise = true;          ///< scale each feature of a row to mean 0 and variance 1
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
     std::optional<bool> keepValues = {};  ///< images are neither rescaled nor rounded; guessed if not given
@@ -316,6 +318,10 @@ void setEarlierNames(DataSpec& data, bool on);
 /// Whether the samples lie in files, which may change and are not on every machine. Data that is made from
 /// the settings is the same everywhere.
 bool isFromFiles(const DataSpec& data);
+/// True for the user's own files. Generated data is not, and neither are the public formats idx and cifar.
+bool isUsersOwn(const DataSpec& data);
+/// `data.test` of the user's own files, if it was given.
+std::optional<double> givenTestOf(const DataSpec& data);
 /// Whether a sample's shape and labels are known only from the files.
 bool filesDecideShape(const DataSpec& data);
 

@@ -26,10 +26,11 @@ void DifferentialPrivacySpec::describe(SpecVisitor& v) {
                .help = "Clients also mask their updates, so the server sees only their sum",
                .unset = !secureAggregation},
               secureAggregation);
-    v.optionalBoolean({"secure_mode", "Secure mode",
-                       "true draws the noise and the client sample from OpenSSL; false derives them from the "
-                       "seed, for teaching only; auto means true if a joined machine uses its own data"},
-                      secure);
+    v.optionalBoolean(
+        {"secure_mode", "Secure mode",
+         "true draws the noise and the client sample from OpenSSL; false derives them from the "
+         "seed, for teaching only; auto means true for your own files, and for those of a joined machine"},
+        secure);
 }
 
 void SecureAggregationSpec::describe(SpecVisitor& v) {

@@ -28,8 +28,7 @@ struct DifferentialPrivacySpec {
     std::optional<double> delta;   ///< 10⁻⁵ if not set; `budget` requires it
     std::optional<double> budget;  ///< the run ends before ε would exceed this
     bool secureAggregation = false;
-    /// Noise and client sampling come from OpenSSL instead of the seed. If it is not set, they do whenever a
-    /// joined machine trains on its own data.
+    /// Noise and client sampling come from OpenSSL instead of the seed; see usesSecureNoise().
     std::optional<bool> secure = {};
     void describe(SpecVisitor&);
     bool operator==(const DifferentialPrivacySpec&) const = default;

@@ -146,7 +146,15 @@ void RunSpec::describe(SpecVisitor& v) {
                .applies = trains && !cutsModel(*this),
                .unset = accumulation == 1},
               accumulation, {1, RunLimits::microBatches});
-    chooseKind(v, {"data", "Data", "The dataset"}, data, [&] { images.describe(v, data, trains); });
+    chooseKind(v, {"data", "Data", "The dataset"}, data, [&] {
+        images.describe(v, data, trains);
+        v.boolean({.key = "share_samples",
+                   .label = "Share samples",
+                   .help = "Let recordings, viewers, web pages and phones show samples from your files",
+                   .applies = isUsersOwn(data),
+                   .unset = !shareSamples},
+                  shareSamples);
+    });
     chooseKind(
         v,
         {"split",
@@ -231,6 +239,16 @@ DataSpec dataOf(const RunSpec& spec) {
     use.needsClasses = needsClasses;
     setUse(data, use);
     return data;
+}
+
+bool withholdsOthersSamples(const RunSpec& spec) {
+    const bool mayLeaveThisComputer = ranksAreProcesses(spec) && spec.runOn != RunOn::Processes;
+    return mayLeaveThisComputer && !sharesSamples(spec) && (clientsOf(spec) || workersOwnSamples(spec));
+}
+
+bool usesSecureNoise(const RunSpec& spec, bool machinesBringData) {
+    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
+    return noise && noise->secure.value_or(machinesBringData || isUsersOwn(spec.data));
 }
 
 ClientsSpec* clientsOf(RunSpec& spec) {

@@ -65,6 +65,7 @@ struct RunSpec {
     std::int64_t accumulation = 1;  ///< micro-batches into which a data-parallel worker splits its batch
     DataSpec data;
     ImageTransforms images;
+    bool shareSamples = false;  ///< see sharesSamples()
     SplitSpec split;
     double quantitySkew = 0;  ///< of the amounts of samples: deviation of their logarithm
     /// Where workers have samples of their own: parts of the data that are left out, since their workers have
@@ -95,6 +96,18 @@ struct RunSpec {
 /// The run's data with its DataUse filled in. Reading settings stores this in `data`, so only code that
 /// builds or changes a RunSpec itself has to call it.
 DataSpec dataOf(const RunSpec& spec);
+
+/// True if recordings, viewers, web pages and phones may get single samples of the run's data.
+inline bool sharesSamples(const RunSpec& spec) {
+    return spec.shareSamples || !isUsersOwn(spec.data);
+}
+
+/// True if each machine of a class gets only the samples of its own clients, or its own partition.
+bool withholdsOthersSamples(const RunSpec& spec);
+
+/// True if the noise and the client sampling of differential privacy come from OpenSSL instead of the seed.
+/// `machinesBringData`: a joined machine trains on its own data.
+bool usesSecureNoise(const RunSpec& spec, bool machinesBringData = false);
 
 /// Whether the ranks are processes of their own, on this computer or others.
 inline bool ranksAreProcesses(const RunSpec& spec) {

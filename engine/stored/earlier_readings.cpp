@@ -153,15 +153,6 @@ DataSpec withFormerSplit(DataSpec data) {
     return data;
 }
 
-/// Up to 0.8, counters were features, fewer dates were read, their seconds and zones did not order the rows,
-/// samples with many copies were held out more often, and a settings file took time series in arrays for
-/// images.
-DataSpec withColumnsOf(const DataSchema& schema, DataSpec data) {
-    data = asRecorded(std::move(data), schema);
-    if (auto* table = std::get_if<CsvData>(&data)) table->use.ordersByMinute = true;
-    return data;
-}
-
 }  // namespace
 
 DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
@@ -255,8 +246,10 @@ std::shared_ptr<const Dataset> readAsTrained(
     if (auto earlier = readIfSame([&] { return asReleased(data); })) return earlier;
     if (auto earlier = readIfSame([&] { return withoutRecord(withGuessesOf(*schema, data)); }))
         return earlier;
-    if (auto earlier = readIfSame([&] { return withoutRecord(withColumnsOf(*schema, data)); }))
-        return earlier;
+    // Up to 0.8, counters were features, fewer dates were read, their seconds and zones did not order the
+    // rows, samples with many copies were held out more often, and a settings file took time series in arrays
+    // for images.
+    if (auto earlier = readIfSame([&] { return withoutRecord(asRecorded(data, *schema)); })) return earlier;
     for (const DataSpec& layout : withEarlierLayouts(data))
         if (auto earlier = readIfSame([&] { return withoutRecord(layout); })) return earlier;
     return read(asToday);

@@ -50,6 +50,10 @@ bool hasStoredArrays(json::value& run) {
     return hasWord(run, "data.kind", NpyData::kind);
 }
 
+bool holdsOutStoredSamples(json::value& run) {
+    return hasStoredTable(run) || hasStoredArrays(run) || hasWord(run, "data.kind", ImagesData::kind);
+}
+
 /// True for a simulation, or if the setting at `slowed` slows real workers down.
 bool isModelled(json::value& run, std::string_view slowed) {
     return !findSetting(run, "origin") &&
@@ -120,13 +124,8 @@ const std::vector<FormerDefault>& formerDefaults() {
         {{0, 9}, "data.hold_out", "random", hasStoredTable},
         {{0, 9}, "data.missing", "refuse", hasStoredTable},
         {{0, 9}, "data.standardise", false, hasStoredArrays},
-        {{0, 9},
-         "data.group_copies",
-         false,
-         [](json::value& run) {
-             return hasStoredTable(run) || hasStoredArrays(run) ||
-                    hasWord(run, "data.kind", ImagesData::kind);
-         }},
+        {{0, 9}, "data.group_copies", false, holdsOutStoredSamples},
+        {{0, 9}, "data.test", kDefaultTestFraction, holdsOutStoredSamples},
     };
     return rows;
 }

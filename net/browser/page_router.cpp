@@ -63,13 +63,15 @@ HttpRoute PageRouter::decide(const HttpRequest& request, std::string_view client
                             "Retry-After: 5\r\n");
     if (!isOwnHost(request.host))
         return textResponse(kForbidden, "Open this page at the address that the teacher's screen shows.");
+    if (options_.requiresHttps && !request.encrypted)
+        return textResponse(kForbidden, "This page is encrypted. Type https:// before its address.");
     if (!forPage) {
-        if (originIsHost(request, options_.secure ? "https://" : "http://")) return kBrowserEndpoint;
+        if (originIsHost(request, request.encrypted ? "https://" : "http://")) return kBrowserEndpoint;
         return textResponse(kForbidden, "Only the class's own page may connect here.");
     }
     if (request.method != "GET" && request.method != "HEAD")
         return textResponse("405 Method Not Allowed", "This page can only be read.", "Allow: GET, HEAD\r\n");
-    return page(request.host);
+    return page(request);
 }
 
 /// Prevents DNS rebinding, in which a website points its own domain at this host. No outsider can own an IP
@@ -98,7 +100,8 @@ bool PageRouter::withinRate(std::string_view client) {
     return found->second.take();
 }
 
-HttpResponse PageRouter::page(const std::string& host) {
+HttpResponse PageRouter::page(const HttpRequest& request) {
+    const std::string& host = request.host;
     if (!page_) {
         auto read = readVotingPage(resourcesFolder() + "/web");
         if (!read) {
@@ -108,9 +111,9 @@ HttpResponse PageRouter::page(const std::string& host) {
         page_ = *std::move(read);
     }
     // The page may open one WebSocket. A policy can't name an IPv6 address, so that falls back to 'self'.
-    const std::string socket =
-        host.starts_with('[') ? "'self'"
-                              : (options_.secure ? "wss://" : "ws://") + host + std::string(kBrowserEndpoint);
+    const std::string socket = host.starts_with('[') ? "'self'"
+                                                     : (request.encrypted ? "wss://" : "ws://") + host +
+                                                           std::string(kBrowserEndpoint);
     return {"200 OK",
             std::string(kCommonHeaders) +
                 "Content-Type: text/html; charset=utf-8\r\nContent-Security-Policy: " + page_->policy +

@@ -22,7 +22,7 @@ class PageRouter {
   public:
     static constexpr std::size_t kMaxClients = 4096;  ///< whose rates are tracked
     struct Options {
-        bool secure = false;
+        bool requiresHttps = false;
         std::vector<std::string> names;  ///< DNS names of this host; empty ones are ignored
         TokenBucket::Rate requests;      ///< for each client
     };
@@ -38,7 +38,7 @@ class PageRouter {
     HttpRoute decide(const HttpRequest& request, std::string_view client);
     bool isOwnHost(const std::string& host) const;
     bool withinRate(std::string_view client);
-    HttpResponse page(const std::string& host);
+    HttpResponse page(const HttpRequest& request);
 
     const Options options_;
     RateLimitedLog& log_;

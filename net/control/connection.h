@@ -92,7 +92,7 @@ class Connection {
 
 struct DialOptions {
     Url url;
-    ExpectedCertificate certificate;  ///< must be known if the URL is wss
+    ExpectedCertificate certificate;  ///< of a wss host; if it is empty, any is accepted
     std::chrono::steady_clock::duration within = std::chrono::seconds(10);  ///< until `opened`
 };
 

@@ -1,5 +1,7 @@
 #include "net/control/ws_connection.h"
 
+#include <openssl/err.h>
+
 #include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/asio/ssl/error.hpp>
@@ -23,6 +25,8 @@ constexpr std::size_t kFrameBytes = std::size_t{256} * 1024;
 /// Bytes that are read or written before other connections of the thread get their turn. Each message counts
 /// for at least kMessageCost.
 constexpr std::size_t kTurnBytes = std::size_t{1024} * 1024, kMessageCost = std::size_t{16} * 1024;
+constexpr std::string_view kNoTls =
+    "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 constexpr std::size_t kMostDropped = std::size_t{16} * 1024 * 1024;
 
 std::string errorWords(const error_code& error) {
@@ -37,6 +41,13 @@ std::string errorWords(const error_code& error) {
         return "unknown host name";
     if (error.category() == asio::error::get_ssl_category()) return "TLS error: " + error.message();
     return error.message();
+}
+
+/// True if the answer to a TLS handshake was not TLS.
+bool meansPlainText(const error_code& error) {
+    const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+    return error.category() == asio::error::get_ssl_category() &&
+           (reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_PACKET_LENGTH_TOO_LONG);
 }
 
 /// An IPv4 peer of a socket for both versions has an address like ::ffff:10.0.0.7.
@@ -109,7 +120,15 @@ void WsConnection::dial(const DialOptions& options) {
 
 asio::awaitable<void> WsConnection::openAsServer(TlsContext tls, HttpRouter router) {
     try {
-        if (tls) co_await encrypt(ws_.socket, *tls, TlsSession::Side::Server);
+        const bool wantsTls = co_await beginsWithTls(ws_.socket);
+        if (wantsTls && !tls) {
+            // The client takes this response for a wrong TLS version, and so can say what is wrong.
+            ws_.writer.beginUnframed(std::as_bytes(std::span(kNoTls)));
+            co_await ws_.written();
+            ws_.ahead.read();  // unread bytes would reset the connection
+            throw HandshakeFailed("uses TLS, but this class is not encrypted; it needs --plain");
+        }
+        if (wantsTls) co_await encrypt(ws_.socket, *tls, TlsSession::Side::Server);
         const bool upgraded = co_await awaitRequest(ws_, router, EarlyFrames::Refused);
         if (!upgraded) {
             finish({.why = "served over HTTP", .served = true});
@@ -145,7 +164,13 @@ asio::awaitable<void> WsConnection::openAsClient(DialOptions options) {
         const std::string host = hostField(options.url);
         co_await upgrade(ws_, host, kEndpoint);
     } catch (const boost::system::system_error& error) {
-        broken(error.code());
+        if (meansPlainText(error.code()))
+            finish({CloseCode::Version,
+                    "the server at that address does not encrypt. If it is a class with --plain, join with "
+                    "--plain too",
+                    false, false});
+        else
+            broken(error.code());
         co_return;
     } catch (const HandshakeFailed&) {
         finish({CloseCode::Version, "the server at that address is not a Rondo host", false, false});

@@ -35,8 +35,8 @@ class WsConnection final : public Connection, public std::enable_shared_from_thi
   public:
     WsConnection(IoThread& io, StreamSocket::Socket socket, bool dialled);
 
-    /// The side that was dialled: begins the handshakes once the caller has returned. `tls`: null: not
-    /// encrypted.
+    /// The side that was dialled: begins the handshakes once the caller has returned. With `tls`, a client
+    /// may use TLS or not, which fingerprint() then tells.
     void accept(TlsContext tls, HttpRouter router);
     void dial(const DialOptions& options);
 

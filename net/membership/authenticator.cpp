@@ -7,6 +7,7 @@
 #include "net/browser/page_router.h"
 #include "net/security/authentication.h"
 #include "net/websocket/upgrade.h"
+#include "net/wire/software.h"
 
 namespace rondo::net {
 namespace {
@@ -95,6 +96,7 @@ struct Authenticator::Impl : std::enable_shared_from_this<Impl> {
         const Bytes32 random = randomSecret();
         std::copy_n(random.begin(), salt.size(), salt.begin());
         key = keyOfCode(o.code.secret, salt, Challenge{}.iterations);
+        if (o.pageCode) pageKey = keyOfCode(o.pageCode->secret, salt, Challenge{}.iterations);
     }
 
     struct Applicant {
@@ -126,11 +128,28 @@ struct Authenticator::Impl : std::enable_shared_from_this<Impl> {
         connection->setHandlers(std::move(handlers));
     }
 
-    /// Refuses a browser while browsers are turned off.
+    /// Refuses a browser while browsers are turned off, and any other client without TLS in an encrypted
+    /// class.
     bool admits(const std::shared_ptr<Connection>& connection) {
-        if (connection->endpoint() != kBrowserEndpoint || allowsBrowsers()) return true;
-        refuse(connection, CloseCode::Removed, kBrowsersOff);
+        const bool isBrowser = connection->endpoint() == kBrowserEndpoint;
+        if (isBrowser && !allowsBrowsers()) {
+            refuse(connection, CloseCode::Removed, kBrowsersOff);
+            return false;
+        }
+        if (isBrowser || !pageKey || !connection->fingerprint().empty()) return true;
+        refuse(connection, CloseCode::Version,
+               "this class of " + ownSoftware() +
+                   " is encrypted; connect with TLS, or start the host with --plain");
         return false;
+    }
+
+    /// Over HTTPS, a browser may also prove the workers' code.
+    const Bytes32& keyFor(const Connection& connection, const Hello& hello,
+                          const Handshake& handshake) const {
+        if (hello.role != Role::Browser || !pageKey) return key;
+        const bool usesWorkersCode =
+            !connection.fingerprint().empty() && same(hello.proof, proofOfClient(key, handshake));
+        return usesWorkersCode ? key : *pageKey;
     }
 
     void takeHello(const std::shared_ptr<Connection>& connection, const std::shared_ptr<Applicant>& applicant,
@@ -180,11 +199,12 @@ struct Authenticator::Impl : std::enable_shared_from_this<Impl> {
         const auto fingerprint =
             hello.role == Role::Browser ? std::span<const std::uint8_t>() : connection->fingerprint();
         const Handshake handshake{applicant.challenge.nonce(), hello.nonce, nameOf(hello.role), fingerprint};
-        if (!applicant.challenge.answeredBy(hello.proof, key, handshake)) {
+        const Bytes32& expected = keyFor(*connection, hello, handshake);
+        if (!applicant.challenge.answeredBy(hello.proof, expected, handshake)) {
             refuseLater(connection);
             return false;
         }
-        accepted(connection, hello, proofOfHost(key, handshake));
+        accepted(connection, hello, proofOfHost(expected, handshake));
         return true;
     }
 
@@ -213,6 +233,7 @@ struct Authenticator::Impl : std::enable_shared_from_this<Impl> {
     Timer nextCheck;
     Bytes16 salt{};
     Bytes32 key{};
+    std::optional<Bytes32> pageKey;
     std::uint64_t refused = 0;
     bool over = false;
 };

@@ -7,6 +7,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -89,6 +90,8 @@ class Authenticator {
         TokenBucket::Rate guesses = {};  ///< of wrong proofs, from all addresses together
         /// A member that shows its token has proved the code before, so it does not wait behind guesses.
         std::function<bool(const Bytes16&)> knowsToken = [](const Bytes16&) { return false; };
+        /// Set in an encrypted class. Only browsers may then do without TLS, and this code admits only them.
+        std::optional<JoinCode> pageCode = {};
     };
     /// Called with a connection that has proved itself; `proof` is the host's own, for the welcome. Limits
     /// and handlers are still those for connections that are not trusted.

@@ -41,7 +41,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
           respondents(std::make_shared<RespondentSessions>(RespondentSessions::Options{
               options.heartbeat, options.silence, options.software, handlers.respondentsChanged,
               handlers.voted, options.browser, phones})),
-          router({options.secure, {options.address, options.advertise}, options.browser.requests}, log),
+          router({options.securePage, {options.address, options.advertise}, options.browser.requests}, log),
           heartbeat(io),
           liveTimer(io) {
         router.allow(options.browsers);
@@ -49,7 +49,9 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
 
     // Start and end.
 
-    HostAddress address() const { return {options.address, options.advertise, options.secure}; }
+    HostAddress address() const {
+        return {options.address, options.advertise, options.secure, options.securePage};
+    }
 
     Result<HostPlace> start() {
         if (options.secure)
@@ -70,8 +72,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
             authenticator->receive(connection);
         });
         if (!port) return port.problems();
-        startedAt =
-            placeOf(address(), *port, code, identity ? std::optional(identity->fingerprint()) : std::nullopt);
+        startedAt = placeOf(address(), *port, code, identity.get());
         shownPlace = startedAt;
         listensAtOneInterface = handlers.placeChanged && hasListenAddress();
         authenticator = std::make_unique<Authenticator>(
@@ -80,7 +81,8 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
                                    [this] { return router.allowed(); }, options.guesses,
                                    [this](const Bytes16& token) {
                                        return directory.ofToken(token) || directory.inRunByToken(token);
-                                   }},
+                                   },
+                                   identity ? std::optional(startedAt.pageCode) : std::nullopt},
             log, [this](std::shared_ptr<Connection> connection, const Hello& hello, const Bytes32& proof) {
                 enter(std::move(connection), hello, proof);
             });
@@ -102,7 +104,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
     bool hasListenAddress() const { return std::ranges::count(ownAddresses(), options.address) > 0; }
 
     void followAddresses() {
-        HostPlace place = placeOf(address(), startedAt.port, startedAt.code, startedAt.fingerprint);
+        HostPlace place = placeOf(address(), startedAt.port, startedAt.code, identity.get());
         if (listensAtOneInterface && !hasListenAddress())
             place.problem = "The class listens only on " + options.address +
                             ", which is no longer an address of this computer.";

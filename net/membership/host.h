@@ -31,7 +31,8 @@ struct HostOptions {
     std::string address;                       ///< to listen at, or its name; empty: all interfaces
     std::stop_token calledOff;                 ///< ends the wait for a name server
     std::uint16_t port = 0;                    ///< 0: any free one
-    bool secure = false;                       ///< wss, with a certificate of its own
+    bool secure = false;                       ///< TLS for all but browsers, with a certificate of its own
+    bool securePage = false;                   ///< with `secure`: TLS for browsers too
     std::shared_ptr<const Identity> identity;  ///< its certificate; null: a new one
     std::optional<JoinCode> code;              ///< none: a random one
     std::string advertise;                     ///< the address in the join line; empty: ownAddresses()

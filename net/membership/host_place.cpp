@@ -72,15 +72,14 @@ std::vector<std::string> ownAddresses() {
 }
 
 std::string pageLinkOf(const HostPlace& place) {
-    return pageLink(place.url, place.code);
+    return pageLink(place.url, place.securePage, place.pageCode);
 }
 
 bool HostAddress::everywhere() const {
     return listens.empty() || listens == "0.0.0.0" || listens == "::";
 }
 
-HostPlace placeOf(const HostAddress& address, std::uint16_t port, JoinCode code,
-                  const std::optional<Fingerprint>& fingerprint) {
+HostPlace placeOf(const HostAddress& address, std::uint16_t port, JoinCode code, const Identity* identity) {
     std::vector<std::string> names;
     if (!address.advertised.empty())
         names = {address.advertised};
@@ -94,8 +93,12 @@ HostPlace placeOf(const HostAddress& address, std::uint16_t port, JoinCode code,
     HostPlace place;
     place.port = port;
     place.code = std::move(code);
-    place.fingerprint = fingerprint;
-    if (fingerprint) place.code.fingerprint = codeOfFingerprint(*fingerprint);
+    place.pageCode = identity ? pageCodeOf(place.code, *identity) : place.code;
+    place.securePage = address.securePage;
+    if (identity) {
+        place.fingerprint = identity->fingerprint();
+        place.code.fingerprint = codeOfFingerprint(identity->fingerprint());
+    }
     for (const std::string& name : names) place.others.push_back(textOf(Url{address.secure, name, port}));
     place.url = place.others.front();
     place.others.erase(place.others.begin());

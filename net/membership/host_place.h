@@ -30,11 +30,13 @@ std::vector<std::string> ownAddresses();
 struct HostPlace {
     std::uint16_t port = 0;
     JoinCode code;
-    std::string url;                  ///< ws://192.168.1.20:7077
+    std::string url;                  ///< wss://192.168.1.20:7077
     std::vector<std::string> others;  ///< further addresses of this machine, as URLs
     std::string joinLine;             ///< rondo-cli worker --join … --code …
     std::optional<Fingerprint> fingerprint;
-    std::string problem;  ///< why it can no longer be reached there; usually empty
+    std::string problem;      ///< why it can no longer be reached there; usually empty
+    JoinCode pageCode = {};   ///< admits only browsers, unless the class is not encrypted
+    bool securePage = false;  ///< the page uses HTTPS
 };
 
 /// The link that opens the voting page with the code: http://192.168.1.20:7077/#K7MQ2X.
@@ -44,16 +46,15 @@ std::string pageLinkOf(const HostPlace& place);
 struct HostAddress {
     std::string listens;     ///< empty, 0.0.0.0 or ::, all interfaces
     std::string advertised;  ///< for the join line; empty: ownAddresses()
-    bool secure = false;
+    bool secure = false, securePage = false;
 
     bool everywhere() const;
     /// The address by which this computer itself reaches it.
     std::string fromHere() const { return everywhere() ? "127.0.0.1" : listens; }
 };
 
-/// `fingerprint`: of an encrypted host's certificate; the code then contains its beginning.
-HostPlace placeOf(const HostAddress& address, std::uint16_t port, JoinCode code,
-                  const std::optional<Fingerprint>& fingerprint);
+/// `identity` is null unless the host encrypts. The code then contains the start of its fingerprint.
+HostPlace placeOf(const HostAddress& address, std::uint16_t port, JoinCode code, const Identity* identity);
 
 /// What a rank needs to open a relay connection to its host.
 struct RelayAccess {

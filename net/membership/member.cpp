@@ -36,13 +36,8 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
     void begin() {
         if (over) return;
         ExpectedCertificate certificate{options.fingerprint, options.code.fingerprint};
-        if (options.url.secure && certificate.empty())
-            return refused(
-                CloseCode::WrongProof,
-                "an encrypted host needs its full code (such as K7M-Q2X-ABCDE-FGHJK) or its fingerprint");
         if (!options.url.secure && !certificate.empty())
-            return refused(CloseCode::WrongProof,
-                           "this code is for an encrypted host; use an address that begins with wss://");
+            return refused(CloseCode::WrongProof, "this code is for an encrypted class");
         Connection::Handlers own;
         own.text = [self = shared_from_this()](std::string_view text) { self->receivedText(text); };
         own.binary = [self = shared_from_this()](std::span<const std::byte> bytes) {

@@ -145,7 +145,6 @@ Result<Fingerprint> readFingerprint(std::string_view hex) {
 }
 
 bool ExpectedCertificate::fits(const Fingerprint& fingerprint) const {
-    if (empty()) return false;
     if (whole && !same(*whole, fingerprint)) return false;
     return beginning.empty() || beginning == codeOfFingerprint(fingerprint);
 }

@@ -29,6 +29,8 @@ struct ExpectedCertificate {
     std::optional<Fingerprint> whole;
     std::string beginning;  ///< see codeOfFingerprint; empty: unknown
     bool empty() const { return !whole && beginning.empty(); }
+    /// Any certificate fits if none is expected. The proofs of the code still cover it, but an attacker who
+    /// intercepts the connection can search for the code with the client's proof.
     bool fits(const Fingerprint& fingerprint) const;
 };
 

@@ -15,6 +15,7 @@ struct HttpRequest {
     std::string host;                   ///< empty unless there is exactly one Host header
     std::optional<std::string> origin;  ///< browsers send it with every WebSocket; empty if it is repeated
     bool upgrade = false;               ///< asks for a WebSocket
+    bool encrypted = false;
 };
 
 /// A response after which the connection is closed.

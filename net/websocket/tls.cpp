@@ -179,6 +179,16 @@ void TlsSession::endSending(int socket) {
     (void)SSL_shutdown(ssl_.get());
 }
 
+asio::awaitable<bool> beginsWithTls(StreamSocket& socket) {
+    for (;;) {
+        unsigned char first = 0;
+        const auto got = ::recv(socket.socket().native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
+        // The next read reports an error or the end of the connection.
+        if (got >= 0 || (errno != EAGAIN && errno != EINTR)) co_return first == SSL3_RT_HANDSHAKE;
+        co_await socket.until(SocketOutcome::Wants::ToRead);
+    }
+}
+
 asio::awaitable<void> encrypt(StreamSocket& socket, SSL_CTX& context, TlsSession::Side side,
                               const std::string& host) {
     auto tls = std::make_unique<TlsSession>(context, side, host);

@@ -70,6 +70,10 @@ class TlsSession {
     Fingerprint fingerprint_{};
 };
 
+/// Waits for the first byte, and leaves it unread. True if it begins a TLS handshake, and no HTTP request.
+/// Throws boost::system::system_error.
+asio::awaitable<bool> beginsWithTls(StreamSocket& socket);
+
 /// Does the handshake; afterwards everything on the socket goes through TLS. Throws
 /// boost::system::system_error. Certificates are self-made and prove nothing: the peers must prove themselves
 /// in what follows, fingerprint included.

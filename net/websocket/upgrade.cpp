@@ -182,7 +182,9 @@ asio::awaitable<bool> awaitRequest(WebSocket& connection, const HttpRouter& rout
     http::request_parser<http::empty_body> parser;
     co_await readHead(connection, parser);
     const Request& request = parser.get();
-    const HttpRoute route = router(summaryOf(request));
+    HttpRequest summary = summaryOf(request);
+    summary.encrypted = connection.socket.tls() != nullptr;
+    const HttpRoute route = router(summary);
     if (const auto* response = std::get_if<HttpResponse>(&route)) {
         co_await respond(connection, *response, request.method() != http::verb::head);
         co_return false;

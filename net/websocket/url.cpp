@@ -68,7 +68,7 @@ Result<Url> readUrl(std::string_view text) {
     rest = rest.substr(0, rest.find('/'));
     auto url = readPlace(rest, text);
     if (!url) return url;
-    if (url->host.empty()) return Problem{std::string(text), "the host is missing; use ws://HOST:PORT"};
+    if (url->host.empty()) return Problem{std::string(text), "the host is missing; use wss://HOST:PORT"};
     if (url->port == 0) return Problem{std::string(text), "can't connect to port 0"};
     url.value().secure = secure;
     return url;

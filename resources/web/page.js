@@ -42,12 +42,12 @@ const page = {
 
 /** @param {string} typed @param {CodeSource} source */
 function join(typed, source) {
-    // The long code of an encrypted class starts with the same six characters.
     const code = typed.toUpperCase().replace(/[^0-9A-Z]/g, "");
-    const valid = /^[2-9A-HJ-NP-Z]{6}([2-9A-HJ-NP-Z]{10})?$/.test(code);
+    // A listener could compute the workers' longer code from a proof, so that code is never tried.
+    const valid = /^[2-9A-HJ-NP-Z]{6}$/.test(code);
     showCodeProblem(valid ? "" : "The code has six letters and digits, and never contains 0, O, 1 or I.");
     page.codeSource = source;
-    host.join(valid ? code.slice(0, 6) : "");
+    host.join(valid ? code : "");
     render();
 }
 

@@ -41,8 +41,8 @@ class TestEngineRoom : public QObject {
         Engine engine;
         const RoomChanged room = engine.roomAfter(kHere);
         QVERIFY2(room.open, room.detail.c_str());
-        QVERIFY(QString::fromStdString(room.url).startsWith("ws://127.0.0.1:"));
-        QCOMPARE(room.code.size(), std::size_t{7});
+        QVERIFY(QString::fromStdString(room.url).startsWith("wss://127.0.0.1:"));
+        QCOMPARE(room.code.size(), std::size_t{19});
         QVERIFY(room.joinLine.find(room.code) != std::string::npos);
         Machine first(room, "desk-1"), second(room, "desk-2");
         QVERIFY(engine.untilReady("desk-1"));

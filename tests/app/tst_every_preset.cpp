@@ -33,7 +33,8 @@ RunSpec shortened(RunSpec spec) {
     std::visit(
         [&](auto& data) {
             data.train = std::min(data.train, std::max<std::int64_t>(least, 400));
-            data.test = std::min<std::int64_t>(data.test, 50);
+            if constexpr (std::is_integral_v<decltype(data.test)>)
+                data.test = std::min<std::int64_t>(data.test, 50);
         },
         spec.data);
     spec.stop = {};

@@ -115,7 +115,7 @@ class TestProcesses : public QObject {
     void machinesJoinWithTheHostsLine_andTrain() {
         HostProgram host({"--set", "workers=2", "--set", "stop={\"steps\":12}", "--set", "data.train=600"},
                          {"--quiet"});
-        QVERIFY2(host.code6.size() == 7, qPrintable(host.code6));
+        QVERIFY2(host.code6.size() == 19, qPrintable(host.code6));
         Program first(host.joining("desk-1")), second(host.joining("desk-2"));
         QCOMPARE(host.code(), 0);
         QCOMPARE(first.code(), 0);
@@ -162,7 +162,7 @@ class TestProcesses : public QObject {
         const QString place = freePlace();
         const QStringList settings{"--set", "workers=2",     "--set", "stop={\"steps\":2}",
                                    "--set", "data.train=100"};
-        const QStringList options = secure ? QStringList{"--secure", "--quiet"} : QStringList{"--quiet"};
+        const QStringList options = secure ? QStringList{"--quiet"} : QStringList{"--plain", "--quiet"};
         auto host = std::make_unique<HostProgram>(settings, options, QString(), place);
         const QString code = host->code6;
         Program first(host->joining("desk-1"));
@@ -194,7 +194,7 @@ class TestProcesses : public QObject {
         const QStringList settings{"--set", "workers=2"};
         auto host = std::make_unique<HostProgram>(settings, QStringList{"--quiet", "--code", "K7M-Q2X"},
                                                   QString(), place);
-        QCOMPARE(host->code6, QString("K7M-Q2X"));
+        QCOMPARE(host->code6.left(8), QString("K7M-Q2X-"));
         Program first(host->joining("desk-1"));
         ErrorText errors{first};
         QVERIFY2(errors.has("joined as desk-1"), qPrintable(errors.text));

@@ -68,7 +68,7 @@ class TestSecureRoom : public QObject {
         const QTemporaryDir folder;
         const QString report = folder.filePath("report.json"), recording = folder.filePath("run.rondo");
         QStringList options{"--report", report, "--record", recording};
-        if (secure) options << "--secure";
+        if (!secure) options << "--plain";
         HostProgram host(small(algorithm, 3), options);
         QCOMPARE(host.url.startsWith("wss://"), secure);
         const auto desks = machines(host, 3, relay ? QStringList{"--relay"} : QStringList{});
@@ -97,7 +97,7 @@ class TestSecureRoom : public QObject {
     void fingerprintFile_replacesTheLongCode() {
         const QTemporaryDir folder;
         const QString file = folder.filePath("room.fingerprint"), seen = folder.filePath("seen.rondo");
-        HostProgram host(small(kRing, 1), {"--secure", "--fingerprint", file, "--quiet"});
+        HostProgram host(small(kRing, 1), {"--fingerprint", file, "--quiet"});
         const QString code = host.code6.left(7);
         QCOMPARE(host.code6.size(), 19);
         Program viewer(
@@ -120,8 +120,7 @@ class TestSecureRoom : public QObject {
     }
     void otherCertificate_isRefusedBeforeTheCodeIsSent() {
         QFETCH(bool, watch);
-        HostProgram mine(small(kRing, 1), {"--secure", "--quiet"}),
-            another(small(kRing, 1), {"--secure", "--quiet"});
+        HostProgram mine(small(kRing, 1), {"--quiet"}), another(small(kRing, 1), {"--quiet"});
         const QString command = watch ? "watch" : "worker";
         // Another host answers at the address, with a certificate of its own.
         const Outcome code = call({command, "--join", another.url, "--code", mine.code6});
@@ -142,7 +141,7 @@ class TestSecureRoom : public QObject {
         QTest::addColumn<QStringList>("arguments");
         QTest::addColumn<QString>("message");
         const QStringList wss{"--join", "wss://127.0.0.1:9", "--code"},
-            ws{"--join", "ws://127.0.0.1:9", "--code"};
+            ws{"--plain", "--join", "ws://127.0.0.1:9", "--code"};
         const QString sixteen = "K7M-Q2X-ABCDE-FGHJK";
         const auto row = [](const char* name, const QStringList& arguments, const QString& message) {
             for (const char* command : {"worker", "watch"})
@@ -155,13 +154,12 @@ class TestSecureRoom : public QObject {
         row("a folder", wss + QStringList{"K7M-Q2X", "--fingerprint", kRuns},
             "expected 64 hexadecimal digits");
         row("fingerprint without encryption", ws + QStringList{"K7M-Q2X", "--fingerprint", QString(64, 'a')},
-            "--join: ws://127.0.0.1:9 is not encrypted");
+            "--plain: wss://, a long code and --fingerprint belong to an encrypted class");
         row("long code without encryption", ws + QStringList{sixteen},
-            "--join: ws://127.0.0.1:9 is not encrypted");
-        row("short code alone", wss + QStringList{"K7M-Q2X"}, "--code: K7M-Q2X is too short");
+            "--plain: wss://, a long code and --fingerprint belong to an encrypted class");
+        row("wss without encryption", wss + QStringList{"K7M-Q2X", "--plain"}, "--plain: wss://");
         QTest::newRow("host without a certificate")
-            << QStringList{"host", kRuns + "welcome.json", "--fingerprint", "x"}
-            << "to write to x without --secure";
+            << QStringList{"host", kRuns + "welcome.json", "--plain", "--fingerprint", "x"} << "excludes";
     }
     void badInput_isNamed() {
         QFETCH(QStringList, arguments);

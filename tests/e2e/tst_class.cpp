@@ -65,7 +65,7 @@ class TestClass final : public QObject {
         HostProgram host(kShort, {"--quiet"});
         JoinProcess viewer(JoinProcess::Role::Viewer, kCli), worker(JoinProcess::Role::Worker, kCli);
         JoinPlace place = placeOf(host);
-        place.code = host.code6 == "222-222" ? "333-333" : "222-222";
+        place.code = host.code6.startsWith("222-222") ? "333-333" : "222-222";
         for (JoinProcess* stranger : {&viewer, &worker}) {
             stranger->join(place);
             QTRY_VERIFY_WITH_TIMEOUT(stranger->away(), kPatience);
@@ -138,8 +138,9 @@ class TestClass final : public QObject {
         row("start too", {"--watch", "ws://a", "--code", "K7M-Q2X", "--start"}, "--watch and --start");
         row("viewer's name", {"--watch", "ws://a", "--code", "K7M-Q2X", "--name", "x"},
             "--name: this option needs --join");
-        row("fingerprint of ws", {"--join", "ws://a", "--code", "K7M-Q2X", "--fingerprint", "ab"},
-            "begins with wss://");
+        row("fingerprint without encryption",
+            {"--plain", "--join", "ws://a", "--code", "K7M-Q2X", "--fingerprint", "ab"},
+            "has no certificate");
         row("no number", {"--watch"}, "--watch");
     }
     void contradictingOptions_areRefusedWithTheReason() {

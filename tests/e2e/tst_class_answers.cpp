@@ -102,7 +102,7 @@ class TestClassAnswers final : public QObject {
   private Q_SLOTS:
     void init() {
         teacher_ = std::make_unique<Desk>();
-        front().room().open("127.0.0.1:0", false);
+        front().room().open("127.0.0.1:0");
         QTRY_VERIFY_WITH_TIMEOUT(front().room().store().open(), 60'000);
         const RoomChanged& room = front().room().store().place();
         place_ = {QString::fromStdString(room.url), QString::fromStdString(room.code), {}, "desk-7"};

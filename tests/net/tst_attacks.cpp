@@ -297,7 +297,7 @@ class TestAttacks : public QObject {
         Scene scene(options);
         QVERIFY(scene.ready);
         RawSocket eve = scene.stranger();
-        eve.send(RawSocket::request());
+        eve.send('\x16' + RawSocket::request());  // the first byte of a TLS handshake
         QVERIFY(eve.readToEnd().has_value());
         QVERIFY(scene.room.untilLogged("TLS error"));
         QVERIFY(scene.exchangesMessages());

@@ -123,7 +123,7 @@ class TestAuthentication : public QObject {
             QCOMPARE(*readJoinCode(shown(code)), code);
         }
         QCOMPARE(joinLine("ws://10.0.0.7:7077", {"K7MQ2X", ""}),
-                 std::string("rondo-cli worker --join ws://10.0.0.7:7077 --code K7M-Q2X"));
+                 std::string("rondo-cli worker --plain --join ws://10.0.0.7:7077 --code K7M-Q2X"));
     }
 
     void typedCodes_areRead_data() {

@@ -25,8 +25,9 @@ class TestJoin : public QObject {
     void rightCode_joins() {
         TestRoom room;
         QVERIFY(room.place.port > 0);
-        QCOMPARE(QString::fromStdString(room.place.joinLine),
-                 QString("rondo-cli worker --join ws://127.0.0.1:%1 --code K7M-Q2X").arg(room.place.port));
+        QCOMPARE(
+            QString::fromStdString(room.place.joinLine),
+            QString("rondo-cli worker --plain --join ws://127.0.0.1:%1 --code K7M-Q2X").arg(room.place.port));
         TestMember ann(room, "ann");
         QVERIFY(ann.untilJoined());
         QCOMPARE(ann.welcome->member, 1u);
@@ -150,8 +151,14 @@ class TestJoin : public QObject {
         QVERIFY(other.untilEnd());
         QVERIFY2(other.end->why.find("certificate") != std::string::npos, other.end->why.c_str());
         TestMember none(room, "none", [](MemberOptions& options) { options.code.fingerprint.clear(); });
-        QVERIFY(none.untilEnd());
-        QVERIFY2(none.end->why.find("K7M-Q2X-ABCDE-FGHJK") != std::string::npos, none.end->why.c_str());
+        QVERIFY(none.untilJoined());
+        // Without the fingerprint, the proof still covers the certificate that the member has seen.
+        const TestProxy eve(room.place.port, TestProxy::Does::OpensTls);
+        TestMember relayed(room, "relayed", [&](MemberOptions& options) {
+            options.code.fingerprint.clear();
+            options.url.port = eve.port();
+        });
+        QVERIFY(relayed.untilEnd() && !relayed.end->joined);
     }
 
     void manInTheMiddle_learnsNothing() {

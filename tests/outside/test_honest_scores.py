@@ -13,6 +13,7 @@ SIMULATED = "--set=run_on=simulated"
 SHORT = '--set=stop={"steps":2}', SIMULATED
 ROUNDS = '--set=stop={"rounds":2}', SIMULATED
 PRIVATE = "--set=privacy.kind=dp", '--set=algorithm={"kind":"federated","clients":4,"fraction":1}', "--set=optimizer.kind=sgd", *ROUNDS
+PRIVATE += "--set=data.test=0.2", "--set=privacy.secure_mode=false"
 EXHAUSTIVE = bool(os.environ.get("RONDO_EXHAUSTIVE"))
 
 

@@ -1,14 +1,12 @@
 """A machine trains on its own files with the host's schema, and nothing about them reaches the wire."""
-import contextlib
 import json
 import random
 import re
-import socket
 import subprocess
-import threading
 import unittest
 
 import numpy
+from class_programs import Tap, unmasked
 from command_line import CLI, CommandLineTest
 from depth import exhaustive_only
 from PIL import Image
@@ -20,44 +18,6 @@ def patients(seed, low, high):
     draw = random.Random(seed)
     return [(age, draw.choice("fm"), "child" if age < 30 else "adult" if age < 60 else "senior")
             for age in (round(draw.uniform(low, high), 1) for _ in range(300))]
-
-
-def unmasked(stream):
-    """What a WebSocket client has sent."""
-    plain = numpy.frombuffer(stream, "uint8").copy()
-    at = stream.find(b"\r\n\r\n") + 4
-    while at + 14 < len(plain):
-        extra = {126: 2, 127: 8}.get(stream[at + 1] & 127, 0)
-        size = int.from_bytes(stream[at + 2:at + 2 + extra], "big") if extra else stream[at + 1] & 127
-        at += 6 + extra
-        payload = plain[at:at + size]
-        payload ^= numpy.frombuffer(stream[at - 4:at] * (len(payload) // 4 + 1), "uint8", len(payload))
-        at += size
-    return plain.tobytes()
-
-
-class Tap:
-    """Passes connections on to a port, and keeps what the clients send."""
-
-    def __init__(self, port):
-        self.streams, self.listener = [], socket.create_server(("127.0.0.1", 0))
-        threading.Thread(target=self.accept, args=(port,), daemon=True).start()
-
-    def accept(self, port):
-        with contextlib.suppress(OSError):
-            while True:
-                client, server = self.listener.accept()[0], socket.create_connection(("127.0.0.1", port))
-                self.streams.append(bytearray())
-                for arguments in (client, server, self.streams[-1]), (server, client, bytearray()):
-                    threading.Thread(target=self.copy, args=arguments, daemon=True).start()
-
-    @staticmethod
-    def copy(source, target, kept):
-        with contextlib.suppress(OSError), source:
-            while data := source.recv(65536):
-                kept += data
-                target.sendall(data)
-            target.shutdown(socket.SHUT_WR)
 
 
 class PrivateData(CommandLineTest):
@@ -72,13 +32,14 @@ class PrivateData(CommandLineTest):
             "model": {"kind": "logistic"}, "optimizer": {"kind": "sgd", "learning_rate": 0.3},
             "algorithm": {"kind": "federated", "clients": 1, "fraction": 1}, **settings}))
         host = self.enterContext(subprocess.Popen(
-            [CLI, "host", "run.json", "--listen=127.0.0.1:0", "--code", CODE, "--report=report.json", "--weights=end.safetensors"],
+            [CLI, "host", "run.json", "--listen=127.0.0.1:0", "--code", CODE, "--plain",
+             "--report=report.json", "--weights=end.safetensors"],
             cwd=self.folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
         self.addCleanup(host.kill)
         tap = Tap(int(next(found[1] for line in host.stdout if (found := re.search(r"127\.0\.0\.1:(\d+)", line)))))
         with tap.listener:
             worker = subprocess.run([CLI, "worker", f"--join=ws://127.0.0.1:{tap.listener.getsockname()[1]}", "--code", CODE, "--relay",
-                                     "--name=clinic", "--no-reconnect", "--data", own],
+                                     "--name=clinic", "--plain", "--no-reconnect", "--data", own],
                                     cwd=self.folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=200)
         host.communicate(timeout=200)
         wire = b"".join(unmasked(bytes(stream)) for stream in tap.streams)

@@ -138,7 +138,8 @@ class Regression(CommandLineTest):
                 report = self.train(data=data, algorithm=FEDERATED, privacy=privacy, stop={"rounds": 1})
                 target = report["data"]["target"]
                 numpy.testing.assert_allclose([target["mean"], target["std"]], [labels.mean(), labels.std()])
-                self.assertLessEqual(set(target["deciles"]), set(labels))
+                deciles = numpy.quantile(labels, numpy.arange(1, 10) / 10, method="higher")
+                numpy.testing.assert_allclose(target["deciles"], deciles, atol=numpy.ptp(deciles) / 100)
                 self.assertEqual("exact_test_loss" in report, privacy != PRIVATE)
 
     def test_clients_are_split_by_decile_and_scored_by_rmse(self):

@@ -273,8 +273,9 @@ class TestFederatedCheckpoints : public QObject {
         const Report one = run(secure, {.resume = first});
         QVERIFY(one.weightsSha256 != run(secure, {.resume = first}).weightsSha256);
         QCOMPARE(one.secureRounds, 8);
-        QVERIFY(refusal(secure, after(settings(noise(R"("secure_mode": false)")), 2))
-                    .contains("privacy.secure_mode"));
+        QVERIFY(std::isfinite(one.epsilon.value()));
+        const Saved seeded = after(settings(noise(R"("secure_mode": false)")), 2);
+        QVERIFY(std::isinf(run(secure, {.resume = seeded}).epsilon.value()));
     }
 
     void damagedState_isRefused() {

@@ -22,7 +22,8 @@ namespace tst_privacy_guarantee {
 using namespace rondo;
 
 const std::string kReleased = test::sourcePath("tests/training/released/");
-const QString kSites = QString(R"(data={"kind": "csv", "path": "%1sites.csv"})").arg(kReleased.c_str()),
+const QString kSites = QString(R"(data={"kind": "csv", "path": "%1sites.csv", "test": 0.2})")
+                           .arg(kReleased.c_str()),
               kByColumn = R"(split={"kind": "column", "column": "site"})",
               kMasks = "privacy.secure_aggregation=true", kDeadline = "algorithm.deadline_seconds=9";
 
@@ -155,7 +156,8 @@ class TestPrivacyGuarantee : public QObject {
                     QString(R"(data={"kind": "csv", "path": "%1", "test_path": "%2", "missing": "drop"})")
                         .arg(train, test),
                     kByColumn, QString("seed=%1").arg(seed), "algorithm.clients=8", "stop.rounds=1",
-                    "privacy.noise_multiplier=50", "privacy.clipping_norm=0.01"} +
+                    "privacy.noise_multiplier=50", "privacy.clipping_norm=0.01",
+                    "privacy.secure_mode=false"} +
                 variant);
             const auto weightsAfter = [&](RowChange change) {
                 writeSites(train, seed, kClients, changed, change);
@@ -275,9 +277,10 @@ class TestPrivacyGuarantee : public QObject {
 
     void aReleasedRunWithPooledRows_resumesOnItsOwnSamples() {
         const auto saved = checkpointIn(kReleased + "private-sites.safetensors");
-        const Report report = reportOf({kSites, kByColumn, "stop.rounds=3", "data.missing=refuse",
-                                        "data.hold_out=random", "data.group_copies=false"},
-                                       {.resume = saved});
+        const Report report =
+            reportOf({kSites, kByColumn, "stop.rounds=3", "data.missing=refuse", "data.hold_out=random",
+                      "data.group_copies=false", "privacy.secure_mode=false"},
+                     {.resume = saved});
         verifyNoEpsilon(report, "split.column");
         QCOMPARE(report.data.fingerprint, saved->schema->fingerprint);
     }

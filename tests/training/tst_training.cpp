@@ -563,6 +563,7 @@ class TestTraining : public QObject {
         table.close();
         RunSpec spec = smallSpec(RunOn::Virtual, 2, 10);
         spec.data = CsvData{.path = table.fileName().toStdString()};
+        spec.shareSamples = true;
         spec.model = LogisticModel{};
         spec.stop = {.steps = 60};
         RunControl control(2, true);

@@ -540,9 +540,7 @@ void tst_screenshots::rooms() {
     };
     RoomChanged refused;
     refused.detail = "port 7077 is taken by another program; choose another port, or 0 for any";
-    RoomChanged secure = test::madeRoom("K7M-Q2X-ABCDE-FGHJK");
-    secure.url = "wss://192.168.1.20:7077";
-    secure.joinLine = "rondo-cli worker --join wss://192.168.1.20:7077 --code " + secure.code;
+    const RoomChanged secure = test::madeEncryptedRoom();
     shoot({}, "class_closed", small);
     shoot({refused}, "class_refused", small);
     shoot({test::madeRoom()}, "class_empty", small);

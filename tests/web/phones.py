@@ -12,7 +12,7 @@ import time
 
 import numpy
 
-from teacher import CODE
+from teacher import PAGE_CODES
 from voters import join
 
 MODEL, UPDATE = 1, 3
@@ -24,11 +24,12 @@ class Host:
     def __init__(self, build, *options, **settings):
         sets = [word for key, value in settings.items() for word in ("--set", f"{key}={json.dumps(value)}")]
         pace = () if "--round-seconds" in options else ("--round-seconds", "0")
-        self.process = subprocess.Popen([f"{build}/app/rondo-cli", "host", "phones", "--phones", "--listen", "127.0.0.1:0", "--code", CODE,
+        self.process = subprocess.Popen([f"{build}/app/rondo-cli", "host", "phones", "--phones", "--listen", "127.0.0.1:0",
                                          "--json", *pace, *options, *sets], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         line = self.process.stderr.readline()
         assert "127.0.0.1:" in line, line
         self.port = int(line.split("127.0.0.1:")[1].split()[0])
+        PAGE_CODES[self.port] = self.process.stderr.readline().split("#")[1].strip()
 
     async def report(self):
         out, errors = await asyncio.to_thread(self.process.communicate)

@@ -10,6 +10,7 @@ import time
 import zlib
 
 CODE = "K7MQ2X"
+PAGE_CODES = {}  # by the port of each class that a test has opened
 
 
 def wait_for(condition, what, seconds=60):
@@ -39,7 +40,8 @@ class Teacher:
         while len(header := stream.read(12)) == 12:
             text = zlib.decompress(stream.read(struct.unpack("<III", header)[0])).decode(errors="replace")
             self.latest_blocks.append(text)
-            if not self.port and (url := re.search(r"--join wss?://127\.0\.0\.1:(\d+) ", text)):
+            if not self.port and (url := re.search(r"--join wss?://127\.0\.0\.1:(\d+) .*?\x07(\w{3})-(\w{3})", text, re.DOTALL)):
+                self.code = PAGE_CODES[int(url[1])] = url[2] + url[3]
                 self.port = int(url[1])
             for start in re.finditer(r'\{"(poll|status)":', text):
                 found = json.JSONDecoder().raw_decode(text, start.start())[0]

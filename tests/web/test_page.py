@@ -8,7 +8,7 @@ from pathlib import Path
 
 from browser import HOST, Browser, Tab
 from depth import exhaustive_only
-from teacher import CODE, Teacher, wait_for
+from teacher import Teacher, wait_for
 
 BUILD = Path(sys.argv.pop(1)).resolve()
 CHOICE = {"kind": "choice", "ask": "Which is faster with 16 workers?",
@@ -42,12 +42,12 @@ class Page(unittest.TestCase):
         self.assertEqual({url for url in urls if not url.startswith("data:")}, {self.origin + "/"})
         self.assertEqual({event["url"] for event in self.browser.seen("Network.webSocketCreated")},
                          {self.origin.replace("http", "ws") + "/rondo/1/browser"})
-        self.assertNotIn(CODE, json.dumps(self.browser.seen("Network.webSocketFrameSent")))
+        self.assertNotIn(self.teacher.code, json.dumps(self.browser.seen("Network.webSocketFrameSent")))
         self.assertEqual(self.browser.seen("Runtime.exceptionThrown"), [])
         self.assertEqual([event for event in self.browser.seen("Log.entryAdded") if event["entry"]["source"] == "security"], [])
 
     def scan(self, question=None, **fields):
-        self.tab.open(f"{self.origin}/#{CODE}")
+        self.tab.open(f"{self.origin}/#{self.teacher.code}")
         self.tab.sees("You’re in the class")
         if question:
             self.ask(question, **fields)
@@ -90,7 +90,7 @@ class Page(unittest.TestCase):
         self.tab.tap("#join-button")
         self.tab.sees("never contains 0")
         self.look("join")
-        self.tab.type("#code", "k7m-q2x")
+        self.tab.type("#code", f"{self.teacher.code[:3]}-{self.teacher.code[3:]}".lower())
         self.tab.tap("#join-button")
         self.tab.sees(CHOICE["ask"])
 
@@ -223,11 +223,11 @@ class Page(unittest.TestCase):
         self.tab.call("Page.addScriptToEvaluateOnNewDocument", source="WebSocket.prototype.send = () => {}")
         self.tab.reload()
         self.tab.sees("Enter the code")
-        self.assertEqual(self.tab.evaluate("host.code"), CODE)
+        self.assertEqual(self.tab.evaluate("host.code"), self.teacher.code)
         self.tab.evaluate("remember({joinedAt: Date.now() - 24 * 3600 * 1000})")
         self.tab.reload()
         self.tab.sees("Not connected")
-        self.assertNotIn(CODE, self.tab.evaluate("JSON.stringify(localStorage)"))
+        self.assertNotIn(self.teacher.code, self.tab.evaluate("JSON.stringify(localStorage)"))
 
     def test_a_vote_beyond_the_limit_is_not_shown_as_counted(self):
         """tst_browsers fills a real poll; here the page is handed the host's response."""
@@ -278,7 +278,7 @@ class Page(unittest.TestCase):
         self.teacher = Teacher(BUILD, secure=True)
         self.addCleanup(self.teacher.kill)
         self.origin = f"https://{HOST}:{self.teacher.port}"
-        self.tab.open(f"{self.origin}/#{CODE}")
+        self.tab.open(f"{self.origin}/#{self.teacher.code}")
         wait_for(lambda: self.tab.evaluate("document.readyState === 'complete' && !!document.getElementById('proceed-link')"),
                  "the warning")
         self.browser.events.clear()

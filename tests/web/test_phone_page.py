@@ -13,7 +13,7 @@ import torch
 
 from browser import HOST, Browser, Tab
 from depth import exhaustive_only
-from teacher import CODE, Teacher, wait_for
+from teacher import Teacher, wait_for
 
 BUILD = Path(sys.argv.pop(1)).resolve()
 PRESET = json.loads((Path(__file__).resolve().parents[2] / "resources/runs/phones.json").read_text())
@@ -32,7 +32,7 @@ class PhonePage(unittest.TestCase):
         self.addCleanup(self.teacher.kill)
         self.tab = Tab(self.browser, self.browser.call("Target.createBrowserContext")["browserContextId"])
         self.browser.events.clear()
-        self.tab.open(f"http://{HOST}:{self.teacher.port}/#{CODE}")
+        self.tab.open(f"http://{HOST}:{self.teacher.port}/#{self.teacher.code}")
         self.tab.sees("You’re in the class")
 
     def tearDown(self):
@@ -180,9 +180,9 @@ class PhonePage(unittest.TestCase):
         self.addCleanup(self.teacher.kill)
         self.invite()
         new = Tab(self.browser, self.browser.call("Target.createBrowserContext")["browserContextId"])
-        new.open(f"http://{HOST}:{self.teacher.port}/#{CODE}")
+        new.open(f"http://{HOST}:{self.teacher.port}/#{self.teacher.code}")
         new.sees("Draw a 0")
-        self.tab.open(f"http://{HOST}:{self.teacher.port}/#{CODE}")
+        self.tab.open(f"http://{HOST}:{self.teacher.port}/#{self.teacher.code}")
         self.tab.sees("Draw a 1")
         new.sees("Draw a 3")
 

@@ -13,7 +13,7 @@ import os
 import statistics
 import sys
 
-from teacher import CODE, Teacher, wait_for
+from teacher import PAGE_CODES, Teacher, wait_for
 
 try:
     import websockets
@@ -26,8 +26,8 @@ QUESTION = {"kind": "choice", "ask": "Which is fastest?", "options": ["Server", 
 
 
 @functools.cache
-def key_of(salt, iterations):
-    return hashlib.pbkdf2_hmac("sha256", CODE.encode(), bytes.fromhex(salt), iterations)
+def key_of(code, salt, iterations):
+    return hashlib.pbkdf2_hmac("sha256", code.encode(), bytes.fromhex(salt), iterations)
 
 
 async def join(port):
@@ -41,7 +41,7 @@ async def join(port):
                                       ping_interval=None, max_queue=None)
     challenge, nonce = json.loads(await socket.recv()), os.urandom(32)
     signed = b"rondo client" + bytes.fromhex(challenge["nonce"]) + nonce + b"browser"
-    proof = hmac.new(key_of(challenge["salt"], challenge["iterations"]), signed, "sha256").hexdigest()
+    proof = hmac.new(key_of(PAGE_CODES[port], challenge["salt"], challenge["iterations"]), signed, "sha256").hexdigest()
     await socket.send(json.dumps({"type": "hello", "version": 1, "role": "browser", "name": "browser", "nonce": nonce.hex(),
                                   "proof": proof}))
     assert json.loads(await socket.recv())["type"] == "welcome"

@@ -13,6 +13,7 @@
 #include "ui/pages/course/views/stage_view.h"
 #include "ui/pages/course/word_picture.h"
 #include "ui/pages/course/worksheet_pictures.h"
+#include "ui/pages/lab/panel_table.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -102,6 +103,17 @@ QByteArray lessonPreview(const QJsonArray& pages, const PackedPage& packed) {
     return html;
 }
 
+/// True if the page's view would draw samples that one of its runs keeps private.
+bool showsPrivateSamples(const StageScene& scene) {
+    const QString panel = panelNameFor(QString::fromStdString(scene.view.option("name")));
+    const bool drawsSamples = scene.view.kind == "inversion" ||
+                              (scene.view.kind == "panel" &&
+                               QStringList{"data", "predictions", "curious", "trigger"}.contains(panel));
+    return drawsSamples && std::ranges::any_of(scene.runs, [](const StageRun& run) {
+               return !sharesSamples(run.settings.spec());
+           });
+}
+
 class LessonPageWriter {
   public:
     explicit LessonPageWriter(LessonRecorder& recorder) : recorder_(recorder), player_(recorder.player()) {}
@@ -112,13 +124,20 @@ class LessonPageWriter {
         QJsonObject data = textsOfPage(page);
         const auto isOpen = [&](const std::string& run) { return !player_.results().finished(run); };
         data["runs"] = std::ranges::any_of(page.needs, isOpen);
-        if (page.view) makeViews();
-        if (page.view && (page.question || data["runs"].toBool())) data["before"] = still(true);
-        if (page.view && page.question && page.question->kind == Question::Kind::Curve)
+        const bool isPrivate = page.view && showsPrivateSamples(player_.scene());
+        const bool hasView = page.view && !isPrivate;
+        if (isPrivate)
+            data["text"] =
+                markdownNodes(player_.markdown(page.text) + QStringLiteral("\n\n") +
+                                  tr("This page's picture is left out, because it shows private samples."),
+                              &terms_);
+        if (hasView) makeViews();
+        if (hasView && (page.question || data["runs"].toBool())) data["before"] = still(true);
+        if (hasView && page.question && page.question->kind == Question::Kind::Curve)
             earlierCurves_[page.question->name] = curvesInView(*page.question);
         recorder_.completePage();
         data["contradictions"] = QJsonArray::fromStringList(player_.contradictions());
-        if (!page.view) return data;
+        if (!hasView) return data;
         data["picture"] = still();
         data["caption"] = wide_->scene().caption;
         addReplay(data);

@@ -100,6 +100,9 @@ void MainWindow::makeParts() {
     messages_ = new MessageBar(this);
     form_ = new SetupForm(document_, this);
     trainingPlace_ = new TrainingPlace(room_.store(), document_, *messages_, *this);
+    connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.reset && store_.hasRun()) trainingPlace_->follow(store_.spec());
+    });
     starter_ = new RunStarter(controller_, document_, *trainingPlace_, *form_, *messages_, *this);
     series_ = new RunSeries(*starter_, controller_, store_, kept_, *messages_, this);
     comparison_ = new Comparison(*this, *series_, *starter_, store_, kept_, document_, *messages_);

@@ -17,9 +17,7 @@ namespace {
 
 RoundTerms termsOfTask(const RunSpec& spec, const ServerMessage& order) {
     RoundTerms terms = order.terms();
-    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
-    if (!noise) return terms;
-    terms.secure = terms.secure || noise->secure.value_or(false);
+    terms.secure = terms.secure || usesSecureNoise(spec);
     return terms;
 }
 

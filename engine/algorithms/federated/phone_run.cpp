@@ -39,6 +39,8 @@ Problems phoneSettingProblems(const RunSpec& spec) {
             "the host sees each phone's update, so secure aggregation would protect nothing; turn it off");
     require(spec.images == ImageTransforms{}, "data",
             "phones neither normalise nor augment images; turn that off");
+    require(sharesSamples(spec), "data.share_samples",
+            "every phone gets test samples from your files; set it to true if the class may see them");
     require(spec.weights.frozen == 0, "model.frozen", "phones train all layers; use 0");
     require(spec.distill.from.empty(), "distill.teacher", "phones have no teacher model; remove it");
     return problems;

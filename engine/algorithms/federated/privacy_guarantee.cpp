@@ -52,7 +52,8 @@ bool epochLengthIsPublic(const PrivateSetting& use) {
 
 bool holdsOutPerClient(const PrivateSetting& use) {
     const auto* table = std::get_if<CsvData>(&use.spec.data);
-    return !table || !use.splitsByColumn() || table->test < 1 || !table->testPath.empty();
+    return !table || !use.splitsByColumn() || table->test.value_or(kDefaultTestFraction) < 1 ||
+           !table->testPath.empty();
 }
 
 /// The settings of a private run, and the conditions under which the accounting holds for them.
@@ -67,7 +68,7 @@ std::vector<AccountingRule> accountingRules() {
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "
          "categorical client date_order read_as pixel_max side colour coarse keep_totals keep_values "
          "group_copies earlier_names earlier_reading hold_out group encoding ignore_files target features "
-         "normalise mean std random_crop random_flip"},
+         "normalise mean std random_crop random_flip share_samples"},
         {"split.kind=", "iid same shards dirichlet labels writers column"},
         {"split.", "quantity_skew missing per_worker alpha column"},
         {"model.kind=", "logistic mlp cnn lenet least_squares small_cnn transformer resnet20 layers"},
@@ -152,6 +153,13 @@ bool isPrivateRun(const RunSpec& spec) {
 }
 
 }  // namespace
+
+std::string whyNoiseIsUnrepeatable(const RunSpec& spec) {
+    if (!isPrivateRun(spec) || !usesSecureNoise(spec)) return {};
+    return "the secure noise of differential privacy cannot be drawn again. For experiments on data that "
+           "needs no "
+           "protection, set privacy.secure_mode to false";
+}
 
 bool isClassifiedForPrivacy(std::string_view setting) {
     return accountingRuleFor(setting) != nullptr;

@@ -27,6 +27,9 @@ inline constexpr double kUnboundedEpsilon = std::numeric_limits<double>::infinit
 /// The start of the notice that such a run publishes.
 inline constexpr std::string_view kNoGuarantee = "This run has no privacy guarantee (ε is unbounded)";
 
+/// Why a run with secure noise cannot be trained again, as a clause. Empty for any other run.
+std::string whyNoiseIsUnrepeatable(const RunSpec& spec);
+
 /// True if the list behind whyEpsilonIsVoid has an entry for `setting`: a standard path without list indices,
 /// or "path=value" for a kind. Any other setting voids ε.
 bool isClassifiedForPrivacy(std::string_view setting);

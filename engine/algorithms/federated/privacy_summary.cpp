@@ -31,7 +31,8 @@ std::string trustUnderNoise(const DifferentialPrivacySpec& noise, std::optional<
 
 std::string trustAfterChange(double epsilon) {
     if (!std::isfinite(epsilon))
-        return "There is no (ε, δ) guarantee, because some rounds had no noise, or used settings or faults "
+        return "There is no (ε, δ) guarantee, because some rounds had no noise or reproducible noise, or "
+               "used settings or faults "
                "that the accounting does not cover.";
     return "The privacy settings changed when the run was resumed, and ε composes the rounds of all "
            "settings. The "
@@ -107,9 +108,10 @@ std::string publicRowsText(const RunSpec& spec) {
     if (table && !table->testPath.empty() && table->testPath == table->path)
         return "ε covers no row, because data.test_path is the training file, and test rows are treated as "
                "public. Set data.test_path to another, public table.";
+    const double test = givenTestOf(spec.data).value_or(kDefaultTestFraction);
     if (table && table->testPath.empty())
         return "ε does not cover the rows that are held out for testing (" +
-               (table->test < 1 ? roundedNumber(100 * table->test) + "%" : plainNumber(table->test)) +
+               (test < 1 ? roundedNumber(100 * test) + "%" : plainNumber(test)) +
                " of the file's rows). They are treated as public, and their categories and statistics are "
                "stored with the model. Set data.test_path to a public table to protect all rows.";
     if (table || !isFromFiles(spec.data)) return {};
@@ -139,7 +141,7 @@ std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t
         return summary;
     }
     summary.differentialPrivacy = true;
-    summary.secure = noise->secure.value_or(secureRounds > 0 && secureRounds >= rounds);
+    summary.secure = secureRounds > 0 ? secureRounds >= rounds : usesSecureNoise(spec);
     summary.delta = noise->delta.value_or(kUsualDelta);
     const double implied = accountantOf(spec)->after(rounds);
     const auto server = serverAccountantOf(spec);

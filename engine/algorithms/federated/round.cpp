@@ -44,8 +44,8 @@ RoundServer::RoundServer(Server& server, ClientRoster& roster, const RunSpec& sp
       masks_(usesSecureAggregation(spec.privacy)),
       chosen_(chosenPerRound(*clientsOf(spec))),
       workers_(server.workers()),
-      apart_(ranksAreProcesses(spec) &&
-             (scaffold_ || methodOf(spec.compression).copiesKept > 0 || clientsAreProcesses(spec))),
+      apart_(ranksAreProcesses(spec) && (scaffold_ || methodOf(spec.compression).copiesKept > 0 ||
+                                         clientsAreProcesses(spec) || withholdsOthersSamples(spec))),
       hasOwnData_(static_cast<std::size_t>(workers_)),
       refused_(hasOwnData_.size()),
       training_(hasOwnData_.size(), kNone),
@@ -75,9 +75,8 @@ void RoundServer::registerWorkers() {
 }
 
 bool RoundServer::chooseRandomness() {
-    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec_.privacy);
-    if (!noise) return false;
-    secure_ = noise->secure.value_or(std::ranges::count(hasOwnData_, true) > 0);
+    if (!std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy)) return false;
+    secure_ = usesSecureNoise(spec_, std::ranges::count(hasOwnData_, true) > 0);
     roster_.notice(secure_ ? Notice::Kind::Information : Notice::Kind::Warning, describeRandomness(secure_));
     return secure_;
 }

@@ -115,10 +115,11 @@ std::optional<RdpAccountant> serverAccountantOf(const RunSpec& spec) {
                          noise->delta.value_or(kUsualDelta), RdpAccountant::Cohort::Known);
 }
 
-std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier) {
+std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier,
+                                           std::int64_t machineClients) {
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
     if (!noise || !noise->budget || !traitsOf(spec).privacy) return std::nullopt;
-    return accountantOf(spec, earlier)->maxRounds(*noise->budget);
+    return machineAccountantOf(spec, machineClients, earlier)->maxRounds(*noise->budget);
 }
 
 bool hasRoundLimit(const RunSpec& spec) {
@@ -126,8 +127,8 @@ bool hasRoundLimit(const RunSpec& spec) {
     return spec.stop.rounds || spec.stop.steps || spec.stop.epochs || (noise && noise->budget);
 }
 
-RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier) {
-    const auto rounds = roundsInBudget(spec, earlier);
+RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier, std::int64_t machineClients) {
+    const auto rounds = roundsInBudget(spec, earlier, machineClients);
     if (!rounds) return spec;
     spec.stop.rounds = std::min(spec.stop.rounds.value_or(*rounds), *rounds);
     std::get<DifferentialPrivacySpec>(spec.privacy).budget.reset();

@@ -40,12 +40,14 @@ void addRound(PrivacyHistory& history, const RunSpec& spec);
 /// noise shares with them, but a sum can only be unmasked if more than half of the cohort responded, so it
 /// keeps at least half of the variance.
 std::optional<RdpAccountant> serverAccountantOf(const RunSpec& spec);
-/// The last round that stays within the privacy budget; empty without a budget.
-std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier = {});
+/// The last round that stays within the privacy budget; empty without a budget. If a machine splits
+/// its own data among `machineClients` clients, the budget limits that machine's larger ε.
+std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier = {},
+                                           std::int64_t machineClients = 1);
 /// True if a stop condition or the privacy budget limits the number of rounds.
 bool hasRoundLimit(const RunSpec& spec);
 /// The settings with their privacy budget replaced by the limit on rounds that it implies after `earlier`.
-RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier);
+RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier, std::int64_t machineClients = 1);
 
 /// True if clients clip their own updates. Otherwise the server clips what it receives.
 inline bool clientsClip(const DifferentialPrivacySpec& noise) {

@@ -136,6 +136,7 @@ FileFacts remembered(const CsvData& data, std::size_t most) {
 template <class Own>
 FileFacts withoutTest(const OwnSamples& own, const Own& data) {
     FileFacts facts = own.all;
+    facts.holdsOutTest = !own.hasTest;
     if (!own.hasTest) facts.train -= heldBackOf(facts.train, data.test, data.path, "sample");
     if (data.train > 0) facts.train = std::min(data.train, facts.train);
     return facts;
@@ -247,7 +248,8 @@ DataFacts impliedFacts(const DataSpec& data) {
 
 DataFacts inspectData(const DataSpec& data) {
     if (const auto files = factsOfFiles(data))
-        return {files->shape, files->train, files->clients, true, files->clientNames, files->classNames};
+        return {files->shape,       files->train,      files->clients,     true,
+                files->clientNames, files->classNames, files->holdsOutTest};
     return impliedFacts(data);
 }
 

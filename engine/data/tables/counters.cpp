@@ -121,7 +121,8 @@ bool isCounter(const DataSchema& schema, std::span<const TableColumn> cells, std
     const RowNumbering numbering(schema, cells, column, nullptr);
     if (numbering.counts() || (column == 0 && numbering.rises())) return true;
     // The age of a machine or the day of a trial is a real feature.
-    if (!client || isNamedLikeTime(own.name)) return false;
+    // Under differential privacy these are the cells of the test file, which need not name clients.
+    if (!client || cells[*client].codes.empty() || isNamedLikeTime(own.name)) return false;
     return RowNumbering(schema, cells, column, &cells[*client]).counts();
 }
 

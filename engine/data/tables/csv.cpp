@@ -57,7 +57,7 @@ double timesLonger(const std::string& path, std::size_t most) {
 
 /// The settings for reading just the beginning of a table, which may have fewer rows than are to be held out.
 CsvData forBeginning(CsvData data, double times) {
-    if (times > 1 && data.test >= 1) data.test = std::ceil(data.test / times);
+    if (times > 1 && data.test && *data.test >= 1) data.test = std::ceil(*data.test / times);
     return data;
 }
 
@@ -129,6 +129,7 @@ FileFacts csvFacts(const CsvData& data, std::size_t most, const LoadWatch& watch
     const double times = timesLonger(data.path, most);
     const TableReading reading(forBeginning(data, times), most, 1, watch);
     FileFacts facts{reading.shape(), reading.schema().train};
+    facts.holdsOutTest = data.testPath.empty() && !reading.hasTestInFolder();
     facts.clientNames = reading.schema().clients();
     facts.clients = std::ssize(facts.clientNames);
     if (facts.clients > 0) facts.classNames = reading.schema().classes;

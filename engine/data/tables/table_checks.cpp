@@ -130,7 +130,7 @@ void warnOfLabelsByClient(DataSchema& schema, const TableRows& rows, const Sampl
     constexpr std::size_t kMinClientsPerClass = 3;
     if (schema.testSet == TestSet::Groups ||
         clients < kMinClientsPerClass * std::max<std::size_t>(2, schema.classes.size()) ||
-        chosen.size() < 2 * clients)
+        chosen.size() < 2 * clients || !rows.has(client))
         return;
     const TableColumn& labels = rows.cells()[placeOf(ColumnRole::Label)];
     std::map<std::int32_t, double> labelOf;

@@ -92,6 +92,13 @@ void noteIgnoredColumns(DataSchema& schema, const ColumnChoices& choices) {
     if (!text.empty()) schema.notes.push_back("Ignored: " + text);
 }
 
+/// Warnings reach reports and viewers, so only a short mark or a spreadsheet's error is quoted.
+std::string exampleOf(const std::string& cell) {
+    constexpr std::size_t kMaxMarkBytes = 4;
+    const bool isError = cell.starts_with('#') && (cell.ends_with('!') || cell.ends_with('?'));
+    return isError || cell.size() <= kMaxMarkBytes ? ", such as \"" + cell + "\" in " : ", beginning in ";
+}
+
 void noteSkippedLines(DataSchema& schema, const TableFile& file) {
     const auto note = [&](const std::string& what, const std::vector<std::size_t>& numbers) {
         std::vector<std::string> lines;
@@ -173,7 +180,7 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
     openTestFiles(file, most, watch.part(0.8, 1));
     // A total number of training or test rows cannot be drawn client by client.
     schema_.rowsByClient = client_ && data_.use.privateRows && !data_.use.pooledRows && data_.train == 0 &&
-                           (data_.test < 1 || !data_.testPath.empty());
+                           (data_.test.value_or(kDefaultTestFraction) < 1 || !data_.testPath.empty());
     if (!test_ && data_.use.privateRows) {
         requireRandomTestSet(data_);
         requireUngroupedCopies(data_.groupCopies);
@@ -238,7 +245,9 @@ SampleNumbers TableReading::holdOutPrivateRows(const Table& table, const LoadWat
     if (!client_) return pooled.test;
     const TableColumn clients = table.read(std::array{Table::Wanted{*client_, true}}, watch.stop())[0];
     if (schema_.rowsByClient)
-        if (SampleNumbers test = holdOutByClient(clients, data_.test, seed_); !test.empty()) return test;
+        if (SampleNumbers test = holdOutByClient(clients, data_.test.value_or(kDefaultTestFraction), seed_);
+            !test.empty())
+            return test;
     schema_.rowsByClient = false;
     keepOneRowPerClient(pooled, clients.words.size(),
                         [&](std::uint32_t row) { return std::size_t{clients.codes[row]}; });
@@ -344,7 +353,7 @@ SampleChoice TableReading::dropIncompleteRows() {
                 schema_.warnings.push_back(
                     "In " + plainCell(schema_.columns[i].title()) +
                     ", non-numeric values are treated as missing: " + counted(texts.count, "cell") +
-                    ", such as \"" + texts.text + "\" in " + rows.file().lineName(texts.line) +
+                    exampleOf(texts.text) + rows.file().lineName(texts.line) +
                     (rows.file().setting == "data.path" ? "" : " of the test file"));
             for (std::size_t row = 0; needed && row < rows.size(); ++row) {
                 const TableColumn& cells = rows.cells()[i];

@@ -17,6 +17,11 @@ namespace rondo {
 
 namespace {
 
+/// A saved run whose schema names no test set ignored seconds and time zones.
+bool ordersByMinute(const CsvData& data) {
+    return data.use.recorded && !data.use.recorded->testSet;
+}
+
 std::string columnTitle(const LabelledRows& rows, std::size_t column) {
     return plainCell(rows.schema.columns[column].title());
 }
@@ -219,7 +224,7 @@ TestChoice chooseTestSet(const LabelledRows& rows, const Copies& copies, const C
     }
     if (data.holdOut == HoldOut::Random) return {};
     if (data.holdOut == HoldOut::Latest) {
-        const bool byMinute = data.use.ordersByMinute;
+        const bool byMinute = ordersByMinute(data);
         return latestRowsOf(rows, TableSeries(rows, timeColumnOf(rows, byMinute), byMinute), count);
     }
     if (group) return {TestSet::Groups, group};
@@ -241,7 +246,7 @@ void drawTestSet(SampleChoice& division, const TestChoice& choice, const Labelle
     if (choice.set != TestSet::Latest) return copies.keepTogether(division);
     // A copy goes where its original goes.
     const LabelledRows ordered = copies.stayTogether ? withoutCopies(rows, copies) : rows;
-    SampleNumbers latest = TableSeries(ordered, choice.column, data.use.ordersByMinute)
+    SampleNumbers latest = TableSeries(ordered, choice.column, ordersByMinute(data))
                                .latest(scaledCount(division.test.size(), ordered, rows));
     if (latest.empty()) return;  // every client has a single row, which is refused next
     std::vector<bool> isLatest(rows.table.size());

@@ -7,6 +7,7 @@
 #include <optional>
 #include <tuple>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/base/text.h"
 #include "engine/comm/control/world_settings.h"
@@ -164,6 +165,7 @@ std::string whyNoBranch(const RunSpec& spec) {
     if (traits.outside) return "Rondo cannot restore the state of a script or a traced job";
     if (!traits.trains) return "inference serving has no training steps to branch from";
     if (const Problems problems = savingProblems(spec); !problems.empty()) return problems.front().what;
+    if (std::string why = whyNoiseIsUnrepeatable(spec); !why.empty()) return why;
     if (spec.runOn != RunOn::Virtual && (traits.synchrony != Synchrony::Synchronous || traits.skipsSteps()))
         return "this run's updates depend on the timing of real workers, so its steps cannot be recomputed; "
                "branch from a simulated run instead";

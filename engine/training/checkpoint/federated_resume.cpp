@@ -46,10 +46,6 @@ void checkPrivacyChange(const Checkpoint& checkpoint, const FederatedState& stat
                                                              " already spent ε = " + roundedNumber(spent)
                                                        : "no limit can be met, because not all of " + rounds +
                                                              " had differential privacy; start a new run"});
-    if (now->secure.value_or(false) && state.secureRounds < checkpoint.stepsDone)
-        problems.push_back(
-            {"privacy.secure_mode", "secure mode cannot protect the model, because not all of " + rounds +
-                                        " used it; start a new run"});
     // These two decide whom the guarantee trusts.
     const auto* before = std::get_if<DifferentialPrivacySpec>(&checkpoint.spec.privacy);
     const std::string mustStay =
@@ -98,7 +94,7 @@ std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, c
         warnings.emplace_back(
             "Differential privacy is off from here on, so the checkpoint's ε does not hold for "
             "the resumed model.");
-    if (!whyEpsilonIsVoid(checkpoint).empty() || !whyEpsilonIsVoid(spec).empty()) return warnings;
+    if (!whyEpsilonIsVoid(checkpoint, spec).empty() || !whyEpsilonIsVoid(spec).empty()) return warnings;
     if (accountant && !std::isfinite(accountant->after(checkpoint.stepsDone)))
         warnings.emplace_back("ε is infinite, because some rounds before the checkpoint had no noise.");
     else if (accountant)
@@ -108,15 +104,23 @@ std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, c
     return warnings;
 }
 
-std::string whyEpsilonIsVoid(const Checkpoint& checkpoint) {
+std::string whyEpsilonIsVoid(const Checkpoint& checkpoint, const RunSpec& spec) {
     if (checkpoint.stepsDone == 0) return {};
     const RunProgress& progress = checkpoint.progress;
     if (!progress.epsilonVoidBecause.empty()) return progress.epsilonVoidBecause;
+    if (usesSecureNoise(spec) && accountantOf(checkpoint.spec) &&
+        federatedStateIn(checkpoint).secureRounds < checkpoint.stepsDone)
+        return "the noise of earlier rounds came from the seed, so anyone can remove it";
     return whyEpsilonIsVoid(checkpoint.spec, checkpoint.schema.value_or(DataSchema()), faultsOf(checkpoint));
 }
 
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint) {
     return clientsOf(checkpoint.spec) ? federatedStateIn(checkpoint).privacy : PrivacyHistory();
+}
+
+std::int64_t machineClientsOf(const Checkpoint& checkpoint) {
+    if (!clientsOf(checkpoint.spec) || checkpoint.states.own.empty()) return 0;
+    return StateReader(checkpoint.states.own.back(), "").count(kMachineClients, 1).value_or(0);
 }
 
 RankState federatedStateFor(const Checkpoint& checkpoint, int workers, Rank rank) {

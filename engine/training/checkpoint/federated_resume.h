@@ -18,11 +18,14 @@ Problems federatedResumeProblems(const Checkpoint& checkpoint, const RunSpec& sp
 /// Warnings for the user about what the resumed run cannot continue or guarantee.
 std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, const RunSpec& spec);
 
-/// Why ε is not known to hold for the checkpoint's rounds (privacy_guarantee.h); empty if it is.
-std::string whyEpsilonIsVoid(const Checkpoint& checkpoint);
+/// Why ε is not known to hold for the checkpoint's rounds in a run that resumes it with `spec`
+/// (privacy_guarantee.h); empty if it is.
+std::string whyEpsilonIsVoid(const Checkpoint& checkpoint, const RunSpec& spec);
 
 /// The privacy that the checkpoint's rounds have spent; empty for runs without clients.
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint);
+/// The most clients that one machine has trained on its own data in those rounds; 0 if none has.
+std::int64_t machineClientsOf(const Checkpoint& checkpoint);
 
 /// The state with which a rank resumes, for any number of workers. Each worker gets the global model and the
 /// memories of the clients whose homeOf() it is. If any memories are missing, all clients start without one,

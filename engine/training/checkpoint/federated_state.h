@@ -15,6 +15,9 @@
 
 namespace rondo {
 
+/// The server's count of the most clients that one machine has trained on its own data.
+inline constexpr const char* kMachineClients = "machine_clients";
+
 // The state of a federated run has lists with an item for each of up to 20,000 clients, which are too long
 // for named entries. Each of the structs below is therefore one entry of a RankState: a version number
 // and the fields in the encoding of base/byte_fields.h, padded with zeros and stored as the bytes of a float

@@ -67,8 +67,17 @@ class CoordinatedRun final : public TrainingFrame {
 
   private:
     Nanoseconds now() const override { return clock_ ? nanosecondsOf(clock_->now()) : Nanoseconds{0}; }
+    void prepareMore() override {
+        requireRoundInBudget(spec_, machineClientsIn(spec_, pool_, firstWorkers()));
+    }
     void runToEnd(std::int64_t plannedSteps) override;
 
+    /// The members that would get the ranks now.
+    std::vector<MemberId> firstWorkers() {
+        std::vector<MemberId> workers = pool_.workers();
+        workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
+        return workers;
+    }
     /// The fewest workers with which the run can start.
     std::ptrdiff_t workersNeeded() const;
     /// Waits for missing workers if the run needs them, or has none.
@@ -211,9 +220,13 @@ std::vector<float> CoordinatedRun::resumedWeights() const {
 std::string CoordinatedRun::handOutData() {
     // Members can generate built-in data themselves, but not the teacher's logits.
     if (!isFromFiles(spec_.data) && spec_.distill.from.empty()) return {};
+    // A machine's share depends on its rank, so it fetches it once it has one.
+    if (withholdsOthersSamples(spec_)) {
+        pool_.withhold(data_);
+        return {};
+    }
     std::string sha256 = pool_.offer(data_);
-    std::vector<MemberId> workers = pool_.workers();
-    workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
+    const std::vector<MemberId> workers = firstWorkers();
     pool_.handOut(spec_, sha256, workers);
     const Nanoseconds noticeable = steadyNow() + std::chrono::seconds(1);
     std::optional<Nanoseconds> othersReadyAt;
@@ -252,8 +265,7 @@ void CoordinatedRun::tellPreparing(std::string what) {
 
 void CoordinatedRun::probeLinks() {
     if (spec_.runOn != RunOn::Lab || hasNothingToTrain()) return;
-    std::vector<MemberId> workers = pool_.workers();
-    workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
+    const std::vector<MemberId> workers = firstWorkers();
     tellPreparing("measuring the links");
     if (std::string why = pool_.probeLinks(workers, control_.stopToken()); !why.empty())
         noticeFromOutside(Notice::Kind::Information, std::move(why));

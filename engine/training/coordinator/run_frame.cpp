@@ -272,7 +272,7 @@ void RunFrame::prepare(const DataSource& source) {
 }
 
 void RunFrame::checkPrivacyGuarantee() {
-    if (resumed_) epsilonVoidBecause_ = whyEpsilonIsVoid(*resumed_);
+    if (resumed_) epsilonVoidBecause_ = whyEpsilonIsVoid(*resumed_, spec_);
     if (epsilonVoidBecause_.empty()) epsilonVoidBecause_ = whyEpsilonIsVoid(spec_, data_->schema, {});
     if (options_.phones)
         epsilonVoidBecause_ = "the host receives each phone's update before it clips it and adds noise";
@@ -284,7 +284,7 @@ void RunFrame::checkPrivacyGuarantee() {
 void RunFrame::publishPrivacyNotices() {
     if (!std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy)) return;
     if (!epsilonVoidBecause_.empty()) {
-        const bool inherited = resumed_ && !whyEpsilonIsVoid(*resumed_).empty();
+        const bool inherited = resumed_ && !whyEpsilonIsVoid(*resumed_, spec_).empty();
         return notice(Notice::Kind::Warning, std::string(kNoGuarantee) +
                                                  (inherited ? ". It was lost before the checkpoint" : "") +
                                                  ", because " + epsilonVoidBecause_ + ".");
@@ -445,7 +445,10 @@ void RunFrame::publishPast() {
         const Rank producer = stamp.rank;
         stamp = sequence_.stamp(stamp.at);
         stamp.rank = producer;
-        sink_.publish(std::move(event));
+        if (std::holds_alternative<ValuesPredicted>(event))
+            publishSamples(sink_, spec_, std::move(event));
+        else
+            sink_.publish(std::move(event));
     }
 }
 
@@ -573,7 +576,7 @@ void RunFrame::publishStart() {
                                     std::vector<std::int32_t>(numbers.size())});
     if (auto preview = previewOf(previewedSamples(*data_, traits_.hasClients()))) {
         preview->stamp = stamp();
-        sink_.publish(*std::move(preview));
+        publishSamples(sink_, spec_, *std::move(preview));
     }
     if (traits_.hasClients()) {
         std::vector<std::int64_t> seats(options_.phones ? static_cast<std::size_t>(split_.clients()) : 0);

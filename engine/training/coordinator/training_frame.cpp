@@ -54,6 +54,7 @@ void TrainingFrame::beginTraining(Runtime& clock) {
         if (const auto rounds = outerRoundsIn(resumed_->states.common))
             monitor_->continueRounds(resumed_->stepsDone, *rounds);
         monitor_->composePrivacy(privacyHistoryOf(*resumed_));
+        monitor_->noteMachineClients(machineClientsOf(*resumed_));
         before = {resumed_->progress.bubbleSum, resumed_->progress.bubbleSteps};
     }
     bubbles_.emplace(ranks_, before);
@@ -188,12 +189,18 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
     const bool reachedPlan = hasNothingToTrain() || control_.sharedStepsLeft() == 0 ||
                              (plannedSteps > 0 && report.steps >= plannedSteps);
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;
-    const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy());
+    const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy(), monitor_->machineClients());
     if (!most || report.steps < *most) return;
     if (report.epsilon == kUnboundedEpsilon)
         notice(Notice::Kind::Information, "privacy.max_epsilon ended the run after " +
                                               counted(*most, "round") +
                                               ", although the run has no privacy guarantee.");
+    else if (monitor_->machineClients() > 1)
+        notice(Notice::Kind::Information,
+               "The privacy budget ended the run after " + counted(report.steps, "round") +
+                   ". A machine splits its own data among " + counted(monitor_->machineClients(), "client") +
+                   ", and with another round, its ε would exceed " +
+                   plainNumber(*std::get<DifferentialPrivacySpec>(spec_.privacy).budget) + ".");
     else
         notice(Notice::Kind::Information,
                "The privacy budget is exhausted: ε = " + roundedNumber(*report.epsilon) + " after " +

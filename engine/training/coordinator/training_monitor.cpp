@@ -321,7 +321,8 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         sink_.publish(measured);
     }
     tellTrust(entry);
-    if (!predicted.empty()) sink_.publish(PreviewClassified{stamp(), event.step, std::move(predicted)});
+    if (!predicted.empty())
+        publishSamples(sink_, spec_, PreviewClassified{stamp(), event.step, std::move(predicted)});
     if (replica && data_.test.size() > 0)
         warnOfDivergence(stepsDone, divergence_.afterTest(stepsDone, scores.loss));
     if (auto boundary = replica ? decisionBoundary(*replica, data_.test) : std::nullopt) {
@@ -336,7 +337,10 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
 void TrainingMonitor::publish(std::optional<Event> predictions) {
     if (!predictions) return;
     stampOf(*predictions) = stamp();
-    sink_.publish(*std::move(predictions));
+    if (std::holds_alternative<ValuesPredicted>(*predictions))
+        publishSamples(sink_, spec_, *std::move(predictions));
+    else
+        sink_.publish(*std::move(predictions));
 }
 
 std::optional<double> TrainingMonitor::tryBackdoor(const Replica& replica) {

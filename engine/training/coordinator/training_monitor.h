@@ -89,6 +89,9 @@ class TrainingMonitor {
     /// Makes ε infinite in all later evaluations and checkpoints, unless `reason` is empty.
     void voidEpsilon(std::string reason) { epsilonVoidBecause_ = std::move(reason); }
     const PrivacyHistory& earlierPrivacy() const { return earlierPrivacy_; }
+    /// The most clients among which a machine has split its own data; at least 1.
+    std::int64_t machineClients() const { return machineClients_; }
+    void noteMachineClients(std::int64_t clients) { machineClients_ = std::max(machineClients_, clients); }
 
     /// For each rank after each step. Blocks ranks in lock-step while rank 0 evaluates. Others continue; on
     /// threads rank 0's evaluation then takes training time.
@@ -198,6 +201,7 @@ class TrainingMonitor {
     DivergenceWatch divergence_;
     std::optional<Samples> marked_;  ///< test pictures with the back door's mark, once it is tried
     PrivacyHistory earlierPrivacy_;
+    std::int64_t machineClients_ = 1;
     std::string epsilonVoidBecause_;
     std::optional<RdpAccountant> privacy_;  ///< of clients, if noise protects it
 

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "engine/comm/control/progress_rule.h"
+#include "engine/data/batches/sample_share.h"
 #include "engine/data/dataset.h"
 #include "engine/model/worker_threads.h"
 #include "engine/results/measured_class.h"
@@ -149,6 +150,10 @@ class WorkerPool {
     /// Offers the training samples to members that can't read them themselves. Returns their key
     /// (BeginWorld::dataSha256); empty if no member needs them.
     virtual std::string offer(std::shared_ptr<const Dataset> data) = 0;
+    /// Keeps the data for the servers, but offers no member all of it.
+    virtual void withhold(std::shared_ptr<const Dataset> /*data*/) {}
+    /// Offers these samples to this member alone, in the place of its earlier share. Returns their key.
+    virtual std::string offerShare(MemberId /*member*/, SampleShare /*share*/) { return {}; }
     /// Starts sending the offered samples to these members, and to all that join later. A member is not among
     /// workers() until it has them, and is then announced by MemberJoined.
     virtual void handOut(const RunSpec& /*spec*/, const std::string& /*sha256*/,

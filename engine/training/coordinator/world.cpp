@@ -16,6 +16,7 @@
 #include "engine/training/checkpoint/server_restart.h"
 #include "engine/training/checkpoint/sharded_state.h"
 #include "engine/training/ranks/shared_run.h"
+#include "engine/training/ranks/worker_share.h"
 
 namespace rondo {
 
@@ -69,6 +70,32 @@ World::~World() {
         if (!member.ended) run_.pool.order(member.id, EndWorld{generation_, false, "the run is over"});
 }
 
+std::int64_t machineClientsIn(const RunSpec& spec, WorkerPool& pool, std::span<const MemberId> workers) {
+    std::int64_t most = 1;
+    for (Rank rank{0}; clientsOf(spec) && rank.index() < workers.size(); ++rank.value)
+        if (pool.hasOwnData(workers[rank.index()])) most = std::max(most, std::ssize(clientsAt(rank, spec)));
+    return most;
+}
+
+void requireRoundInBudget(const RunSpec& spec, std::int64_t machineClients) {
+    if (machineClients == 1 || roundsInBudget(spec, {}, machineClients).value_or(1) > 0) return;
+    throw BadInput(
+        Problem{"privacy.max_epsilon",
+                "a machine splits its own data among " + counted(machineClients, "client") +
+                    ", so its first round would already exceed the budget. Set algorithm.clients to " +
+                    std::to_string(spec.workers) + ", which makes each machine one client"});
+}
+
+RunSpec World::withinBudget(const WorldStart& start) {
+    run_.monitor.noteMachineClients(machineClientsIn(spec_, run_.pool, start.workers));
+    const std::int64_t clients = run_.monitor.machineClients();
+    if (first_.value == 0) requireRoundInBudget(spec_, clients);
+    const auto rounds = roundsInBudget(spec_, run_.monitor.earlierPrivacy(), clients);
+    RunSpec limited = withBudgetAsRounds(spec_, run_.monitor.earlierPrivacy(), clients);
+    if (rounds && *rounds < first_.value) limited.stop.rounds = first_.value;
+    return limited;
+}
+
 void World::plan(const WorldStart& start) {
     if (const Problems problems = validate(spec_); !problems.empty())
         throw std::runtime_error(start.why + (start.why.empty() ? "" : ", and ") +
@@ -82,9 +109,9 @@ void World::plan(const WorldStart& start) {
                            splitAmongWorkers(spec_, run_.train));
     EpochOrders& orders = ownOrders_ ? *ownOrders_ : run_.orders;
     batches_.emplace(orders, spec_.batch, meshOf(spec_).data, spec_.split, BatchPlan::Start{first_, place_});
-    planned_ = rondo::plannedSteps(withBudgetAsRounds(spec_, run_.monitor.earlierPrivacy()), orders.samples(),
-                                   [&](std::int64_t epochs) { return batches_->stepsUntil(epochs); })
-                   .value_or(0);
+    planned_ = rondo::plannedSteps(withinBudget(start), orders.samples(), [&](std::int64_t epochs) {
+                   return batches_->stepsUntil(epochs);
+               }).value_or(0);
     const int workers = static_cast<int>(spec_.workers);
     totals_ = makeTotals(spec_, start.before);
     run_.control.beginWorld(workers, first_);
@@ -105,6 +132,8 @@ void World::beginRanks(const WorldStart& start) {
     std::vector<MemberId> all = start.workers;
     all.insert(all.end(), start.servers.begin(), start.servers.end());
     std::vector<BeginWorld> orders;
+    const bool hasShares = withholdsOthersSamples(spec_);
+    const ClientSplit split = hasShares ? splitForShares(spec_, run_.train) : ClientSplit();
 
     for (std::size_t i = 0; i < all.size(); ++i) {
         Member member;
@@ -122,9 +151,12 @@ void World::beginRanks(const WorldStart& start) {
         order.data = own.place;
         order.shape = run_.model.input;
         order.normalisation = run_.model.normalisation();
+        order.dataSha256 = run_.dataSha256;
         if (traits_.hasClients() && !member.server && run_.pool.hasOwnData(member.id))
             order.schema = boost::json::serialize(toJson(schemaForPrivateData(run_.schema)));
-        order.dataSha256 = run_.dataSha256;
+        else if (hasShares && !member.server)
+            order.dataSha256 =
+                run_.pool.offerShare(member.id, shareOfWorker(spec_, run_.train, split, order.rank));
         order.wantsSamples = run_.sink.wantsSamples();
         order.keepsState =
             std::find(start.keepStates.begin(), start.keepStates.end(), member.id) != start.keepStates.end();
@@ -242,7 +274,8 @@ bool World::hasBegun() {
     // that are still being sent.
     const bool stops = run_.control.stopToken().stop_requested();
     begun_ = begun_ || grants_->allWait();
-    if (stops && !begun_ && generation_ == 0 && !run_.dataSha256.empty()) throw DataCancelled{};
+    const bool sendsSamples = !run_.dataSha256.empty() || withholdsOthersSamples(spec_);
+    if (stops && !begun_ && generation_ == 0 && sendsSamples) throw DataCancelled{};
     begun_ = begun_ || stops;
     return begun_;
 }

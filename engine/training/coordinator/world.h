@@ -57,6 +57,11 @@ inline bool hasOptimizerState(const RunSpec& spec) {
 /// True if the run waits for a missing worker, or starts a process for it, instead of training with fewer.
 bool needsEveryWorker(const RunSpec& spec, WorkerPool& pool);
 
+/// The most clients among which one of these workers splits its machine's own data; at least 1.
+std::int64_t machineClientsIn(const RunSpec& spec, WorkerPool& pool, std::span<const MemberId> workers);
+/// Throws BadInput if the first round of such a machine would exceed the privacy budget.
+void requireRoundInBudget(const RunSpec& spec, std::int64_t machineClients);
+
 /// A sentence that begins "The run waits".
 std::string describeWait(std::chrono::seconds timeout, const std::string& what);
 
@@ -199,6 +204,9 @@ class World {
         bool survived() const { return !lost && endState.has_value(); }
     };
 
+    /// The settings with the rounds that the privacy budget leaves to these machines. Throws BadInput if it
+    /// leaves none before the first round.
+    RunSpec withinBudget(const WorldStart& start);
     void plan(const WorldStart& start);
     void evaluateIfAllReady();
     void beginRanks(const WorldStart& start);

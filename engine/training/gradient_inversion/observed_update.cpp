@@ -89,8 +89,7 @@ ObservedUpdate updateOfClient(std::int64_t client, const RunSnapshot& snapshot, 
     const UpdatePipeline pipeline(spec, snapshot.model);
     const auto elements = static_cast<std::size_t>(snapshot.model.trainedParameters());
     const std::vector<std::int64_t> cohort = cohortWith(client, snapshot);
-    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
-    RoundTerms round{snapshot.step, std::ssize(cohort), 0, noise && noise->secure.value_or(false)};
+    RoundTerms round{snapshot.step, std::ssize(cohort), 0, usesSecureNoise(spec)};
     for (const std::int64_t member : cohort) round.samples += clients.samplesOf(member);
     const auto receive = [&](std::int64_t member, const MaskingClient* keys, ObservedUpdate& observed) {
         std::ranges::copy(snapshot.weights, detached.replica.weights().begin());

@@ -184,13 +184,15 @@ struct ReconstructPicture {
 struct OpenRoom {
     static constexpr std::string_view kind = "open_room";
     std::string listen = ":7077";  ///< address:port, or :port on all addresses
-    bool secure = false;           ///< wss
+    bool secure = false;           ///< the page for browsers uses HTTPS
     std::string code = {};         ///< empty: a new one. A restarted host passes its old code
     bool browsers = true;          ///< serve the voting page
     bool keepsCode = false;  ///< use the code and certificate of the last class here, if that kept them too
+    bool plain = false;      ///< no encryption, and one code for all
     static void fields(auto& io, auto& c) {
         io.defaulted("listen", c.listen);
         io.optional("secure", c.secure);
+        io.optional("plain", c.plain);
         io.optional("code", c.code);
         io.defaulted("browsers", c.browsers);
         io.optional("keep_code", c.keepsCode);

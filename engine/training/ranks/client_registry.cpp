@@ -24,8 +24,7 @@ ClientsDescribed describeClients(const RunSpec& spec, const ClientSplit& split, 
     described.classes = static_cast<std::int32_t>(train.shape.labels());
     described.samples = labelCounts(split, train);
     const auto width = static_cast<std::size_t>(described.classes);
-    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
-    const bool withheld = noise && noise->secure.value_or(!withOwnData.empty());
+    const bool withheld = usesSecureNoise(spec, !withOwnData.empty());
     std::vector<std::int32_t> known;
     for (std::int64_t client = 0; client < split.clients(); ++client) {
         const auto own =
@@ -46,7 +45,6 @@ ClientsDescribed describeClients(const RunSpec& spec, const ClientSplit& split, 
 namespace {
 
 const std::string kRemembered = "server.";
-constexpr const char* kMachineClients = "machine_clients";
 
 }  // namespace
 
@@ -84,6 +82,7 @@ void ClientRegistry::othersDataAt(std::span<const Rank> workers) {
         clients.insert(clients.end(), own.begin(), own.end());
         most = std::max<std::int64_t>(most, std::ssize(own));
     }
+    presentMachineClients_ = most;
     if (most > machineClients_) {
         const std::string warning =
             machinePrivacyWarning(shared_.spec, most, shared_.plannedSteps, state_.privacy);
@@ -92,7 +91,6 @@ void ClientRegistry::othersDataAt(std::span<const Rank> workers) {
     {
         const std::lock_guard lock(mutex_);
         privateWorkers_.assign(workers.begin(), workers.end());
-        machineClients_ = std::max(machineClients_, most);
     }
     ClientsDescribed described = describeClients(shared_.spec, data_.split, shared_.data.train, clients);
     described.stamp = sequence_.stamp(nanosecondsOf(now()));
@@ -273,6 +271,8 @@ void ClientRegistry::completeRound(RoundsState state, bool secure) {
     state_.rounds = std::move(state);
     addRound(state_.privacy, shared_.spec);
     state_.secureRounds += secure ? 1 : 0;
+    const std::lock_guard lock(mutex_);
+    machineClients_ = std::max(machineClients_, presentMachineClients_);
 }
 
 void ClientRegistry::describe(RankFigures& figures) const {

@@ -92,7 +92,8 @@ class ClientRegistry final : public ClientRoster {
     std::vector<std::int64_t> toldDiverged_;
     mutable std::mutex mutex_;  ///< guards the next two, which a checkpoint may read while workers register
     std::vector<Rank> privateWorkers_;
-    std::int64_t machineClients_ = 0;  ///< the most clients with private data that one machine has had
+    std::int64_t machineClients_ = 0;         ///< the most clients with private data that one machine has had
+    std::int64_t presentMachineClients_ = 0;  ///< the same in this world; it counts once a round is complete
     const ClientActivity activity_;
     std::vector<std::uint64_t> eventCounts_;  ///< by client, and after the server by aggregator
 };

@@ -113,6 +113,8 @@ class RemoteRank::World {
   private:
     void prepare(const DataSource& data);
     void readOwnData();
+    /// Returns the split that the share is a part of.
+    ClientSplit fetchShare();
     void evaluateOwnData() const;
     void connect();
     void train();
@@ -163,6 +165,17 @@ void RemoteRank::World::readOwnData() {
         environment_.tellOwner("Warning: " + warning + '.');
 }
 
+ClientSplit RemoteRank::World::fetchShare() {
+    const auto share = environment_.share(spec_, order_.rank, stop_.get_token());
+    const std::int64_t owners = clients_ ? clientsOf(spec_)->clients : spec_.workers;
+    if (share->split.clients() != owners || share->samples.shape != order_.shape)
+        throw BadInput(Problem{"data", "the samples from the host do not fit the run"});
+    const double bytes = static_cast<double>(share->total) * static_cast<double>(order_.shape.bytes());
+    requireMemory({{"data.train", counted(share->total, "sample"), bytes}});
+    data_ = std::make_shared<const Dataset>(Dataset{share->atTheirIndices(), {}});
+    return share->split;
+}
+
 void RemoteRank::World::evaluateOwnData() const {
     const auto& [round, weights] = clients_->latestModel;
     if (weights.empty()) return;
@@ -183,8 +196,11 @@ void RemoteRank::World::prepare(const DataSource& data) {
     const bool trains = order_.rank.value < spec_.workers;
     const bool own = traitsOf(spec_).hasClients() && trains && environment_.ownData;
     if (traitsOf(spec_).hasClients()) clients_.emplace().own = own;
+    std::optional<ClientSplit> given;
     if (own)
         readOwnData();
+    else if (trains && environment_.share && withholdsOthersSamples(spec_))
+        given = fetchShare();
     else
         data_ = data(spec_, stop_.get_token());
     if (!spec_.distill.from.empty() && data_->train.answers.empty())
@@ -194,9 +210,9 @@ void RemoteRank::World::prepare(const DataSource& data) {
     model_ = planModel(spec_, order_.shape);
     model_.setNormalisation(order_.normalisation);
     if (trains) requireMemory(memoryFor(spec_, model_, data_->train.size(), 1));
-    if (clients_ && !own) clients_->split = splitAmongClients(spec_, data_->train);
+    if (clients_ && !own) clients_->split = given ? *given : splitAmongClients(spec_, data_->train);
     orders_.emplace(data_->train.size(), static_cast<std::uint64_t>(spec_.seed),
-                    splitAmongWorkers(spec_, data_->train));
+                    given && !clients_ ? *given : splitAmongWorkers(spec_, data_->train));
     reporter_.emplace(spec_, gate_, order_.firstStep);
     {
         const std::lock_guard lock(mutex_);

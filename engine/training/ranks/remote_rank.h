@@ -9,6 +9,7 @@
 
 #include "engine/base/pulse.h"
 #include "engine/comm/rank_network.h"
+#include "engine/data/batches/sample_share.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/messages/rank_messages.h"
 #include "engine/training/ranks/data_source.h"
@@ -38,6 +39,9 @@ class RemoteRank {
                                                    std::stop_token stop)>
             connect;
         DataSource data = loadData;
+        /// Replaces `data` for a worker if withholdsOthersSamples(); null: `data` has all samples even then.
+        std::function<std::shared_ptr<const SampleShare>(const RunSpec&, Rank, const std::stop_token&)>
+            share = nullptr;
         /// This machine's own data for its clients; null: they use that of the run.
         OwnData ownData = nullptr;
         /// Shows a sentence about that data on this machine. The coordinator never gets it.

@@ -30,7 +30,8 @@ float extentOf(const Samples& points) {
     const auto place = far.begin() + static_cast<std::ptrdiff_t>(far.size() * 98 / 100);
     std::nth_element(far.begin(), place, far.end());
     // Columns with outliers have nearly all their standardised values close to 0.
-    const float extent = std::max(1e-6f, 1.05f * *place);
+    // Rounding up in steps of 12% keeps that point's coordinate out of recordings.
+    const float extent = std::pow(10.0f, std::ceil(20 * std::log10(std::max(1e-6f, 1.05f * *place))) / 20);
     return extent < kLeastExtent / 3 ? extent : std::max(kLeastExtent, extent);
 }
 

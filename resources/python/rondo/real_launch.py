@@ -17,15 +17,18 @@ from typing import Iterator
 
 PACKAGES = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 # Under Python 3.11, PyTorch 1.13 reads its own default for --redirects as None.
-# Debian 13's PyTorch has no libuv, and torchrun's own TCP stores ignore USE_LIBUV, so it must do without them.
-TORCHRUN = """import os, sys
+# torchrun's store listens on all interfaces, unless PyTorch (2.1 or later) accepts a socket for it.
+# That store ignores USE_LIBUV, and Debian 13's PyTorch has no libuv.
+TORCHRUN = """import socket
 from torch.distributed import TCPStore, run
-try:
-    TCPStore("127.0.0.1", 0, 1, True)
-except RuntimeError as error:
-    if "libuv" in str(error):
-        os.environ["TORCH_DISABLE_SHARE_RDZV_TCP_STORE"] = "1"
-        sys.argv[1:1] = ["--rdzv_backend=c10d", "--rdzv_conf=store_type=file", "--local_addr=127.0.0.1"]
+from torch.distributed.elastic.rendezvous import static_tcp_rendezvous
+def loopback_store(host, port, *arguments, **options):
+    options["master_listen_fd"] = socket.create_server((host, port)).detach()
+    if "use_libuv" in TCPStore.__init__.__doc__:
+        options["use_libuv"] = False
+    return TCPStore(host, port, *arguments, **options)
+if "master_listen_fd" in TCPStore.__init__.__doc__:
+    static_tcp_rendezvous.TCPStore = loopback_store
 parse = run.Std.from_str
 run.Std.from_str = lambda text: parse(text) or run.Std.NONE
 run.main()"""

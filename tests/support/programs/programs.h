@@ -100,7 +100,9 @@ struct HostProgram : Program {
         code6 = after("--code");
     }
     QStringList joining(const QString& name) const {
-        return {"worker", "--join", url, "--code", code6, "--name", name};
+        QStringList arguments{"worker", "--join", url, "--code", code6, "--name", name};
+        if (url.startsWith("ws:")) arguments << "--plain";
+        return arguments;
     }
 };
 

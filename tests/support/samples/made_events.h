@@ -62,8 +62,17 @@ inline RoomChanged madeRoom(const std::string& code = "K7M-Q2X") {
     room.open = true;
     room.url = "ws://192.168.1.20:7077";
     room.others = "ws://10.0.0.7:7077";
-    room.code = code;
+    room.code = room.pageCode = code;
     room.joinLine = "rondo-cli worker --join " + room.url + " --code " + code;
+    return room;
+}
+
+/// The same with encryption, where the page has a code of its own.
+inline RoomChanged madeEncryptedRoom() {
+    RoomChanged room = madeRoom("K7M-Q2X-ABCDE-FGHJK");
+    room.url = "wss://192.168.100.200:7077";
+    room.joinLine = "rondo-cli worker --join " + room.url + " --code " + room.code;
+    room.pageCode = "W9P-4ZR";
     return room;
 }
 

@@ -56,7 +56,7 @@ inline std::vector<Event> oneOfEach() {
         WorldChanged{stamp(-1, 1, 19), std::numeric_limits<std::uint32_t>::max(), 400, 3, "desk-7 was lost"},
         RouteChosen{stamp(4, 0, 20), Rank{2}, true},
         RoomChanged{stamp(-1, 0, 21), true, "wss://192.168.1.20:7077", "wss://[fe80::1]:7077\nwss://a",
-                    "K7M-Q2X", "rondo-cli worker --join …", std::string(64, 'f'), "why"},
+                    "K7M-Q2X", "rondo-cli worker --join …", std::string(64, 'f'), "why", "W9P-4ZR", true},
         ClientsDescribed{stamp(-1, 0, 22), 2, {3, 0, 0, 2'000'000'000}, {0, 2}, 0.5},
         ClientReturned{stamp(2, 0, 900), ClientReturned::Outcome::Refused, 99, 7, 2, Nanoseconds{100},
                        Nanoseconds{300}, Nanoseconds{800}, 600, most, 4, 1.5, infinity, 0.25, -1.0},

@@ -7,6 +7,7 @@
 #include "ui/kit/widgets.h"
 #include "ui/pages/classroom/machine_list.h"
 #include "ui/views/classroom/class_panel.h"
+#include "ui/views/classroom/page_address.h"
 #include "ui/views/classroom/room_words.h"
 
 namespace rondo::ui {
@@ -30,12 +31,15 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
     roster_->setObjectName(QStringLiteral("roomText"));
     connect(roster_, &QPushButton::clicked, this, &HostedClass::panelWanted);
     connect(&room_, &RoomStore::changed, this, &HostedClass::refresh);
-    panel.setListen(session.text("room/listen"), session.text("room/secure") == QStringLiteral("true"));
+    // A class is never unencrypted merely because the last one was.
+    const bool usesHttps = session.text("room/secure") == QStringLiteral("true");
+    panel.setListen(session.text("room/listen"),
+                    usesHttps ? Encryption::MachinesAndPage : Encryption::Machines);
     panel.setKeepsCode(session.text("room/keep_code") == QStringLiteral("true"));
-    connect(&panel, &ClassPanel::hosted, this, [&session, &panel](const QString& listen, bool secure) {
+    connect(&panel, &ClassPanel::hosted, this, [&session, &panel](const QString& listen) {
         session.keep("room/keep_code", panel.keepsCode());
         session.keep("room/listen", listen);
-        session.keep("room/secure", secure);
+        session.keep("room/secure", panel.encryption() == Encryption::MachinesAndPage);
     });
     keeper.allowBrowsers(session.text("room/browsers") != QStringLiteral("false"));
     connect(&keeper, &RoomKeeper::browsersAllowedChanged, this,
@@ -89,9 +93,8 @@ void HostedClass::refresh() {
     for (QAction* one : {showCode_, copyLine_, close_})
         one->setEnabled(!closed && !room_.place().code.empty());
     roster_->setVisible(room_.open() || room_.state() == RoomStore::State::Lost);
-    roster_->setText(
-        room_.open() ? tr("Class %1 · %2").arg(QString::fromStdString(room_.place().code), rosterWords(room_))
-                     : tr("Reopening the class"));
+    roster_->setText(room_.open() ? tr("Class %1 · %2").arg(codeToShow(room_), rosterWords(room_))
+                                  : tr("Reopening the class"));
 }
 
 QString HostedClass::note() const {

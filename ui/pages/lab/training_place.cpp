@@ -4,6 +4,7 @@
 #include <QPushButton>
 
 #include "engine/results/memory_need.h"
+#include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"
 #include "ui/views/classroom/room_words.h"
 #include "ui/views/panels/message_bar.h"
@@ -19,6 +20,16 @@ TrainingPlace::TrainingPlace(const RoomStore& room, SettingsDocument& document, 
     : QObject(&window), room_(room), document_(document), messages_(messages), window_(window) {
     connect(&room_, &RoomStore::changed, this, &TrainingPlace::withdrawOutdated);
     connect(&document_, &SettingsDocument::changed, this, &TrainingPlace::withdrawOutdated);
+}
+
+void TrainingPlace::follow(const RunSpec& started) {
+    const RunSpec& spec = document_.validSpec();
+    if (!room_.open() || started.runOn != RunOn::Lab || started.algorithm == spec.algorithm) return;
+    const RunSpec changed = withMachinesAsClients(spec);
+    if (changed.algorithm != started.algorithm || spec.runOn != RunOn::Lab) return;
+    document_.changeTo(changed, "algorithm.clients");
+    messages_.show(Severity::Information,
+                   tr("Machines bring their own data, so each of them is now one client."));
 }
 
 void TrainingPlace::withdrawOutdated() {

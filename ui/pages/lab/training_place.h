@@ -19,6 +19,8 @@ class TrainingPlace final : public QObject {
     Q_OBJECT
   public:
     TrainingPlace(const RoomStore& room, SettingsDocument& document, MessageBar& messages, QWidget& window);
+    /// Shows in the form that a run has made each machine one client.
+    void follow(const RunSpec& started);
     /// False if the settings need machines of a class that aren't ready, or more processes than the memory
     /// holds. A message says what is missing.
     bool ready();

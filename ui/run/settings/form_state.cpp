@@ -123,6 +123,8 @@ bool isForImages(std::string_view path) {
 }
 
 std::optional<double> fallbackOf(const std::string& path, const RunSpec& spec) {
+    if (path == "data.test" && !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy))
+        return kDefaultTestFraction;
     if (!traitsOf(spec).represented || !isWithin(path, "cluster")) return {};
     const Gpu gpu = gpuOf(GpuSpec{.kind = spec.cluster.gpu.kind});
     if (path == "cluster.memory_gb") return static_cast<double>(gpu.memoryBytes) / 1e9;

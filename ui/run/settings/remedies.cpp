@@ -266,6 +266,13 @@ void median(RunSpec& spec, Facts) {
 void trimOneOfThree(RunSpec& spec, Facts) {
     spec.assumedAttackers.share = 0.34;
 }
+void usualTestFraction(RunSpec& spec, Facts) {
+    std::visit(
+        [](auto& data) {
+            if constexpr (!std::is_integral_v<decltype(data.test)>) data.test = kDefaultTestFraction;
+        },
+        spec.data);
+}
 void usualDelta(RunSpec& spec, Facts) {
     if (auto* dp = std::get_if<DifferentialPrivacySpec>(&spec.privacy)) dp->delta = 1e-5;
 }
@@ -359,6 +366,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
          {simulate, choose<&FederatedAlgorithm::siteRounds, 0>, noPrivacy, noDefence}},
         {"batch_split", {reset<&RunSpec::batchSplit>, iid, noAttack, noDefence, dataParallel}},
         {"algorithm.baselines", {choose<&FederatedAlgorithm::baselines, false>, noPrivacy}},
+        {"data.test", {usualTestFraction}},
         {"data.normalise", {clear<&RunSpec::images, &ImageTransforms::normalise>}},
         {"data.mean", {clear<&RunSpec::images, &ImageTransforms::given>}},
         {"data.std", {clear<&RunSpec::images, &ImageTransforms::given>}},

@@ -74,6 +74,7 @@ void JoinProcess::start() {
     if (!place_.name.isEmpty()) arguments << QStringLiteral("--name") << place_.name;
     if (role_ == Role::Worker && !place_.data.isEmpty()) arguments << QStringLiteral("--data") << place_.data;
     if (!place_.fingerprint.isEmpty()) arguments << QStringLiteral("--fingerprint") << place_.fingerprint;
+    if (place_.plain) arguments << QStringLiteral("--plain");
     const int departures = departures_;
     Q_EMIT streamBegins();
     become(State::Dialling);

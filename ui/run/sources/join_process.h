@@ -18,6 +18,7 @@ struct JoinPlace {
     QString fingerprint;  ///< of a wss host's certificate, where the code doesn't hold it; may be empty
     QString name;         ///< the name that the host shows for this computer; may be empty
     QString data = {};    ///< folder with this computer's own samples; may be empty
+    bool plain = false;   ///< without encryption, whatever the address begins with
 };
 
 /// The child process that has joined the class of another computer: `rondo-cli worker`, which trains there,

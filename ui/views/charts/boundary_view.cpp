@@ -91,7 +91,16 @@ const RunSpec* BoundaryView::shownSpec() const {
 
 const DataPreview* BoundaryView::preview() const {
     if (showsRun() && store_.preview() && !store_.preview()->labels.empty()) return &*store_.preview();
-    return sample_ && !sample_->preview.labels.empty() ? &sample_->preview : nullptr;
+    if (!sample_ || sample_->preview.labels.empty()) return nullptr;
+    // A table with two features shows its rows until there is a decision boundary.
+    const bool showsRows = sample_->preview.width == 0 && !sample_->columns.empty() && plane_.isNull();
+    return showsRows ? nullptr : &sample_->preview;
+}
+
+QString BoundaryView::whySamplesAreMissing() const {
+    if (!showsRun() || sharesSamples(store_.spec()) || preview() || !sample_ || !sample_->isUnreadable)
+        return {};
+    return tr("The samples are private. They appear only on a computer that has the data files.");
 }
 
 QString BoundaryView::className(int label) const {
@@ -129,7 +138,8 @@ void BoundaryView::requestSample() {
         [this, read, stop = stop_.get_token()](const QString&) {
             if (stop.stop_requested()) return;
             sample_ = read;
-            setAccessibleDescription(read->summary);
+            const QString why = whySamplesAreMissing();
+            setAccessibleDescription(why.isEmpty() ? read->summary : why);
             update();
         });
 }
@@ -172,6 +182,8 @@ void BoundaryView::paintEvent(QPaintEvent*) {
             theme());
     else if (rows)
         paintTable(painter, area);
+    else if (const QString why = whySamplesAreMissing(); !why.isEmpty())
+        paintPlaceholder(painter, area, {why, tr("The samples are private.")}, theme());
     else if (sample_)
         paintPlaceholder(painter, area, {sample_->summary, tr("This data has no preview.")}, theme());
     else
@@ -242,7 +254,10 @@ void BoundaryView::paintBoundary(QPainter& painter) const {
         !trained ? tr("before training")
                  : (traitsOf(store_.spec()).hasClients() ? tr("after round %1") : tr("after step %1"))
                        .arg(countText(store_.boundary()->step));
-    if (!hasSideColumn()) return ChartHeader{{title}, {}, {when}}.paint(painter, content(), theme());
+    const bool isPrivate = !whySamplesAreMissing().isEmpty();
+    if (!hasSideColumn())
+        return ChartHeader{{title}, {}, {isPrivate ? tr("the samples are private") : when}}.paint(
+            painter, content(), theme());
     QRectF column = content();
     column.setLeft(area.right() + theme().space(4));
     column.setWidth(std::min<double>(column.width(), theme().space(70)));
@@ -280,7 +295,9 @@ void BoundaryView::paintSideColumn(QPainter& painter, QRectF column, const QStri
         column.setTop(column.top() + row);
     }
     column.setTop(column.top() + theme().space(3));
-    if (!theme().sparse)
+    if (const QString why = whySamplesAreMissing(); !why.isEmpty())
+        writeParagraph(painter, column, why, TextStyle::Caption, theme());
+    else if (!theme().sparse)
         writeParagraph(painter, column,
                        plane_.isNull()
                            ? tr("Each mark is a training sample. During a run, the background shows the "

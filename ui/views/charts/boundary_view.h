@@ -48,6 +48,8 @@ class BoundaryView final : public Themed<QWidget> {
     bool showsRun() const { return store_.hasRun() && !shown_.showsPreview(); }
     /// From the run's events if they have any, else from the sample; null if neither has images or points.
     const DataPreview* preview() const;
+    /// Empty unless the run has kept its samples private, and their files are not here.
+    QString whySamplesAreMissing() const;
     QString className(int label) const;
     QRectF content() const;
     bool hasSideColumn() const;

@@ -24,7 +24,7 @@ DataSpec shortened(DataSpec data) {
             kind.train = std::min(kind.train, shape.isSequence() ? kSampledRows
                                               : shape.isPoint()  ? kSampledPoints
                                                                  : kSampledImages);
-            kind.test = std::min<std::int64_t>(kind.test, 10);
+            kind.test = 10;
         },
         data);
     return data;
@@ -116,7 +116,8 @@ void takeDataset(DataSample& sample, const DataSpec& data, const Dataset& datase
         for (const std::uint8_t label : train.labels) ++sample.classCounts.at(label);
     }
     if (!train.shape.isPoint()) return takeImages(sample, train);
-    if (sample.columns.empty()) takePoints(sample, train, dataset.schema.target);
+    if (sample.columns.empty() || (train.shape.isInPlane() && !sample.isRegression))
+        takePoints(sample, train, dataset.schema.target);
 }
 
 }  // namespace
@@ -142,6 +143,7 @@ DataSample DataSample::of(const DataSpec& data, std::uint64_t seed, const LoadWa
     } catch (const DataCancelled&) {
         return {};
     } catch (const BadInput& bad) {
+        sample.isUnreadable = true;
         sample.summary =
             tr("The data can't be read: %1").arg(QString::fromStdString(bad.problems().front().what));
     } catch (const std::exception& error) {

@@ -22,6 +22,7 @@ struct DataSample {
     bool isRegression = false;        ///< the labels are then the deciles of the target
     std::vector<qint64> classCounts;  ///< of the whole training set; empty if it was not read
     QString summary;                  ///< one sentence, or why the data can't be read
+    bool isUnreadable = false;
 
     /// Reads or generates the samples. Of a large file only the beginning is read. Thread: any but the GUI's.
     static DataSample of(const DataSpec& data, std::uint64_t seed, const LoadWatch& watch);

@@ -7,10 +7,12 @@
 #include <QGridLayout>
 #include <QLabel>
 #include <QPainter>
+#include <QPushButton>
 #include <QShortcut>
 #include <QVBoxLayout>
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include "ui/views/classroom/page_address.h"
 #include "ui/views/classroom/room_words.h"
@@ -130,7 +132,8 @@ ClassBoard::ClassBoard(const RoomStore& room, QWidget* parent)
       title_(line("boardTitle")),
       address_(line("boardAddress")),
       line_(line("boardLine")),
-      count_(line("boardCount")) {
+      count_(line("boardCount")),
+      reveal_(new QPushButton(tr("Show the workers' command"))) {
     setObjectName(QStringLiteral("classBoard"));
     setWindowTitle(tr("Join the class"));
     setModal(false);
@@ -151,7 +154,17 @@ ClassBoard::ClassBoard(const RoomStore& room, QWidget* parent)
     column->setSpacing(20);
     column->addLayout(top, 1);
     column->addWidget(line_);
+    column->addWidget(reveal_, 0, Qt::AlignLeft);
     column->addWidget(count_);
+    reveal_->setObjectName(QStringLiteral("showCommand"));
+    reveal_->setToolTip(tr("Anyone with its code can join as a worker, and so receive samples"));
+    // A presenter's space bar or Return must not reveal it.
+    reveal_->setAutoDefault(false);
+    setFocus();
+    connect(reveal_, &QPushButton::clicked, this, [this] {
+        showsCommand_ = true;
+        refresh();
+    });
     connect(&room_, &RoomStore::changed, this, &ClassBoard::refresh);
     applyTheme(*this);
     refresh();
@@ -171,9 +184,12 @@ void ClassBoard::refresh() {
     const bool hasPage = !page.link.isEmpty();
     title_->setText(hasPage ? tr("Scan to join, or open this address and enter the code")
                             : tr("Join the class with this address and code"));
-    code_->setCode(QString::fromStdString(place.code));
+    code_->setCode(codeToShow(room_));
     address_->setText(hasPage ? page.typed : QString::fromStdString(place.url));
     line_->setText(QString::fromStdString(place.joinLine));
+    const bool hidesCommand = hasPage && place.pageCode != place.code && !showsCommand_;
+    line_->setVisible(!hidesCommand);
+    reveal_->setVisible(hidesCommand);
     qr_->setText(page.link);
     qr_->setVisible(hasPage);
     count_->setText(room_.open() ? rosterWords(room_) : tr("The class is reopening…"));
@@ -188,6 +204,11 @@ void ClassBoard::fit() {
     QFont fixed = QFontDatabase::systemFont(QFontDatabase::FixedFont);
     fitText(*line_, fixed, width() - 90, body);
     fitText(*count_, plain, width() - 90, body);
+}
+
+void ClassBoard::hideEvent(QHideEvent* event) {
+    Themed::hideEvent(event);
+    if (std::exchange(showsCommand_, false) && room_.open()) refresh();
 }
 
 void ClassBoard::resizeEvent(QResizeEvent*) {

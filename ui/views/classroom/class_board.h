@@ -59,6 +59,7 @@ class QrPicture final : public QWidget {
 }  // namespace rondo::ui
 
 class QLabel;
+class QPushButton;
 
 namespace rondo::ui {
 
@@ -74,6 +75,7 @@ class ClassBoard final : public Themed<QDialog> {
 
   protected:
     void themeChanged() override;
+    void hideEvent(QHideEvent* event) override;
     void resizeEvent(QResizeEvent*) override;
 
   private:
@@ -84,6 +86,8 @@ class ClassBoard final : public Themed<QDialog> {
     QrPicture* qr_;
     ClassCode* code_;
     QLabel *title_, *address_, *line_, *count_;
+    QPushButton* reveal_;
+    bool showsCommand_ = false;  ///< until the board is closed
 };
 
 }  // namespace rondo::ui

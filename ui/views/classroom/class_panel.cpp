@@ -1,6 +1,7 @@
 #include "ui/views/classroom/class_panel.h"
 
 #include <QCheckBox>
+#include <QComboBox>
 #include <QFormLayout>
 #include <QHeaderView>
 #include <QKeyEvent>
@@ -101,11 +102,13 @@ QWidget* ClassPanel::makeClosedPage() {
     listen_->setToolTip(
         tr("Enter a port to listen on all addresses, or ADDRESS:PORT for one. Port 0 picks a free port."));
     listen_->setAccessibleName(tr("Port, or address and port, to listen on"));
-    secure_ = new QCheckBox(tr("&Encrypted"));
-    secure_->setObjectName(QStringLiteral("encrypted"));
-    secure_->setToolTip(
-        tr("Encrypts all connections with TLS. The join code gets ten more characters, which identify this "
-           "computer's certificate."));
+    encryption_ = new QComboBox;
+    encryption_->setObjectName(QStringLiteral("encryption"));
+    encryption_->setAccessibleName(tr("Encryption"));
+    encryption_->addItems({tr("Encrypted"), tr("Encrypted, also the page"), tr("Not encrypted")});
+    encryption_->setToolTip(
+        tr("Workers and viewers use TLS. If the page for browsers is encrypted too, browsers warn about its "
+           "certificate. Without encryption, anyone on the network can read the samples."));
     keepCode_ = new QCheckBox(tr("&Keep the code for later classes"));
     keepCode_->setObjectName(QStringLiteral("keepCode"));
     keepCode_->setToolTip(
@@ -127,7 +130,7 @@ QWidget* ClassPanel::makeClosedPage() {
     row->addSpacing(8);
     row->addWidget(listenName);
     row->addWidget(listen_);
-    row->addWidget(secure_);
+    row->addWidget(encryption_);
     row->addStretch(1);
     auto* page = new QWidget;
     auto* column = new QVBoxLayout(page);
@@ -221,17 +224,17 @@ QSize ClassPanel::pictureSize() const {
     return {0, std::max(width() * 2 / 5, rows + 20 * theme().fontPixels)};
 }
 
-void ClassPanel::setListen(const QString& listen, bool secure) {
+void ClassPanel::setListen(const QString& listen, Encryption encryption) {
     if (!listen.isEmpty()) listen_->setText(listen);
-    secure_->setChecked(secure);
+    encryption_->setCurrentIndex(static_cast<int>(encryption));
 }
 
 QString ClassPanel::listen() const {
     return listen_->text().trimmed();
 }
 
-bool ClassPanel::secure() const {
-    return secure_->isChecked();
+Encryption ClassPanel::encryption() const {
+    return static_cast<Encryption>(encryption_->currentIndex());
 }
 
 void ClassPanel::setKeepsCode(bool keeps) {
@@ -244,8 +247,8 @@ bool ClassPanel::keepsCode() const {
 
 void ClassPanel::host() {
     if (!host_->isEnabled()) return;
-    Q_EMIT hosted(listen(), secure());
-    keeper_.open(listen(), secure(), keepsCode());
+    Q_EMIT hosted(listen());
+    keeper_.open(listen(), encryption(), keepsCode());
 }
 
 void ClassPanel::closeRoom() {
@@ -292,7 +295,7 @@ void ClassPanel::refresh() {
     const bool opening = room.state() == State::Opening;
     host_->setEnabled(!opening);
     host_->setText(opening ? tr("Opening…") : tr("&Host"));
-    for (QWidget* one : {static_cast<QWidget*>(listen_), static_cast<QWidget*>(secure_)})
+    for (QWidget* one : {static_cast<QWidget*>(listen_), static_cast<QWidget*>(encryption_)})
         one->setEnabled(!opening);
     problem_->setText(!shown && !room.problem().isEmpty() ? tr("The class isn't open: %1").arg(room.problem())
                                                           : QString());

@@ -5,9 +5,11 @@
 
 #include "ui/kit/themed.h"
 #include "ui/views/classroom/machine_table.h"
+#include "ui/views/classroom/room_keeper.h"
 
 class QBoxLayout;
 class QCheckBox;
+class QComboBox;
 class QLabel;
 class QLayout;
 class QLineEdit;
@@ -32,9 +34,9 @@ class ClassPanel final : public Themed<QWidget> {
     MachineTable& table() { return *table_; }
     ClassModel& model() { return *model_; }
 
-    void setListen(const QString& listen, bool secure);
+    void setListen(const QString& listen, Encryption encryption = Encryption::Machines);
     QString listen() const;
-    bool secure() const;
+    Encryption encryption() const;
     void setKeepsCode(bool keeps);
     bool keepsCode() const;
     /// Opens the class, like its button.
@@ -47,7 +49,7 @@ class ClassPanel final : public Themed<QWidget> {
 
   Q_SIGNALS:
     /// The user opened a room with these options.
-    void hosted(const QString& listen, bool secure);
+    void hosted(const QString& listen);
     void listenEdited();
     void listedMachineRemoved(const rondo::ListedHost& host);
 
@@ -72,7 +74,8 @@ class ClassPanel final : public Themed<QWidget> {
     ClassModel* model_;
     QStackedWidget* pages_;
     QLineEdit* listen_;
-    QCheckBox *secure_, *keepCode_;
+    QComboBox* encryption_;
+    QCheckBox* keepCode_;
     QPushButton* host_;
     QLabel* problem_;
     HostCard* card_;

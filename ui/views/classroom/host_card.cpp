@@ -160,7 +160,7 @@ void HostCard::refresh() {
                            : tr("Join in Rondo with this address and code"));
     address_->setText(hasPage ? page.typed : QString::fromStdString(place.url));
     otherAddress_->setVisible(!place.others.empty());
-    code_->setCode(QString::fromStdString(place.code));
+    code_->setCode(codeToShow(room));
     command_->setText(QString::fromStdString(place.joinLine));
 }
 

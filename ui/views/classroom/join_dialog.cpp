@@ -1,6 +1,7 @@
 #include "ui/views/classroom/join_dialog.h"
 
 #include <QAction>
+#include <QCheckBox>
 #include <QDialogButtonBox>
 #include <QFileDialog>
 #include <QFontDatabase>
@@ -77,9 +78,9 @@ QFormLayout* JoinDialog::makeForm(const JoinPlace& known, const Theme& theme) {
     form_->setHorizontalSpacing(12);
     form_->setVerticalSpacing(10);
     address_ = addField(*form_, tr("&Address"), known.address, "joinAddress");
-    address_.edit->setPlaceholderText(QStringLiteral("ws://192.168.1.20:7077"));
+    address_.edit->setPlaceholderText(QStringLiteral("wss://192.168.1.20:7077"));
     code_ = addField(*form_, tr("&Code"), known.code, "joinCode");
-    code_.edit->setPlaceholderText(QStringLiteral("K7M-Q2X"));
+    code_.edit->setPlaceholderText(QStringLiteral("K7M-Q2X-ABCDE-FGHJK"));
     QFont large = QFontDatabase::systemFont(QFontDatabase::FixedFont);
     large.setPixelSize(theme.fontPixels * 8 / 5);
     code_.edit->setFont(large);
@@ -104,6 +105,12 @@ QFormLayout* JoinDialog::makeForm(const JoinPlace& known, const Theme& theme) {
             if (!path.isEmpty()) data_.edit->setText(path);
         });
     connect(browse, &QAction::triggered, menu, [menu] { menu->popup(QCursor::pos()); });
+    plain_ = new QCheckBox(tr("The class is not &encrypted"));
+    plain_->setObjectName(QStringLiteral("joinPlain"));
+    plain_->setToolTip(tr("Anyone on the network can then read what this computer sends and receives"));
+    plain_->setChecked(known.plain);
+    connect(plain_, &QCheckBox::toggled, this, &JoinDialog::judge);
+    form_->addRow(QString(), plain_);
     if (role_ == JoinProcess::Role::Viewer)
         for (const int row : {3, 4}) form_->setRowVisible(row, false);
     return form_;
@@ -149,6 +156,7 @@ void JoinDialog::takeApart(const QString& typed) {
     if (line.empty()) return;
     address_.edit->setText(line.address);
     if (!line.code.isEmpty()) code_.edit->setText(line.code);
+    plain_->setChecked(line.plain);
 }
 
 void JoinDialog::follow(JoinProcess& process) {
@@ -208,15 +216,15 @@ void JoinDialog::fitHeight() {
 }
 
 void JoinDialog::judge() {
-    const bool secure = isSecure(address_.edit->text());
+    const bool secure = !plain_->isChecked();
     if (form_->isRowVisible(2) != secure) {
         form_->setRowVisible(2, secure);
         fitHeight();
     }
-    const bool hasFingerprint = secure && !fingerprint_.edit->text().trimmed().isEmpty();
+    plain_->setEnabled(!waiting_);
     const std::pair<const Field&, Judged> all[] = {
         {address_, judgeAddress(address_.edit->text())},
-        {code_, judgeCode(code_.edit->text(), secure, hasFingerprint)},
+        {code_, judgeCode(code_.edit->text(), !secure)},
         {fingerprint_, secure ? judgeFingerprint(fingerprint_.edit->text()) : Judged{Entry::Right, {}}},
         {name_, judgeName(name_.edit->text())},
         {data_, judgeFolder(data_.edit->text())},
@@ -247,7 +255,8 @@ JoinPlace JoinDialog::place() const {
     JoinPlace place;
     place.address = socketAddressOf(address_.edit->text());
     place.code = code_.edit->text().trimmed();
-    if (isSecure(place.address)) place.fingerprint = fingerprint_.edit->text().trimmed();
+    place.plain = plain_->isChecked();
+    if (!place.plain) place.fingerprint = fingerprint_.edit->text().trimmed();
     place.name = name_.edit->text().trimmed();
     place.data = data_.edit->text().trimmed();
     if (place.name.isEmpty() && role_ == JoinProcess::Role::Worker) place.name = QSysInfo::machineHostName();

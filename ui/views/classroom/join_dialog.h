@@ -5,6 +5,7 @@
 #include "ui/kit/theme.h"
 #include "ui/run/sources/join_process.h"
 
+class QCheckBox;
 class QDialogButtonBox;
 class QFormLayout;
 class QLabel;
@@ -51,6 +52,7 @@ class JoinDialog final : public QDialog {
 
     const JoinProcess::Role role_;
     Field address_, code_, fingerprint_, name_, data_;
+    QCheckBox* plain_ = nullptr;
     QFormLayout* form_;
     QPushButton* accept_;
     QLabel *error_, *progress_;

@@ -49,11 +49,7 @@ Judged judgeAddress(const QString& typed) {
     return {Entry::Right, {}};
 }
 
-bool isSecure(const QString& address) {
-    return socketAddressOf(address).startsWith(QStringLiteral("wss://"), Qt::CaseInsensitive);
-}
-
-Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint) {
+Judged judgeCode(const QString& typed, bool plain) {
     const auto characters = charactersOfCode(typed.toStdString());
     if (!characters) {
         // Only the reason; what is expected stands below the field all the time.
@@ -62,17 +58,11 @@ Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint) {
     }
     const auto size = static_cast<qsizetype>(characters->size());
     const qsizetype shortOne = JoinCode::kSecret, longOne = shortOne + JoinCode::kFingerprint;
-    if (size == 0)
-        return {Entry::Incomplete, secure ? tr("Enter 16 characters, or six and the fingerprint.")
-                                          : tr("Six characters. Codes never contain 0, O, 1 or I.")};
+    if (size == 0) return {Entry::Incomplete, tr("Codes never contain 0, O, 1 or I.")};
     if (size < shortOne) return {Entry::Incomplete, moreCharacters(shortOne - size)};
     if (size > longOne) return {Entry::Wrong, tr("Too long for a code")};
-    if (size > shortOne && !secure)
-        return {Entry::Wrong, size == longOne
-                                  ? tr("This is an encrypted host's code: its address begins with wss://")
-                                  : tr("A code has six characters")};
-    if (size == shortOne && secure && !hasFingerprint)
-        return {Entry::Incomplete, tr("Enter ten more characters, or the host's fingerprint.")};
+    if (size > shortOne && plain)
+        return {Entry::Wrong, tr("A class without encryption has a code of six characters")};
     if (size != shortOne && size != longOne) return {Entry::Incomplete, moreCharacters(longOne - size)};
     const auto code = readJoinCode(typed.toStdString());
     return {Entry::Right, QString::fromStdString(shown(*code))};
@@ -80,7 +70,7 @@ Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint) {
 
 Judged judgeFingerprint(const QString& typed) {
     const QString text = typed.trimmed();
-    if (text.isEmpty()) return {Entry::Right, tr("Needed only with a six-character code")};
+    if (text.isEmpty()) return {Entry::Right, tr("Optional: identifies the host, as a long code does")};
     if (QFileInfo(text).isFile()) return {Entry::Right, tr("A file")};
     QString digits = text;
     digits.remove(QRegularExpression(QStringLiteral("[\\s:]")));
@@ -108,8 +98,8 @@ JoinLine readJoinLine(const QString& pasted) {
         code(QStringLiteral("--code[ =]+(\\S+)"));
     // A link that is being typed stays in its field until the code is complete.
     const QString fragment = pasted.trimmed().section('#', 1), address = socketAddressOf(pasted);
-    if (!address.contains('#') && readJoinCode(fragment.toStdString())) return {address, fragment};
-    return {join.match(pasted).captured(1), code.match(pasted).captured(1)};
+    if (!address.contains('#') && readJoinCode(fragment.toStdString())) return {address, {}};
+    return {join.match(pasted).captured(1), code.match(pasted).captured(1), pasted.contains(u" --plain")};
 }
 
 bool isWrongCode(const JoinProcess& process) {
@@ -117,7 +107,8 @@ bool isWrongCode(const JoinProcess& process) {
 }
 
 QString joinErrorText(const JoinProcess& process) {
-    if (isWrongCode(process)) return tr("Wrong code. Check it against the host's screen and try again.");
+    if (isWrongCode(process))
+        return tr("Wrong code. Use the one in the workers' command on the host's screen.");
     if (!process.away()) return cardWords(process).detail;
     if (process.whyAway().isEmpty()) return {};
     return tr("Could not join the class. %1").arg(closed(sentence(process.whyAway())));

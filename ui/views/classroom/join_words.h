@@ -19,8 +19,7 @@ struct Judged {
 /// dropped.
 QString socketAddressOf(const QString& typed);
 Judged judgeAddress(const QString& typed);
-bool isSecure(const QString& address);  ///< wss
-Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint);
+Judged judgeCode(const QString& typed, bool plain);
 /// The fingerprint of a wss host's certificate: 64 hexadecimal digits, separated in any way, or a file.
 Judged judgeFingerprint(const QString& typed);
 /// May be empty: the host then chooses a name.
@@ -28,10 +27,11 @@ Judged judgeName(const QString& typed);
 /// The folder with this computer's own samples; may be empty.
 Judged judgeFolder(const QString& typed);
 
-/// Address and code from a command line that a host shows, "rondo-cli worker --join ws://… --code …", or
-/// from the voting page's link, "http://…/#K7MQ2X"; empty for any other text.
+/// Address and code from a command line that a host shows, "rondo-cli worker --join wss://… --code …".
+/// The voting page's link gives only the address, because its code is for browsers. Empty for any other text.
 struct JoinLine {
     QString address, code;
+    bool plain = false;
     bool empty() const { return address.isEmpty(); }
 };
 JoinLine readJoinLine(const QString& pasted);

@@ -31,10 +31,11 @@ void RoomKeeper::sendOrder() {
     if (std::exchange(sentOrder_, names) != names && store_.open()) engine_.send(OrderWorkers{names});
 }
 
-void RoomKeeper::open(const QString& listen, bool secure, bool keepsCode) {
+void RoomKeeper::open(const QString& listen, Encryption encryption, bool keepsCode) {
     OpenRoom wanted;
     wanted.listen = listen.toStdString();
-    wanted.secure = secure;
+    wanted.secure = encryption == Encryption::MachinesAndPage;
+    wanted.plain = encryption == Encryption::None;
     wanted.keepsCode = keepsCode;
     wanted.browsers = store_.browsersAllowed();
     // Machines of a lost room connect with its old code.

@@ -9,6 +9,9 @@
 
 namespace rondo::ui {
 
+/// Which connections of a class use TLS.
+enum class Encryption { Machines, MachinesAndPage, None };
+
 /// Opens and closes the room in the training process. When that process dies, the room is opened again in the
 /// next one, with the same port and code, and its members connect again by themselves. Thread: GUI only.
 class RoomKeeper final : public QObject {
@@ -17,7 +20,7 @@ class RoomKeeper final : public QObject {
     explicit RoomKeeper(EngineProcess& engine, QObject* parent = nullptr);
 
     /// `listen`: address:port, or :port on all addresses.
-    void open(const QString& listen, bool secure, bool keepsCode = false);
+    void open(const QString& listen, Encryption encryption = Encryption::Machines, bool keepsCode = false);
     void close();
     /// As given to open(), but with the port that was opened. Empty if the class is closed.
     QString listen() const { return wanted_ ? QString::fromStdString(wanted_->listen) : QString(); }

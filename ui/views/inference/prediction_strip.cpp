@@ -63,7 +63,12 @@ void PredictionStrip::paintEvent(QPaintEvent* /*event*/) {
     if (!preview || preview->width <= 0 || preview->height <= 0 || preview->labels.empty()) {
         painter.setFont(captionFont(theme()));
         painter.setPen(theme().mutedText);
-        return painter.drawText(area, Qt::AlignCenter, tr("They appear in a run on images."));
+        const bool isPrivate = !store_.evaluations().empty() && !sharesSamples(store_.spec()) &&
+                               store_.resolved().data().shape.isImage();
+        return painter.drawText(area, Qt::AlignCenter | Qt::TextWordWrap,
+                                isPrivate
+                                    ? tr("The images are private, so only the host saw these predictions.")
+                                    : tr("They appear in a run on images."));
     }
     constexpr std::size_t kMaxShown = 10, kMaxCandidates = 100;
     const PixelLayout layout = layoutOf(preview->width, preview->height, preview->pixels.size(),

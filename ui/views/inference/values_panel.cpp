@@ -94,6 +94,10 @@ void ValuesPanel::refresh() {
     QString instead = tr("Predictions appear after the first evaluation of a training run.");
     if (!store_.all<ValuesPredicted>().empty())
         instead = tr("The predictions are NaN or infinite because training diverged.");
+    else if (store_.over() && !store_.evaluations().empty() && !sharesSamples(store_.spec()))
+        instead =
+            tr("The samples are private, so single predictions were not recorded. Run these settings again "
+               "to see them.");
     showWords(points > 0);
     showPicture(points > 0, instead);
     if (points == 0) return;

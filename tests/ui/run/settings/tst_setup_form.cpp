@@ -39,7 +39,8 @@ class TestSetupForm final : public QObject {
 
     void everyRow_hasAnEditor_andGpusOnlyWithALargeModel() {
         for (const FormRow& row : formRows(document_->validSpec()))
-            QVERIFY2((form_->editor(row.path) || row.path == "cluster") != isWithin(row.path, "cluster.gpu"),
+            QVERIFY2((form_->editor(row.path) || row.path == "cluster") !=
+                         (isWithin(row.path, "cluster.gpu") || row.path == "data.share_samples"),
                      row.path.c_str());
         document_->chooseStrategy(Strategy::LargeModel);
         document_->acceptOffer();

@@ -4,6 +4,7 @@
 #include <QApplication>
 #include <QCheckBox>
 #include <QClipboard>
+#include <QComboBox>
 #include <QFontMetrics>
 #include <QLabel>
 #include <QLineEdit>
@@ -55,7 +56,8 @@ int fakeEngine() {
                 continue;
             }
             RoomChanged room = madeRoom(open->code.empty() ? "K7M-Q2X" : open->code);
-            room.url = (open->secure ? "wss://192.168.1.20" : "ws://192.168.1.20") + open->listen;
+            room.url = (open->plain ? "ws://192.168.1.20" : "wss://192.168.1.20") + open->listen;
+            room.securePage = open->secure;
             room.joinLine = "rondo-cli worker --join " + room.url + " --code " + room.code;
             writeEvents({room, RespondentsChanged{{}, open->browsers ? kBrowsers : 0}});
             for (std::uint32_t i = 1; i <= 3; ++i) {
@@ -144,7 +146,7 @@ class tst_class_panel final : public QObject {
         room.hostAt(":7077");
         QVERIFY(room.full());
         QCOMPARE(room.part<ClassCode>("joinCode")->code(), QString("K7M-Q2X"));
-        const QString line = "rondo-cli worker --join ws://192.168.1.20:7077 --code K7M-Q2X";
+        const QString line = "rondo-cli worker --join wss://192.168.1.20:7077 --code K7M-Q2X";
         QCOMPARE(room.part<QLabel>("joinLine")->text(), line);
         QCOMPARE(room.panel.findChild<QrPicture*>()->text(), QString("http://192.168.1.20:7077/#K7MQ2X"));
         QCOMPARE(room.part<QLabel>("joinAddress")->text(), QString("192.168.1.20:7077"));
@@ -189,7 +191,7 @@ class tst_class_panel final : public QObject {
         QCOMPARE(room.keeper.respondents(), 0);
         QVERIFY(!room.panel.findChild<HostCard*>()->findChild<QrPicture*>()->isVisible() &&
                 invitation.isHidden());
-        QCOMPARE(room.part<QLabel>("joinAddress")->text(), QString("ws://192.168.1.20:7077"));
+        QCOMPARE(room.part<QLabel>("joinAddress")->text(), QString("wss://192.168.1.20:7077"));
         QTest::keyClick(room.part<QCheckBox>("allowBrowsers"), Qt::Key_Space);
         QTRY_COMPARE_WITH_TIMEOUT(room.keeper.respondents(), kBrowsers, 30'000);
         QCOMPARE(room.part<QLabel>("voterCount")->text(), QString("%1 ready to vote").arg(kBrowsers));
@@ -210,10 +212,8 @@ class tst_class_panel final : public QObject {
         }
     }
 
-    void encryptedClass_isLegible_andLinksToHttpsWithTheShortCode() {
-        RoomChanged secure = madeRoom("K7M-Q2X-ABCDE-FGHJK");
-        secure.url = "wss://192.168.100.200:7077";
-        secure.joinLine = "rondo-cli worker --join " + secure.url + " --code " + secure.code;
+    void encryptedClass_isLegible_andLinksToThePageWithItsOwnCode() {
+        const RoomChanged secure = test::madeEncryptedRoom();
         for (const Theme& theme : {Theme::light(), Theme::projector()}) {
             Room room;
             room.panel.setStyleSheet(windowSheet(theme));
@@ -222,7 +222,7 @@ class tst_class_panel final : public QObject {
             room.keeper.store().apply(std::vector<Event>{secure});
             QCoreApplication::processEvents();
             const QrPicture* qr = room.panel.findChild<QrPicture*>();
-            QCOMPARE(qr->text(), QString("https://192.168.100.200:7077/#K7MQ2X"));
+            QCOMPARE(qr->text(), QString("http://192.168.100.200:7077/#W9P4ZR"));
             QVERIFY(qr->isVisible() && qr->width() >= 5 * qr->modules());
             QCOMPARE(textProblems(room.panel), QStringList());
         }
@@ -243,14 +243,39 @@ class tst_class_panel final : public QObject {
         }
     }
 
-    void enterInTheField_hosts_encryptedIfChosen() {
-        Room room;
-        QTest::keyClick(room.part<QLineEdit>("listenAt"), Qt::Key_Tab);
-        room.part<QCheckBox>("encrypted")->setFocus();
-        QTest::keyClick(room.part<QCheckBox>("encrypted"), Qt::Key_Space);
-        QTest::keyClick(room.part<QLineEdit>("listenAt"), Qt::Key_Return);
-        QVERIFY(room.full());
-        QCOMPARE(room.keeper.store().place().url, std::string("wss://192.168.1.20:7077"));
+    void enterInTheField_hosts_withTheChosenEncryption() {
+        for (const auto& [keys, url, link] :
+             {std::tuple(0, "wss:", "http:"), {1, "wss:", "https:"}, {2, "ws:", "http:"}}) {
+            Room room;
+            for (int key = 0; key < keys; ++key)
+                QTest::keyClick(room.part<QComboBox>("encryption"), Qt::Key_Down);
+            QTest::keyClick(room.part<QLineEdit>("listenAt"), Qt::Key_Return);
+            QVERIFY(room.full());
+            QVERIFY(room.keeper.store().place().url.starts_with(url));
+            QVERIFY(room.panel.findChild<QrPicture*>()->text().startsWith(link));
+        }
+    }
+
+    void board_showsTheWorkersCode_onlyOnAClickOrWithoutBrowsers() {
+        RoomStore store;
+        store.setBrowsersAllowed(true);
+        store.apply(std::vector<Event>{test::madeEncryptedRoom()});
+        ClassBoard board(store);
+        const auto* command = board.findChild<QLabel*>("boardLine");
+        auto* reveal = board.findChild<QPushButton*>("showCommand");
+        for (int time = 0; time < 2; ++time) {
+            board.show();
+            QVERIFY(!command->isVisible());
+            QVERIFY(board.findChild<ClassCode*>()->accessibleName().endsWith("W 9 P - 4 Z R"));
+            QTest::mouseClick(reveal, Qt::LeftButton);
+            QVERIFY(command->isVisible() && command->text().endsWith("K7M-Q2X-ABCDE-FGHJK") &&
+                    !reveal->isVisible());
+            board.close();
+        }
+        board.show();
+        store.setBrowsersAllowed(false);
+        QVERIFY(command->isVisible() &&
+                board.findChild<ClassCode*>()->accessibleName().endsWith("F G H J K"));
     }
 
     void roomThatCantBeOpened_givesTheReason_andCanBeTriedAgain() {
@@ -337,7 +362,7 @@ class tst_class_panel final : public QObject {
         QVERIFY(lost.code);
         QVERIFY(room.full());  // the fake engine sends its members when a room opens with a code
         QVERIFY(room.keeper.store().open());
-        QCOMPARE(room.keeper.store().place().url, std::string("ws://192.168.1.20:2"));
+        QCOMPARE(room.keeper.store().place().url, std::string("wss://192.168.1.20:2"));
         QCOMPARE(room.keeper.store().place().code, std::string("K7M-Q2X"));
         QCOMPARE(room.panel.model().rowCount(), 3);
         QVERIFY(!room.part<QLabel>("roomNotice")->isVisible());

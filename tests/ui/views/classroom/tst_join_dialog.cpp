@@ -1,6 +1,7 @@
 // Joining and watching a class from the window: input, messages and remembered values.
 #include <QAction>
 #include <QApplication>
+#include <QCheckBox>
 #include <QDialog>
 #include <QLabel>
 #include <QLineEdit>
@@ -73,35 +74,29 @@ class TestJoinDialog final : public QObject {
 
     void code_isJudgedWhileItIsTyped_data() {
         QTest::addColumn<QString>("typed");
-        QTest::addColumn<bool>("secure");
-        QTest::addColumn<bool>("fingerprint");
+        QTest::addColumn<bool>("plain");
         QTest::addColumn<Entry>("entry");
         QTest::addColumn<QString>("says");
-        const auto row = [](const char* name, const QString& typed, bool secure, bool fingerprint,
-                            Entry entry, const QString& says) {
-            QTest::newRow(name) << typed << secure << fingerprint << entry << says;
-        };
-        row("nothing", "", false, false, Entry::Incomplete, "Six characters");
-        row("half", "k7m", false, false, Entry::Incomplete, "3 more characters");
-        row("nearly", "K7M-Q2", false, false, Entry::Incomplete, "1 more character");
-        row("small, blanks", " k7m q2x ", false, false, Entry::Right, "K7M-Q2X");
-        row("a zero", "K7M0", false, false, Entry::Wrong, "Contains 0");
-        row("an umlaut", "K7Ü", false, false, Entry::Wrong, "letters and digits");
-        row("too long", "K7MQ2X2", false, false, Entry::Wrong, "six characters");
-        row("encrypted host's", "K7M-Q2X-ABCDE-FGHJK", false, false, Entry::Wrong, "wss://");
-        row("wss, long", "K7M-Q2X-ABCDE-FGHJK", true, false, Entry::Right, "K7M-Q2X-ABCDE-FGHJK");
-        row("wss, too long", "K7M-Q2X-ABCDE-FGHJK2", true, false, Entry::Wrong, "Too long");
-        row("wss, short", "K7M-Q2X", true, false, Entry::Incomplete, "fingerprint");
-        row("wss, short, fingerprint", "K7M-Q2X", true, true, Entry::Right, "K7M-Q2X");
-        row("wss, between", "K7M-Q2X-AB", true, true, Entry::Incomplete, "8 more characters");
+        const auto row = [](const char* name, const QString& typed, bool plain, Entry entry,
+                            const QString& says) { QTest::newRow(name) << typed << plain << entry << says; };
+        row("nothing", "", false, Entry::Incomplete, "never contain");
+        row("half", "k7m", false, Entry::Incomplete, "3 more characters");
+        row("nearly", "K7M-Q2", false, Entry::Incomplete, "1 more character");
+        row("small, blanks", " k7m q2x ", false, Entry::Right, "K7M-Q2X");
+        row("a zero", "K7M0", false, Entry::Wrong, "Contains 0");
+        row("an umlaut", "K7Ü", false, Entry::Wrong, "letters and digits");
+        row("long", "K7M-Q2X-ABCDE-FGHJK", false, Entry::Right, "K7M-Q2X-ABCDE-FGHJK");
+        row("too long", "K7M-Q2X-ABCDE-FGHJK2", false, Entry::Wrong, "Too long");
+        row("between", "K7M-Q2X-AB", false, Entry::Incomplete, "8 more characters");
+        row("plain, short", "K7M-Q2X", true, Entry::Right, "K7M-Q2X");
+        row("plain, long", "K7M-Q2X-ABCDE-FGHJK", true, Entry::Wrong, "six characters");
     }
     void code_isJudgedWhileItIsTyped() {
         QFETCH(QString, typed);
-        QFETCH(bool, secure);
-        QFETCH(bool, fingerprint);
+        QFETCH(bool, plain);
         QFETCH(Entry, entry);
         QFETCH(QString, says);
-        const Judged judged = judgeCode(typed, secure, fingerprint);
+        const Judged judged = judgeCode(typed, plain);
         QVERIFY2(judged.words.contains(says), qPrintable(judged.words));
         QCOMPARE(judged.entry, entry);
     }
@@ -114,7 +109,6 @@ class TestJoinDialog final : public QObject {
         QCOMPARE(judgeAddress(" ws://192.168.1.20:7077 ").entry, Entry::Right);
         QCOMPARE(judgeAddress("192.168.1.20").entry, Entry::Right);
         QCOMPARE(judgeAddress("Ws://192.168.1.20:7077").entry, Entry::Right);
-        QVERIFY(isSecure(" wss://host") && isSecure("WSS://host") && !isSecure("ws://host"));
         QCOMPARE(judgeFingerprint("12ab").entry, Entry::Incomplete);
         QCOMPARE(judgeFingerprint(QString(64, 'a')).entry, Entry::Right);
         QCOMPARE(judgeFingerprint(QString(65, 'a')).entry, Entry::Wrong);
@@ -164,15 +158,16 @@ class TestJoinDialog final : public QObject {
         QTest::keyClicks(edit(dialog, "joinAddress"), "http://[::1]:7077/#K7MQ2X");
         QVERIFY(dialog.complete());
         QCOMPARE(dialog.place().address, QString("ws://[::1]:7077"));
-        QCOMPARE(dialog.place().code, QString("K7MQ2X"));
+        QCOMPARE(dialog.place().code, QString("K7M-Q2X-ABCDE-FGHJK"));  // the page's code admits no worker
     }
 
     void fingerprint_isAskedForOfEncryptedHostsOnly() {
-        JoinDialog dialog(Role::Worker, {"ws://host", "K7M-Q2X", QString(64, 'a'), {}}, Theme::light());
+        JoinDialog dialog(Role::Worker, {"ws://host", "K7M-Q2X", QString(64, 'a'), {}, {}, true},
+                          Theme::light());
         dialog.show();
         QVERIFY(!edit(dialog, "joinFingerprint")->isVisible());
         QVERIFY(dialog.complete() && dialog.place().fingerprint.isEmpty());
-        edit(dialog, "joinAddress")->setText("wss://host");
+        dialog.findChild<QCheckBox*>("joinPlain")->click();
         QVERIFY(edit(dialog, "joinFingerprint")->isVisible());
         // The additional field takes no space from the others.
         for (const char* name : {"joinAddress", "joinCode", "joinFingerprint", "joinName"}) {
@@ -183,7 +178,7 @@ class TestJoinDialog final : public QObject {
         QVERIFY(dialog.complete());
         QCOMPARE(dialog.place().fingerprint, QString(64, 'a'));
         edit(dialog, "joinFingerprint")->clear();
-        QVERIFY(!dialog.complete());
+        QVERIFY(dialog.complete() && !dialog.place().plain);
     }
 
     void lineOfTheHost_fillsAllFields() {
@@ -192,6 +187,10 @@ class TestJoinDialog final : public QObject {
         QVERIFY(dialog.complete());
         QCOMPARE(dialog.place().address, QString("ws://192.168.1.20:7077"));
         QCOMPARE(dialog.place().code, QString("K7M-Q2X"));
+        QVERIFY(!dialog.place().plain);
+        edit(dialog, "joinAddress")
+            ->setText("rondo-cli worker --plain --join ws://192.168.1.20:7077 --code K7M-Q2X");
+        QVERIFY(dialog.complete() && dialog.place().plain);
     }
 
     void viewer_isNotAskedForANameOrData() {
