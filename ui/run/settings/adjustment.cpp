@@ -111,6 +111,8 @@ bool changesOnlyOptions(const RunSpec& spec, RunSpec changed) {
 bool followsFromEdit(const RunSpec& spec, RunSpec changed, const std::string& path) {
     if (path == "run_on" || !keepsStrategy(spec, changed) || !keepsPlace(spec, changed)) return false;
     if (replacesOwnModel(spec, changed) || !keepsSetting(spec, changed, path)) return false;
+    // Only the user can say which of their samples may be public.
+    if (!givenTestOf(spec.data) && givenTestOf(changed.data)) return false;
     if (path != "workers" && !isWithin(path, "algorithm") && !isWithin(path, "serving")) return true;
     // A mesh or a shard group sets the number of workers, and removed workers take their settings along.
     const bool resizes = path == "workers" || std::holds_alternative<HybridAlgorithm>(spec.algorithm);
