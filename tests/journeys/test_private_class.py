@@ -33,8 +33,9 @@ class PrivateClass(Journey):
             self.probe.unlink()
             if not has_files:
                 table.unlink()
-            self.rondo = None
-            self.start(".*")
+            for remembered in ".config", ".local":
+                shutil.rmtree(self.home / remembered, ignore_errors=True)
+            self.start()
             self.open_file(recording)
             self.click("Data", "TabBar")
             self.find("300 rows.*" if has_files else "The samples are private.*", "BoundaryView")

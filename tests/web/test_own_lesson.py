@@ -239,6 +239,18 @@ class OwnLesson(ExportTest):
             self.assertEqual((tab.count(".picture svg"), tab.flaws()), (1, []))
             tab.choose("Skip") if tab.count(".editor") else tab.click(".primary")
 
+    def test_a_picture_of_private_samples_is_left_out(self):
+        (self.folder / "visits.csv").write_text("age,dose,label\n" + "".join(f"{i * 37 % 101},{i * 53 % 97},{i % 2}\n" for i in range(200)))
+        for shares in False, True:
+            data = json.dumps({"kind": "csv", "path": str(self.folder / "visits.csv"), "share_samples": shares})
+            lesson = self.folder / f"visits-{shares}.md"
+            lesson.write_text("# Visits\nFormat: 2\nGroup: gradients\nMinutes: 5\nLearn: a boundary\n\n## The rows\nHere they are.\n"
+                              f"```open visits\npreset: simulated-ring-8\nset: data={data}\nset: stop.steps=5\n```\n```run\n```\n"
+                              "```view panel\nname: data\nruns: visits\ncaption: One dot for each visit.\n```\n")
+            run("rondo", "--export-course", self.folder / lesson.stem, "--lesson", lesson)
+            page = "".join(file.read_text() for file in (self.folder / lesson.stem).glob("*.html"))
+            self.assertEqual(("picture is left out" in page, "One dot for each visit" in page), (not shares, shares))
+
     @exhaustive_only
     def test_an_export_replaces_no_foreign_file_and_writes_nothing_if_it_is_cancelled(self):
         site = self.folder / "homepage"
