@@ -134,7 +134,9 @@ class TrainingDiagnosis {
         if (cause.parts.empty()) return 0;
         Delay delay = Delay::of(cause.parts, cause.cost * step_);
         const auto isSamePart = [](const CausePart& a, const CausePart& b) {
-            return std::tie(a.what, a.rank, a.count, a.site) == std::tie(b.what, b.rank, b.count, b.site);
+            const bool areServers = isSharedLink(a) && isSharedLink(b) && a.rank && b.rank;
+            return areServers ||
+                   std::tie(a.what, a.rank, a.count, a.site) == std::tie(b.what, b.rank, b.count, b.site);
         };
         const bool onlyFaults = std::ranges::count(cause.parts, CausePart::What::Fault, &CausePart::what) ==
                                 std::ssize(cause.parts);
@@ -166,7 +168,7 @@ class TrainingDiagnosis {
         }
         // The ranks of a federated run are its clients, which need not match the workers.
         if (clientsOf(spec_) && !beginsWithFault && spec_.runOn != RunOn::Lab &&
-            clientsOf(spec_)->clients != spec_.workers)
+            delay.kind != BottleneckKind::Server && clientsOf(spec_)->clients != spec_.workers)
             delay.rank.reset();
         if (!onlyFaults && cause.cost >= thresholdOf({}))
             passedOver_ = "Another cause costs " + formatPercent(cause.cost) + ": " + delay.cause + '.';
@@ -179,6 +181,10 @@ class TrainingDiagnosis {
     Delay delayBeside(const RepeatedCause& cause) const {
         constexpr double kTolerance = 0.03;
         const Delay& predicted = *prediction_.delay;
+        const auto namesSharedLink = [](const auto& one) {
+            return std::ranges::any_of(one.parts, isSharedLink);
+        };
+        if (namesSharedLink(predicted) && namesSharedLink(cause)) return {};
         if (!predicted.isOfSlowPart) return predicted;
         if (cause.cost >= predicted.stepSeconds / step_ - kTolerance) return {};
         const auto& [run, amounts] = std::tie(input_.finished->run, input_.finished->amounts);
@@ -206,7 +212,7 @@ class TrainingDiagnosis {
             isSeen ? seenEffectOf(delay) : std::pair(estimate, effectOf(delay, estimate));
         Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.', effect + '.'};
         found.isSimulated = prediction_.delay && delay.cause == prediction_.delay->cause;
-        found.isCost = source_ != Source::Measurement && delay.kind != BottleneckKind::Bubble;
+        found.isCost = source_ == Source::Repetition;
         if (delay.kind == BottleneckKind::Worker && !traits_.lockStep() && !traits_.hasClients() &&
             !spec_.stop.accuracy && !spec_.stop.seconds && measured_.faults.empty())
             found.remark = sharesBudget(spec_)

@@ -5,15 +5,9 @@
 #include <map>
 #include <set>
 
-#include "engine/algorithms/federated/client_timeline.h"
-#include "engine/algorithms/federated/federated.h"
-#include "engine/algorithms/representative.h"
-#include "engine/algorithms/shared_budget.h"
-#include "engine/comm/control/fault_plan.h"
-#include "engine/comm/virtual_time/virtual_runtime.h"
-#include "engine/estimate/dry_run.h"
 #include "engine/estimate/joint_delay.h"
 #include "engine/estimate/predict_delay.h"
+#include "engine/estimate/run_replay.h"
 #include "engine/results/simulated_class.h"
 #include "engine/spec/link_sharing.h"
 
@@ -21,118 +15,10 @@ namespace rondo {
 
 namespace {
 
-/// Devices on which faults strike as they do in a run.
-// NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): nothing derives from it
-class FaultyDevices final : public DryHost {
-  public:
-    /// `admits` decides whether a worker may begin a step.
-    FaultyDevices(Runtime& runtime, FaultPlan& plan, FunctionRef<bool(Rank, std::int64_t)> admits)
-        : runtime_(runtime),
-          plan_(plan),
-          admits_(admits),
-          attempts_(static_cast<std::size_t>(runtime.worldSize()), 1) {}
-
-    bool enterStep(Rank worker, std::int64_t step) override {
-        const auto struck = plan_.enter(worker, Step{static_cast<std::int32_t>(step)}, runtime_.now());
-        const auto kills = [](const FaultPlan::Struck& one) { return one.fault.kind == FaultKind::Kill; };
-        if (std::ranges::any_of(struck, kills) || !admits_(worker, step)) return false;
-        for (const auto& [fault, begin] : struck) {
-            if (fault.kind == FaultKind::Restart) attempts_[worker.index()] = 2;
-            if (fault.kind == FaultKind::Restart || fault.kind == FaultKind::Pause)
-                runtime_.charge(picosecondsOf(fault.forSeconds.value_or(0)));
-        }
-        return true;
-    }
-    void leaveStep(Rank worker) override { attempts_[worker.index()] = 1; }
-    void compute(Rank rank, Picoseconds duration) override {
-        const double factor = plan_.slowness(rank, runtime_.now()) * attempts_[rank.index()];
-        runtime_.charge(picosecondsOf(secondsOf(duration) * factor));
-    }
-
-  private:
-    Runtime& runtime_;
-    FaultPlan& plan_;
-    const FunctionRef<bool(Rank, std::int64_t)> admits_;
-    std::vector<int> attempts_;  ///< by rank: how often it computes its present step
-};
-
-/// Repeats finished steps without tensors, with their real shards, and then variants of them for the same
-/// work. All repetitions share one budget of simulated messages.
-class RunReplay {
-  public:
-    /// `finished` must outlive the replay.
-    RunReplay(const FinishedSteps& finished, std::int64_t steps) : finished_(finished), steps_(steps) {}
-    /// The simulated seconds with these settings, whose faults' seconds count from the first step. The first
-    /// call must have the run's own. Throws std::runtime_error if the budget is spent or the run cannot end.
-    double secondsWith(const RunSpec& given) {
-        if (clientsOf(given)) return secondsOfRounds(given);
-        RunSpec spec = withoutAttackAndDefence(given);
-        FaultPlan plan(spec.faults);
-        spec.cluster =
-            plan.damaged() || !spec.cluster.sites.empty() ? simulatedClusterOf(spec) : dryClusterOf(spec);
-        const int workers = static_cast<int>(spec.workers), servers = serversOf(spec);
-        RunControl control(workers, true);
-        const auto runtime =
-            makeVirtualRuntime(workers + servers, spec.cluster, static_cast<std::uint64_t>(spec.seed),
-                               control, &plan, {.servers = servers});
-        // Workers that do not wait for each other are compared by the work that they do together.
-        const bool sharesWork =
-            !traitsOf(spec).lockStep() && (!finished_.endsAsPlanned || sharesBudget(spec));
-        if (sharesWork && !finished_.samples) throw std::runtime_error("the work of these steps is unknown");
-        const ModelPlan& model = finished_.run.model();
-        const DryRun slices(spec, model, finished_.run.data().trainSamples, finished_.amounts, 1, 1);
-        DrySteps steps = slices.firstSteps(sharesBudget(spec) ? steps_ * workers : steps_, false);
-        std::int64_t samples = 0, begun = 0;
-        const auto admits = [&](Rank worker, std::int64_t step) {
-            if (!sharesWork) return true;
-            if (workerSteps_ ? begun >= *workerSteps_ : samples >= *finished_.samples) return false;
-            samples += steps.samples(worker.value, step);
-            return ++begun > 0;
-        };
-        FaultyDevices devices(*runtime, plan, admits);
-        steps.first = finished_.firstStep;
-        steps.host = &devices;
-        steps.byLayer = std::ranges::count(spec.faults, FaultKind::Slow, &FaultSpec::kind) > 0;
-        steps.sendsRings = plan.damaged();
-        // Each fault makes a step dearer.
-        const std::int64_t work = workPerMessage(spec) * (1 + std::ssize(spec.faults) / 32);
-        const Algorithm algorithm = makeAlgorithm(spec, model);
-        DryRanks ranks(spec, model, algorithm, steps, *runtime, budget_ / work);
-        runtime->run([&](Rank rank) { ranks.run(rank); });
-        const DryTimes times = ranks.finish();
-        budget_ -= work * times.cost;
-        if (finished_.endsAsPlanned && !workerSteps_) workerSteps_ = begun;
-        return times.seconds;
-    }
-
-  private:
-    double secondsOfRounds(const RunSpec& spec) {
-        if (finished_.firstStep > 0)
-            throw std::runtime_error("the clients' state after the first rounds is unknown");
-        ClientTimeline timeline(spec, clientLoads(spec, finished_.run.model(), finished_.amounts));
-        for (const FaultSpec& fault : spec.faults) timeline.faults().add(fault, {});
-        Picoseconds end{0};
-        for (std::int64_t round = 0; round < steps_; ++round) {
-            const RoundPlan plan = timeline.next();
-            end = plan.ends;
-            const std::int64_t tasks = std::ssize(plan.returns),
-                               visits = traitsOf(spec).updateBuffer > 0 ? tasks : 1;
-            budget_ -=
-                tasks * (2 + std::min<std::int64_t>(tasks, 256) / 8) + visits * clientsOf(spec)->clients / 8;
-            if (budget_ < 0 || end >= kLongestRun) throw std::runtime_error("the rounds are too expensive");
-        }
-        return secondsOf(end + durationOf(timeline.siteUploads(), true));
-    }
-
-    const FinishedSteps& finished_;
-    const std::int64_t steps_;
-    std::optional<std::int64_t> workerSteps_;  ///< of asynchronous workers that share a fixed number of steps
-    std::int64_t budget_ = 3'000'000;          ///< about two seconds
-};
-
 struct SlowPart : SuspectPart {
     std::optional<FaultSpec> fault = {};  ///< stands for all of its kind at the same worker or link
     double severity = 0;                  ///< only decides which are tried singly
+    std::vector<CausePart> links = {};    ///< if it stands for these together
 };
 using PartIndices = std::set<std::size_t>;
 
@@ -173,15 +59,10 @@ std::vector<FaultSpec> faultsOfSteps(const FinishedSteps& finished, const Measur
     return faults;
 }
 
-/// The server's link and a medium for all are overheads of the strategy, unless they hide a slow part.
-std::vector<SlowPart> suspectsOf(const RunSpec& spec, const RealMachines& real,
-                                 const std::optional<Delay>& predicted) {
+std::vector<SlowPart> suspectsOf(const RunSpec& spec, const RealMachines& real) {
     std::vector<SlowPart> all;
     for (SuspectPart& one : suspectsIn(spec, real)) {
-        const bool hides = predicted && predicted->isOfSlowPart &&
-                           std::ranges::count(predicted->parts, one.part.what, &CausePart::what) > 0;
-        if (!hides && !Delay::of({one.part}, 0).isOfSlowPart) continue;
-        double severity = one.part.rank ? 2 : HUGE_VAL;
+        double severity = 2;
         if (one.part.what == CausePart::What::Straggler) severity = one.part.value;
         if (one.part.what == CausePart::What::SlowLink)
             severity = spec.cluster.link.gbitPerS / one.part.value;
@@ -228,6 +109,60 @@ RunSpec withoutSuspects(RunSpec spec, const std::vector<SlowPart>& all, const Pa
     return spec;
 }
 
+bool isSlowLink(const SlowPart& suspect) {
+    return suspect.part.what == CausePart::What::SlowLink;
+}
+
+/// The slow workers' links and the shared ones, the busiest first. The server's link and a medium for all are
+/// overheads of the strategy, so without a site beside them they are tested only if the prediction names
+/// them.
+std::vector<CausePart> rankingOf(const DiagnosisInput& input, const RepeatedCause& cause,
+                                 const std::vector<SlowPart>& suspects) {
+    std::vector<CausePart> slow;
+    for (const SlowPart& one : suspects)
+        if (isSlowLink(one)) slow.push_back(one.part);
+    std::vector<BytesBetween> traffic;
+    if (input.measured.places.empty() && input.spec.runOn == RunOn::Virtual)
+        for (const LinkReport& link : input.traffic)
+            traffic.push_back({link.from, link.to, static_cast<double>(link.traffic.payloadBytes)});
+    std::vector<CausePart> ranking = suspectLinksOf(cause.simulated, cause.machines, slow, traffic);
+    const auto& predicted = input.prediction.delay;
+    const bool isTested = (predicted && std::ranges::any_of(predicted->parts, isSharedLink)) ||
+                          std::ranges::count(ranking, CausePart::What::Uplink, &CausePart::what) > 0;
+    if (!isTested)
+        std::erase_if(ranking, [](const CausePart& link) { return isSharedLink(link) && !link.site; });
+    return ranking;
+}
+
+/// Makes the links that limit the run one suspect, in place of all slow links, if a shared link is among
+/// them.
+void suspectLimitingLinks(RunReplay& replay, RunSpec spec, std::span<const CausePart> ranking, double seconds,
+                          std::vector<SlowPart>& all) {
+    constexpr double kHidden = 0.01;
+    if (std::ranges::none_of(ranking, isSharedLink)) return;
+    const auto search = [&] {
+        return limitingLinks(ranking, spec.cluster, kHidden * seconds, [&](const ClusterSpec& cluster) {
+            RunSpec changed = spec;
+            changed.cluster = cluster;
+            return seconds - replay.secondsWith(changed);
+        });
+    };
+    std::vector<CausePart> links = search();
+    PartIndices others;
+    for (std::size_t i = 0; i < all.size(); ++i)
+        if (!isSlowLink(all[i])) others.insert(i);
+    // A straggler or a fault may hide them.
+    if (links.empty() && !others.empty()) {
+        spec = withoutSuspects(spec, all, others);
+        seconds = replay.secondsWith(spec);
+        links = search();
+    }
+    if (std::ranges::none_of(links, isSharedLink)) return;
+    std::erase_if(all, isSlowLink);
+    const auto repair = [links](ClusterSpec& one) { one = withFasterLinks(one, links, kUnlimitedFactor); };
+    all.push_back({{{links.front().what}, repair}, {}, HUGE_VAL, links});
+}
+
 /// Beyond three parts of a kind, the last one stands for the rest.
 void addPart(std::vector<CausePart>& parts, const CausePart& part) {
     constexpr std::ptrdiff_t kMaxNamed = 3;
@@ -266,7 +201,8 @@ RepeatedCause searchCause(RunReplay& replay, RepeatedCause cause, std::vector<Sl
                 named = fewer;
                 continue;
             }
-            addPart(cause.parts, all[i].part);
+            if (all[i].links.empty()) addPart(cause.parts, all[i].part);
+            for (const CausePart& link : all[i].links) addPart(cause.parts, link);
             if (all[i].fault) cause.faults.push_back(*all[i].fault);
         }
     cause.cost = gainWithout(named);
@@ -289,16 +225,19 @@ std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input) {
     // The measured speeds of a class include its slowed workers.
     if (isClass) std::erase_if(spec.faults, [](const FaultSpec& one) { return one.kind == FaultKind::Slow; });
     try {
-        const RealMachines machines = isClass ? realMachinesOf(finished.machines) : RealMachines{};
-        std::vector<SlowPart> suspects = suspectsOf(spec, machines, input.prediction.delay);
-        if (suspects.empty()) return std::nullopt;
-        RunReplay replay(finished, input.measured.steps);
+        RepeatedCause cause{.simulated = spec,
+                            .machines = isClass ? realMachinesOf(finished.machines) : RealMachines{}};
+        std::vector<SlowPart> suspects = suspectsOf(spec, cause.machines);
+        const std::vector<CausePart> ranking = rankingOf(input, cause, suspects);
+        if (suspects.empty() && ranking.empty()) return std::nullopt;
+        RunReplay replay(finished.run, {input.measured.steps, finished.firstStep, finished.amounts,
+                                        finished.endsAsPlanned, finished.samples});
         // Costs are only as good as the repetition. A real run has noise that no simulation repeats.
         const double seconds = replay.secondsWith(spec),
                      tolerance = real.runOn == RunOn::Virtual ? 0.01 : 0.15;
         if (!(std::abs(seconds / input.measured.seconds - 1) <= tolerance)) return std::nullopt;
-        return searchCause(replay, {.simulated = std::move(spec), .machines = machines}, std::move(suspects),
-                           seconds);
+        suspectLimitingLinks(replay, std::move(spec), ranking, seconds, suspects);
+        return searchCause(replay, std::move(cause), std::move(suspects), seconds);
     } catch (const std::runtime_error&) {
         return std::nullopt;  // the budget is spent, a fault ends the run, or a model needs missing data
     }

@@ -25,6 +25,27 @@ struct CausePhrase {
     std::string asSentence() const { return beginsWithName ? text : capitalised(text); }
 };
 
+/// More than three links of sites become one part for the uplinks and one for the media. Its value is 0
+/// unless they have the same bandwidth, and its site is the last of them.
+std::vector<CausePart> withSitesMerged(std::span<const CausePart> all) {
+    constexpr std::ptrdiff_t kMaxNamed = 3;
+    const bool merges =
+        std::ranges::count_if(all, [](const CausePart& one) { return one.site.has_value(); }) > kMaxNamed;
+    std::vector<CausePart> parts;
+    for (const CausePart& part : all) {
+        const auto same = std::ranges::find_if(
+            parts, [&](const CausePart& one) { return one.site && one.what == part.what; });
+        if (!merges || !part.site || same == parts.end()) {
+            parts.push_back(part);
+            continue;
+        }
+        ++same->count;
+        same->site = std::max(same->site, part.site);
+        if (same->value != part.value) same->value = 0;
+    }
+    return parts;
+}
+
 class CauseWords {
   public:
     CauseWords(std::span<const CausePart> parts, const RunSpec& spec, const RealMachines& real)
@@ -79,8 +100,7 @@ class CauseWords {
         return {"the " + formatBandwidth(gbitPerS) + " links between the racks"};
     }
     bool isUncertain(const CausePart& part) const {
-        const auto last = part.count > 1 ? std::ssize(spec_.cluster.sites) - 1 : part.site.value_or(kNone);
-        return real_.certainSites && part.site && last >= real_.certainSites;
+        return real_.certainSites && part.site && *part.site >= *real_.certainSites;
     }
     CausePhrase linkOfSite(const CausePart& part) const {
         const bool isUplink = part.what == CauseWhat::Uplink;
@@ -261,7 +281,7 @@ class CauseWords {
 }  // namespace
 
 std::string describeCause(std::span<const CausePart> parts, const RunSpec& spec, const RealMachines& real) {
-    return parts.empty() ? std::string() : CauseWords(parts, spec, real).sentence();
+    return parts.empty() ? std::string() : CauseWords(withSitesMerged(parts), spec, real).sentence();
 }
 
 bool isLinkOfPair(const CausePart& part, const RealMachines& real) {

@@ -3,12 +3,16 @@
 #include <utility>
 
 #include "engine/estimate/delay.h"
+#include "engine/estimate/limiting_links.h"
 
 namespace rondo {
 
 /// A delay is the bottleneck if it takes this fraction of the run. The threshold is higher for costs that
-/// every distributed run has than for a single rank that holds up the others.
+/// every distributed run has than for a single rank or a site's link that holds up the others. A limiting
+/// link may cost only a fifth of what the whole network does, so the other shared links lie in between.
 inline double thresholdOf(const Delay& delay) {
+    if (!delay.parts.empty() && isSharedLink(delay.parts.front()))
+        return delay.parts.front().site ? 0.1 : 0.15;
     return delay.rank && delay.kind != BottleneckKind::Server ? 0.1 : 0.2;
 }
 

@@ -15,7 +15,6 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/estimate/predict_rounds.h"
-#include "engine/estimate/site_delay.h"
 #include "engine/model/cost_model.h"
 #include "engine/spec/link_sharing.h"
 
@@ -145,11 +144,6 @@ struct ClusterParts {
     CausePart distantLink(std::int32_t rank) const {
         return {Suspected::DistantLink, rank, -latency_.of(rank) * 1e-6};
     }
-    CausePart serverLink() const {
-        return {Suspected::ServerLink, firstServer(),
-                nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster))};
-    }
-    CausePart uplink() const { return {Suspected::Uplink, std::nullopt, spec_.cluster.groups.gbitPerS}; }
     CausePart allLinks() const { return {Suspected::AllLinks, std::nullopt, nicRate(bandwidth_.typical())}; }
 
     /// The worst outliers one by one and the rest together, which bounds the number of dry runs.
@@ -190,25 +184,6 @@ struct ClusterParts {
         });
         suspectOutliers(all, latency_, &ClusterParts::distantLink,
                         [=](WorkerOverride& own) { own.latencyUs = repairedOf(own).latencyUs; });
-        if (traits_.servers > 0 && !real_.serverLinkIsLowerBound)
-            all.push_back({serverLink(), [](ClusterSpec& one) {
-                               one.serverLink = {one.serverLink.latencyUs, kUnlimitedRate};
-                           }});
-        if (const auto medium = spec_.cluster.mediumGbitPerS)
-            all.push_back({{Suspected::Medium, std::nullopt, *medium},
-                           [](ClusterSpec& one) { one.mediumGbitPerS.reset(); }});
-        if (hasUplinks(spec_.cluster))
-            all.push_back({uplink(), [](ClusterSpec& one) { one.groups.gbitPerS = kUnlimitedRate; }});
-        const std::vector<SiteLink> ofSites = busiestSiteLinks(spec_);
-        for (const CausePart& part : partsOfSiteLinks(ofSites)) {
-            std::vector<SiteLink> links = ofSites;
-            std::erase_if(links, [&](const SiteLink& link) {
-                return link.part.what != part.what || (part.count == 1 && link.part.site != part.site);
-            });
-            all.push_back({part, [links](ClusterSpec& one) {
-                               one = withFasterSiteLinks(one, links, kUnlimitedFactor);
-                           }});
-        }
         return all;
     }
 
@@ -267,8 +242,10 @@ class WhatIf : ClusterParts {
         if (spec_.workers + traits_.servers == 1) return longest.delay();
         if (traits_.mesh.pipeline > 1 && hasModelledCompute(spec_)) considerPipeline(longest);
         const Delay latency = delayBy({Suspected::Latency}, saving(withoutLatency(repairedExcept(nullptr))));
-        longest.consider(bandwidth(std::max(latency.stepSeconds, longest.delay().stepSeconds)));
-        longest.consider(latency);
+        const double ofBandwidth = saving(withUnlimitedBandwidth(repairedExcept(nullptr)));
+        // One link may cost less than the latency, although all of them cost more.
+        if (!longest.consider(bandwidth(ofBandwidth)) || latency.stepSeconds > ofBandwidth)
+            longest.consider(latency);
         if (traits_.servers > 0)
             longest.consider(
                 delayBy({Suspected::ServerUpdate, firstServer()}, perStep(repaired->computing.back())));
@@ -338,7 +315,11 @@ class WhatIf : ClusterParts {
 
     std::optional<Delay> jointDelay() {
         constexpr double kNotableGain = 0.3;
-        const std::vector<SuspectPart> all = suspects();
+        std::vector<SuspectPart> all = suspects();
+        if (!limiting_.empty())
+            all.push_back({limiting_.front(), [this](ClusterSpec& one) {
+                               one = withFasterLinks(one, limiting_, kUnlimitedFactor);
+                           }});
         const auto joint = findJointCause(all.size(), perStep(actualSeconds_), kNotableGain,
                                           [&](const std::vector<bool>& repaired) {
                                               ClusterSpec cluster = spec_.cluster;
@@ -349,8 +330,11 @@ class WhatIf : ClusterParts {
                                           });
         if (!joint || joint->suspects.size() < 2) return std::nullopt;
         std::vector<CausePart> parts;
-        parts.reserve(joint->suspects.size());
-        for (const std::size_t suspect : joint->suspects) parts.push_back(all[suspect].part);
+        for (const std::size_t suspect : joint->suspects)
+            if (isSharedLink(all[suspect].part))
+                parts.insert(parts.end(), limiting_.begin(), limiting_.end());
+            else
+                parts.push_back(all[suspect].part);
         return Delay::of(std::move(parts), joint->stepSeconds);
     }
 
@@ -395,38 +379,18 @@ class WhatIf : ClusterParts {
     }
     Delay distantNic() { return delayBy(distantLink(latency_.worst()), -gain(repairedExcept(&latency_))); }
 
-    /// `longestOther` is what the most costly other cause adds to a step.
-    Delay bandwidth(double longestOther) {
-        ClusterSpec cluster = repairedExcept(nullptr);
-        const double all = saving(withUnlimitedBandwidth(cluster));
+    /// `all` is what the limits of all links add to a step.
+    Delay bandwidth(double all) {
+        const ClusterSpec cluster = repairedExcept(nullptr);
         if (const auto relay = relaying(cluster); relay && relay->stepSeconds > all / 3) return *relay;
-        if (const auto medium = cluster.mediumGbitPerS) {
-            ClusterSpec fastLinks = withUnlimitedBandwidth(cluster);
-            fastLinks.mediumGbitPerS = medium;
-            if (saving(fastLinks) < all / 3) return delayBy({Suspected::Medium, std::nullopt, *medium}, all);
+        limiting_ = limitingLinks(suspectLinksOf(spec_, real_), cluster, 0,
+                                  [this](const ClusterSpec& changed) { return gain(changed); });
+        if (!limiting_.empty()) {
+            Delay delay = Delay::of(limiting_, saving(withFasterLinks(cluster, limiting_, kUnlimitedFactor)));
+            if (limiting_.size() == 1 && isSaturatedServer(limiting_.front()))
+                delay.parts.front().what = Suspected::SaturatedServerLink;
+            return delay;
         }
-        if (hasUplinks(cluster)) {
-            cluster.groups.gbitPerS = kUnlimitedRate;
-            if (const double racks = saving(cluster); racks > all / 2) return delayBy(uplink(), racks);
-        }
-        const auto savingOn = [this](const ClusterSpec& changed) { return saving(changed); };
-        if (auto sites = siteDelay(spec_, cluster, {perStep(actualSeconds_), all, longestOther}, savingOn))
-            return *sites;
-        const int servers = traits_.servers;
-        // A server has N/K times the traffic of a worker.
-        const double serverLoad =
-            static_cast<double>(spec_.workers) / slowerDirection(cluster.serverLink, cluster);
-        const bool mayLimit =
-            (servers < spec_.workers || cluster.serverLink.given()) && !real_.serverLinkIsLowerBound;
-        // Only the workers with a sampled client use the server's link.
-        const auto limitsRounds = [&] {
-            ClusterSpec fastServer = repairedExcept(nullptr);
-            fastServer.serverLink = {fastServer.serverLink.latencyUs, kUnlimitedRate};
-            return saving(fastServer) > all / 3;
-        };
-        if (servers > 0 && mayLimit && serverLoad / servers > 1 / bandwidth_.typical() &&
-            (!traits_.hasClients() || limitsRounds()))
-            return delayBy(loadedServerLink(), all);
         if (traits_.star && spec_.workers > 2) return delayBy({Suspected::Hub, 0}, all);
         return delayBy(allLinks(), all);
     }
@@ -441,13 +405,12 @@ class WhatIf : ClusterParts {
         return delayBy(part, saving(cluster));
     }
 
-    CausePart loadedServerLink() const {
+    bool isSaturatedServer(const CausePart& link) const {
         constexpr double kSaturated = 0.85;
-        CausePart part = serverLink();
+        if (link.what != Suspected::ServerLink) return false;
         const double replying =
-            static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (part.value * 1e9 / 8);
-        if (replying >= kSaturated * perStep(actualSeconds_)) part.what = Suspected::SaturatedServerLink;
-        return part;
+            static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (link.value * 1e9 / 8);
+        return replying >= kSaturated * perStep(actualSeconds_);
     }
 
     /// Work on the device that trains nothing.
@@ -503,6 +466,7 @@ class WhatIf : ClusterParts {
     const PredictRound predictRound_;
     const std::unique_ptr<DryRun> dryRun_;
     const bool unevenShards_;
+    std::vector<CausePart> limiting_;  ///< the shared links that limit the repaired cluster
     bool endsEarly_ = false;
     double batchesPerStep_ = 1;  ///< below 1 if a step is the fastest worker's, and the others lag
     double actualSeconds_ = 0, repairedSeconds_ = 0;
@@ -514,6 +478,15 @@ class WhatIf : ClusterParts {
 
 std::vector<SuspectPart> suspectsIn(const RunSpec& spec, const RealMachines& real) {
     return ClusterParts(spec, real, std::numeric_limits<std::size_t>::max()).suspects();
+}
+
+std::vector<CausePart> suspectLinksOf(const RunSpec& spec, const RealMachines& real,
+                                      std::span<const CausePart> others,
+                                      std::span<const BytesBetween> traffic) {
+    std::vector<CausePart> links = busiestLinks(spec, others, traffic);
+    if (real.serverLinkIsLowerBound)
+        std::erase_if(links, [](const CausePart& link) { return link.what == Suspected::ServerLink; });
+    return links;
 }
 
 std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, std::int64_t trainSamples,

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "engine/estimate/cause_words.h"
+#include "engine/estimate/limiting_links.h"
 #include "engine/model/model_plan.h"
 #include "engine/spec/run_spec.h"
 
@@ -14,8 +15,12 @@ struct SuspectPart {
     CausePart part;
     std::function<void(ClusterSpec&)> repair;
 };
-/// Each worker that is worse than a typical one, and the shared links.
+/// Each worker that is worse than a typical one.
 std::vector<SuspectPart> suspectsIn(const RunSpec& spec, const RealMachines& real);
+/// busiestLinks(), without a link whose rate is not known.
+std::vector<CausePart> suspectLinksOf(const RunSpec& spec, const RealMachines& real,
+                                      std::span<const CausePart> others = {},
+                                      std::span<const BytesBetween> traffic = {});
 
 /// Finds the property of a simulated cluster that costs a run the most time, by dry runs that add or remove
 /// one property at a time: slow workers, slow NICs, latency, bandwidth, and a pipeline's bubble. With shaped

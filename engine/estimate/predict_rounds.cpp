@@ -10,8 +10,8 @@
 #include "engine/base/text.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/cause_words.h"
+#include "engine/estimate/limiting_links.h"
 #include "engine/estimate/longest_delay.h"
-#include "engine/estimate/site_delay.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -169,30 +169,29 @@ std::optional<Delay> delayWithContention(const RoundPlayer& player, double secon
     LongestDelay longest(seconds);
     longest.consider(alone->delay);
     const double contention = seconds - alone->roundSeconds;
-    const std::vector<SiteLink> ofSites = busiestSiteLinks(spec);
-    if (ofSites.empty()) {
-        longest.consider(contentionAtServer(spec, contention));
-        return longest.delay();
-    }
     const auto saving = [&](const ClusterSpec& cluster) {
         const auto estimate = player.on(cluster);
         return estimate ? seconds - estimate->roundSeconds : 0;
     };
-    ClusterSpec fastServer = spec.cluster;
-    fastServer.serverLink = {0, kUnlimitedFactor};
-    fastServer.mediumGbitPerS.reset();
-    const double ofServer = saving(fastServer);
-    auto sites = siteDelay(spec, spec.cluster,
-                           {seconds, contention, std::max(ofServer, longest.delay().stepSeconds)}, saving);
-    if (sites) {
-        sites->cause = describeCause(sites->parts, spec, {});
-        longest.consider(*sites);
+    if (!sitesHaveEffect(spec)) {
+        longest.consider(contentionAtServer(spec, contention));
+        return longest.delay();
     }
-    longest.consider(contentionAtServer(spec, ofServer));
-    if (sites || ofServer > contention / 2) return longest.delay();
+    const std::vector<CausePart> links = busiestLinks(spec),
+                                 limiting = limitingLinks(links, spec.cluster, 0, saving);
+    if (!limiting.empty()) {
+        Delay delay = Delay::of(limiting, saving(withFasterLinks(spec.cluster, limiting, kUnlimitedFactor)));
+        delay.cause = describeCause(limiting, spec, {});
+        if (limiting.size() == 1 && !limiting.front().site) {
+            delay = contentionAtServer(spec, delay.stepSeconds);
+            delay.parts = limiting;
+        }
+        longest.consider(delay);
+        return longest.delay();
+    }
     // What is left beside unlimited sites and an unlimited server is the contention at the aggregators.
     const double together = traitsOf(spec).siteRounds > 0
-                                ? saving(withFasterSiteLinks(fastServer, ofSites, kUnlimitedFactor))
+                                ? saving(withFasterLinks(spec.cluster, links, kUnlimitedFactor))
                                 : contention;
     longest.consider({BottleneckKind::Link, std::nullopt, together,
                       "The links of the sites and the server limit the round together"});

@@ -4,13 +4,15 @@
 #include <functional>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/control/world_settings.h"
 #include "engine/estimate/dry_run.h"
+#include "engine/estimate/limiting_links.h"
 #include "engine/estimate/predict.h"
-#include "engine/estimate/site_delay.h"
+#include "engine/estimate/run_replay.h"
 #include "engine/model/cost_model.h"
 #include "engine/model/large/gpu.h"
 #include "engine/spec/link_sharing.h"
@@ -146,23 +148,23 @@ void addRenumbering(const RunSpec& spec, RemedyPrice regrouping, RemedyCandidate
 }
 
 void addFasterSites(const RunSpec& spec, RemedyCandidates& all) {
-    const std::vector<SiteLink> links = busiestSiteLinks(spec);
-    const auto add = [&](std::string title, std::span<const SiteLink> doubled) {
+    std::vector<CausePart> links = busiestLinks(spec);
+    std::erase_if(links, [](const CausePart& link) { return !link.site; });
+    const auto add = [&](std::string title, std::span<const CausePart> doubled) {
         RunSpec faster = spec;
-        faster.cluster = withFasterSiteLinks(spec.cluster, doubled, 2);
+        faster.cluster = withFasterLinks(spec.cluster, doubled, 2);
         all.push_back({std::move(title),
                        assignmentsBetween(spec, faster),
                        RemedyPrice::NeedsHardware,
                        {BottleneckKind::Link}});
     };
     if (links.empty()) return;
-    const CausePart& busiest = links.front().part;
+    const CausePart& busiest = links.front();
     const std::string& site =
         spec.cluster.sites.at(static_cast<std::size_t>(busiest.site.value_or(kNone))).name;
-    if (links.size() == 1 || links[1].load < links[0].load)
-        add(std::string(kDoubleOfSite) + site +
-                (busiest.what == CausePart::What::Uplink ? "'s uplink" : "'s shared medium"),
-            std::span(links).first(1));
+    add(std::string(kDoubleOfSite) + site +
+            (busiest.what == CausePart::What::Uplink ? "'s uplink" : "'s shared medium"),
+        std::span(links).first(1));
     if (links.size() > 1) add(kDoubleSiteBandwidth, links);
 }
 
@@ -258,11 +260,28 @@ struct PredictedPace {
     bool fits = true;
 };
 
+/// A short run with a shared budget ends when its slowest worker has finished its last step, which the
+/// workers' throughput does not show. Empty for other runs.
+std::optional<double> repeatedStepSeconds(const ResolvedRun& run) {
+    constexpr std::int64_t kMaxWorkerSteps = 20'000;
+    const RunSpec& spec = run.spec();
+    const auto shared = sharedStepsLeft(spec, run.data().trainSamples.value_or(0), {}, {});
+    if (!shared || *shared < spec.workers || *shared > kMaxWorkerSteps) return std::nullopt;
+    const std::int64_t steps = *shared / spec.workers;
+    try {
+        return RunReplay(run, {.steps = steps, .workerSteps = shared}).secondsWith(spec) /
+               static_cast<double>(steps);
+    } catch (const std::runtime_error&) {
+        return std::nullopt;  // too many messages
+    }
+}
+
 PredictedPace paceOf(const ResolvedRun& run) {
     try {
         const Prediction p = predict(run);
         const RunSpec& spec = run.spec();
         const bool fits = !p.memory || p.memory->fits;
+        if (const auto repeated = repeatedStepSeconds(run)) return {*repeated, fits};
         if (endsBeforeItsSlowestWorker(spec, p.seconds)) {
             const DryRun dryRun(spec, run.model(), run.data().trainSamples, {}, p.steps, 1);
             return {dryRun.asynchronousStepSeconds(false).value_or(DryRun::AsynchronousStep{}).mean, fits};

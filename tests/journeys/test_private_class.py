@@ -1,4 +1,5 @@
-"""The window shows the user's samples, but neither its recording nor its class's board gives them away. Usage: test_private_class.py BUILD"""
+"""The window shows the user's samples, but neither its recording nor its class's board gives them away.
+Usage: test_private_class.py BUILD"""
 import random
 import shlex
 import shutil

@@ -29,9 +29,12 @@ def greet(port, role, code, uses_tls):
             fingerprint = b""
             if uses_tls and role != "browser":
                 fingerprint = hashlib.sha256(connection.transport.get_extra_info("ssl_object").getpeercert(True)).digest()
-            key = hashlib.pbkdf2_hmac("sha256", code.replace("-", "")[:6].encode(), bytes.fromhex(challenge["salt"]), challenge["iterations"])
-            proof = hmac.digest(key, b"rondo client" + bytes.fromhex(challenge["nonce"]) + bytes(32) + role.encode() + fingerprint, "sha256")
-            await connection.send(json.dumps({"type": "hello", "version": 1, "role": role, "name": "x", "nonce": "00" * 32, "proof": proof.hex()}))
+            key = hashlib.pbkdf2_hmac("sha256", code.replace("-", "")[:6].encode(), bytes.fromhex(challenge["salt"]),
+                                      challenge["iterations"])
+            proof = hmac.digest(key, b"rondo client" + bytes.fromhex(challenge["nonce"]) + bytes(32) + role.encode() + fingerprint,
+                                "sha256")
+            await connection.send(json.dumps({"type": "hello", "version": 1, "role": role, "name": "x", "nonce": "00" * 32,
+                                              "proof": proof.hex()}))
             return json.loads(await connection.recv())
     return asyncio.run(join())
 

@@ -32,7 +32,8 @@ class GradingSandbox(CommandLineTest):
     def test_without_bubblewrap_a_submission_has_only_its_own_files_and_the_notes_say_so(self):
         self.write("class/ada.py", SOLUTION)
         self.write("class/borrower.py", "from ada import broadcast\n")
-        self.write("class/climber/broadcast.py", "import sys\nsys.path.append(__file__ + '/../..')\nexec(open(sys.path[-1] + '/ada.py').read())\n")
+        self.write("class/climber/broadcast.py",
+                   "import sys\nsys.path.append(__file__ + '/../..')\nexec(open(sys.path[-1] + '/ada.py').read())\n")
         self.write("class/linker/broadcast.py", "from helper import broadcast\n")
         (self.folder / "class/linker/helper.py").symlink_to("../ada.py")
         with mock.patch.dict(os.environ, PATH=str(self.folder)):
@@ -48,7 +49,8 @@ class GradingSandbox(CommandLineTest):
         attempts = {"reads home": f"open('{secret}').read()", "reads a classmate": f"open('{self.folder}/class/ada/lib/tree.py').read()",
                     "writes to Rondo": "open(rondo.__file__, 'a')", "writes to itself": "open(__file__, 'a')",
                     "connects": f"socket.create_connection({server.getsockname()})", "reads a variable": "os.environ['TOKEN']",
-                    "reads the first process": "open('/proc/1/environ').read().index('TOKEN')", "sees the grader": f"os.kill({os.getpid()}, 0)"}
+                    "reads the first process": "open('/proc/1/environ').read().index('TOKEN')",
+                    "sees the grader": f"os.kill({os.getpid()}, 0)"}
         self.write("class/ada/broadcast.py", "from lib.tree import broadcast\n")
         self.write("class/ada/lib/tree.py", SOLUTION.replace("def broadcast", "open('scratch', 'w').close()\ndef broadcast"))
         with zipfile.ZipFile(self.folder / "class/curious.zip", "w") as archive:

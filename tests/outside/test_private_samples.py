@@ -36,7 +36,8 @@ class PrivateSamples(CommandLineTest):
         return [form for row in rows for number in row for form in forms_of(number)]
 
     def untidy_table(self, file):
-        rows = [f"{'Müller-secret' if row == 3 else f'name{row}'},{'secret-cell' if row == 7 else row * 37 % 101},{row % 2}" for row in range(200)]
+        rows = [f"{'Müller-secret' if row == 3 else f'name{row}'},{'secret-cell' if row == 7 else row * 37 % 101},{row % 2}"
+                for row in range(200)]
         (self.folder / file).write_bytes(("name,dose,label\n" + "\n".join(rows)).encode("cp1252"))
         return [b"secret"]
 
@@ -129,7 +130,8 @@ class PrivateSamples(CommandLineTest):
 
     def test_a_worker_with_a_partition_gets_only_that(self):
         marks = self.images("scans")
-        options = ['--set=split={"kind":"labels","per_worker":1}', '--set=stop={"steps":5}', "--set=batch=4", "--set=algorithm.kind=all_reduce"]
+        options = ['--set=split={"kind":"labels","per_worker":1}', '--set=stop={"steps":5}', "--set=batch=4",
+                   "--set=algorithm.kind=all_reduce"]
         report, received, _ = self.train_class("scans", 2, *options)
         by_label = [[self.found(marks[label::2], wire) for label in (0, 1)] for wire in received]
         self.assertEqual([counts.count(0) for counts in by_label], [1, 1])
@@ -138,7 +140,8 @@ class PrivateSamples(CommandLineTest):
         self.assertEqual(report["weights_sha256"], simulated["weights_sha256"])
 
     def test_phones_need_shared_samples(self):
-        numpy.savez(self.folder / "digits.npz", x=numpy.random.default_rng(1).integers(0, 256, (900, 28, 28), "uint8"), y=numpy.arange(900) % 10)
+        numpy.savez(self.folder / "digits.npz", x=numpy.random.default_rng(1).integers(0, 256, (900, 28, 28), "uint8"),
+                    y=numpy.arange(900) % 10)
         data = "--set=data=" + json.dumps({"kind": "npy", "path": "digits.npz"})
         self.assertIn("data.share_samples", self.cli("host", "phones", "--phones", "--listen=127.0.0.1:0", data, code=2).stderr)
         Host(self, "phones", "--phones", data, "--set=data.share_samples=true")

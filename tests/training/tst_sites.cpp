@@ -305,7 +305,7 @@ class TestSites : public QObject {
             << kServer +
                    " cluster.sites.0.gbit_per_s=0.0001 cluster.sites.1.gbit_per_s=0.00005 "
                    "cluster.link.latency_us=3000000"
-            << "uplink of south and" << fastSouth + " cluster.sites.0.gbit_per_s=1000";
+            << "uplink of south is" << fastSouth;
         QTest::newRow("clients") << kFedAvg + slowSouth << "uplink of south" << fastSouth;
         const QString laptop =
             R"( cluster.sites=[] cluster.device_gflops=1 cluster.overrides=[{"worker":3,"name":"laptop","speed":0.1}])";

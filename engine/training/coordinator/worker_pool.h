@@ -151,8 +151,10 @@ class WorkerPool {
     /// (BeginWorld::dataSha256); empty if no member needs them.
     virtual std::string offer(std::shared_ptr<const Dataset> data) = 0;
     /// Keeps the data for the servers, but offers no member all of it.
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): an override keeps it
     virtual void withhold(std::shared_ptr<const Dataset> /*data*/) {}
     /// Offers these samples to this member alone, in the place of its earlier share. Returns their key.
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): an override keeps it
     virtual std::string offerShare(MemberId /*member*/, SampleShare /*share*/) { return {}; }
     /// Starts sending the offered samples to these members, and to all that join later. A member is not among
     /// workers() until it has them, and is then announced by MemberJoined.

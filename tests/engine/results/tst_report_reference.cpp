@@ -283,8 +283,8 @@ std::vector<Section> sections() {
              {"bottleneck.rank", "integer", "", "The straggler, or the rank with the slow link.",
               "null if no single rank is the cause"},
              {"bottleneck.is_cost", "boolean", "",
-              "True if `fraction` is the time that the run saves without the cause, as found by repeating or "
-              "simulating it. False if it is a share of the time that was measured."},
+              "True if `fraction` is the time that the run saves without the cause, as found by repeating "
+              "it. False if it is a prediction, or a share of the time that was measured."},
              {"bottleneck.fraction", "number", "0 to 1",
               "A fraction of the run's time; see `is_cost`. In a serving run, the utilisation of the "
               "saturated resource. A replica that could still enlarge its batches cheaply is not saturated."},
