@@ -26,6 +26,22 @@ void Admissions::noteFailure(const std::string& name, std::string why, Nanosecon
     failures_[name] = {before + 1, now, std::move(why)};
 }
 
+void Admissions::noteFailedProof(const Candidate& candidate, Nanoseconds now) {
+    if (left_.contains(candidate.member)) return;
+    const auto before = failures_.find(candidate.name);
+    failedProof_ = {candidate.member, now, before == failures_.end() ? Failures{} : before->second};
+    noteFailure(candidate.name, "its link did not carry a test transfer", now);
+}
+
+/// The goodbye may arrive after the proof's own connection has closed.
+void Admissions::noteGoodbye(net::MemberId member, const std::string& name, Nanoseconds now) {
+    left_.insert(member);
+    if (!failedProof_ || failedProof_->member != member || now - failedProof_->at > kBriefPause) return;
+    failures_.erase(name);
+    if (failedProof_->before.count > 0) failures_[name] = failedProof_->before;
+    failedProof_.reset();
+}
+
 int Admissions::failuresOf(const std::string& name, Nanoseconds now) const {
     const auto found = failures_.find(name);
     return found == failures_.end() || now - found->second.latest > kForgivenAfter ? 0 : found->second.count;
@@ -43,6 +59,7 @@ std::string Admissions::whyWaiting(const std::string& name, Nanoseconds now) con
 
 void Admissions::add(Candidate candidate) {
     remove(candidate.member);
+    left_.erase(candidate.member);
     candidates_.push_back(std::move(candidate));
 }
 

@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "engine/base/clock.h"
@@ -25,6 +26,9 @@ class Admissions {
 
     /// `why` completes "because …".
     void noteFailure(const std::string& name, std::string why, Nanoseconds now);
+    /// It does not count if the member says goodbye at about the same time.
+    void noteFailedProof(const Candidate& candidate, Nanoseconds now);
+    void noteGoodbye(net::MemberId member, const std::string& name, Nanoseconds now);
     int failuresOf(const std::string& name, Nanoseconds now) const;
     /// The detail of a machine's row while it has to wait; empty if it does not.
     std::string whyWaiting(const std::string& name, Nanoseconds now) const;
@@ -45,6 +49,14 @@ class Admissions {
         std::chrono::seconds pause() const;
     };
     std::map<std::string, Failures> failures_;
+    /// The latest proof that has failed, and its machine's record before that.
+    struct FailedProof {
+        net::MemberId member = 0;
+        Nanoseconds at{0};
+        Failures before;
+    };
+    std::optional<FailedProof> failedProof_;
+    std::set<net::MemberId> left_;
     std::deque<Candidate> candidates_;
 };
 

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "app/room/host_worker_pool.h"
+#include "app/room/rank_transport.h"
 
 namespace rondo::cli {
 
@@ -33,12 +34,18 @@ void HostWorkerPool::suspend(const net::MemberInfo& member) {
     present_->absent.insert(member.member);
     present_->admissions.noteFailure(member.name, why, now());
     present_->admissions.add({member.member, member.name, {}, true});
-    host_.setRank(member.member, std::nullopt, present_->admissions.whyWaiting(member.name, now()));
+    showHeldBack(member.member, present_->admissions.whyWaiting(member.name, now()));
 }
 
 void HostWorkerPool::showAdmission(MemberId member, const std::string& name) {
     const std::string why = present_->admissions.whyWaiting(name, now());
-    host_.setRank(member, std::nullopt, why.empty() || isWaitingForMachine() ? kProofDetail : why);
+    if (why.empty() || isWaitingForMachine()) return host_.setRank(member, std::nullopt, kProofDetail);
+    showHeldBack(member, why);
+}
+
+void HostWorkerPool::showHeldBack(MemberId member, const std::string& why) {
+    host_.setRank(member, std::nullopt, why);
+    host_.send(member, rankFrame(RankCommand(EndWorld{kProbeWorld, false, why}), kProbeWorld));
 }
 
 bool HostWorkerPool::isWaitingForMachine() const {
@@ -77,8 +84,7 @@ void HostWorkerPool::prove(Admissions::Candidate candidate, const std::stop_toke
     Present& present = *present_;
     present.links.endDisturbance(now());
     if (stop.stop_requested()) return;
-    if (failed)
-        present.admissions.noteFailure(candidate.name, "its link did not carry a test transfer", now());
+    if (failed) present.admissions.noteFailedProof(candidate, now());
     if (!present.admissions.holds(candidate.member)) return;
     if (failed) {
         present.admissions.add({candidate.member, candidate.name, {}, true});

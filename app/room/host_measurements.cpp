@@ -52,7 +52,8 @@ std::map<MemberId, int> numberComputers(const std::vector<net::MemberInfo>& memb
 
 }  // namespace
 
-std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) {
+std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, Nanoseconds validFrom,
+                                       const std::stop_token& stop) {
     std::vector<MemberId> members;
     std::vector<net::MemberInfo> infos;
     for (const net::MemberInfo& member : host_.roster()) {
@@ -63,15 +64,16 @@ std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const 
     const std::map<MemberId, int> computers = numberComputers(infos, kFirstServer);
     std::vector<int> computerOfRank(members.size());
     std::ranges::transform(members, computerOfRank.begin(), [&](MemberId one) { return computers.at(one); });
+    const std::int64_t relayedBefore = relayedBytes_();
     const auto measure = [&](const ProbeRank& host, std::span<const double> roundTrips) {
         const ProbeResult result = leadProbe(host, roundTrips, computerOfRank);
         std::vector<MemberId> ranks = members;
         ranks.push_back(kFirstServer);
         const std::int64_t relayed = relayedBytes_();
         const std::lock_guard lock(mutex_);
-        present_->links.setProbe(ranks, result.network);
-        present_->overhead.probe = result.bytes;
-        present_->relayedBefore = relayed;
+        present_->links.addProbe(ranks, result.network, validFrom, now());
+        present_->overhead.probe += result.bytes;
+        present_->relayedBefore += relayed - relayedBefore;
     };
     try {
         if (!members.empty()) probe(members, stop, measure);
@@ -81,7 +83,7 @@ std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const 
         for (const net::MemberInfo& member : host_.roster())
             if (member.present() && std::ranges::count(workers, member.member) > 0)
                 remaining.push_back(member.member);
-        if (remaining.size() < workers.size()) return probeLinks(remaining, stop);
+        if (remaining.size() < workers.size()) return probeLinks(remaining, validFrom, stop);
         return std::string("The links could not be measured, because a machine ") +
                (error.kind() == CommError::Kind::WrongSize ? "sent an invalid message."
                                                            : "did not respond in time.");
@@ -91,6 +93,7 @@ std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const 
 
 void HostWorkerPool::probe(const std::vector<MemberId>& workers, const std::stop_token& stop,
                            ProbeWork lead) {
+    const std::lock_guard onlyProbe(probeMutex_);
     std::vector<double> roundTrips(workers.size());
     for (const net::MemberInfo& member : host_.roster())
         if (const auto rank = std::ranges::find(workers, member.member); rank != workers.end())
@@ -195,9 +198,10 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const 
     };
     std::vector<MachineFindings> findings;
     setLink(measured.host, links.back().link);
-    if (const auto medium = present.links.medium()) measured.mediumMbitPerS = megabitsOf(*medium);
+    if (network.medium) measured.mediumMbitPerS = megabitsOf(*network.medium);
     for (const SharedUplink& uplink : network.uplinks)
-        measured.sites.push_back({megabitsOf(uplink.bytesPerSecond), uplink.isCertain});
+        measured.sites.push_back({megabitsOf(uplink.rates[0]), megabitsOf(uplink.rates[1]), uplink.isCertain,
+                                  uplink.fastestLimit() == 0});
     for (const MemberId worker : workers) {
         const net::MemberInfo& member = roster[worker];
         MeasuredMachine machine{.name = member.name,
@@ -214,7 +218,9 @@ ClassEvidence HostWorkerPool::describe(std::span<const MemberId> workers, const 
     }
     measured.sortSites();
     findings.push_back(findingsOf(kFirstServer));
-    return {std::move(measured), std::move(findings)};
+    ClassEvidence evidence{std::move(measured), std::move(findings)};
+    if (network.slowSince) evidence.slowSince = *network.slowSince * kTransferSlice;
+    return evidence;
 }
 
 }  // namespace rondo::cli

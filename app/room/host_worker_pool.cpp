@@ -240,6 +240,7 @@ void HostWorkerPool::gone(const net::MemberInfo& member) {
     if (!present_) return;
     present_->downloads.erase(member.member);
     present_->admissions.remove(member.member);
+    if (how == How::Left) present_->admissions.noteGoodbye(member.member, member.name, now());
     if (present_->rankOf.contains(member.member) && present_->absent.insert(member.member).second &&
         how == How::Lost && !wasSuspended())
         present_->admissions.noteFailure(member.name, "it was lost during a step", now());

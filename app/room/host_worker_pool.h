@@ -82,7 +82,8 @@ class HostWorkerPool final : public WorkerPool {
     void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
     std::vector<MemberId> preparing() override;
     void expectTransfers(std::int64_t modelBytes) override;
-    std::string probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) override;
+    std::string probeLinks(std::span<const MemberId> workers, Nanoseconds validFrom,
+                           const std::stop_token& stop) override;
     ClassEvidence describe(std::span<const MemberId> workers, const EvidenceWindow& window) override;
     Nanoseconds silenceOf(MemberId member, Nanoseconds since) override;
     std::vector<ComputeTally> computeTallies(std::span<const MemberId> workers) override;
@@ -126,7 +127,8 @@ class HostWorkerPool final : public WorkerPool {
     void addPeers(std::span<const MemberId> members, std::span<BeginWorld> world,
                   FunctionRef<bool(int, int)> connects);
     using ProbeWork = FunctionRef<void(const ProbeRank& host, std::span<const double> roundTrips)>;
-    /// Connects these workers for a probe, and calls `lead`. One at a time. Throws CommError.
+    /// Connects these workers for a probe, and calls `lead`. It waits for another probe to end. Throws
+    /// CommError.
     void probe(const std::vector<MemberId>& workers, const std::stop_token& stop, ProbeWork lead);
     // On the thread that proves the candidates' links.
     std::optional<Admissions::Candidate> awaitCandidate(const std::stop_token& stop);
@@ -139,6 +141,8 @@ class HostWorkerPool final : public WorkerPool {
     /// Takes a worker out of the run until it has proved its link again.
     void suspend(const net::MemberInfo& member);
     void showAdmission(MemberId member, const std::string& name);
+    /// Tells the machine itself too.
+    void showHeldBack(MemberId member, const std::string& why);
     /// True if a worker is gone, and no world has begun without it.
     bool isWaitingForMachine() const;
     /// False if the member needs no samples before it gets a rank.
@@ -171,6 +175,7 @@ class HostWorkerPool final : public WorkerPool {
     LocalWorkers* local_ = nullptr;
     const net::HostPlace* place_ = nullptr;
     std::function<std::int64_t()> relayedBytes_ = [] { return 0; };
+    std::mutex probeMutex_;
     std::uint32_t probeGeneration_ = 0x7FFFFFFF;  ///< counts down, away from those of the worlds
     std::map<MemberId, std::unique_ptr<Server>> servers_;
     SampleSender samples_;

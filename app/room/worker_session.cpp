@@ -387,9 +387,11 @@ class WorkerSession::Session {
         if (const auto* end = std::get_if<EndWorld>(&*command)) worldEnded(end->why);
         rank_.take(*std::move(command));
     }
-    /// Any command ends the previous probe.
+    /// Any command ends the previous probe. An end with a reason says why the host holds this machine back.
     void probe(RankCommand& command) {
         probe_ = {};
+        if (const auto* end = std::get_if<EndWorld>(&command); end && !end->why.empty())
+            showWaiting(end->why);
         auto* world = std::get_if<BeginWorld>(&command);
         if (!world) return;
         if (options_.byRelayOnly)

@@ -43,7 +43,7 @@ BranchPlan branchPlanOf(const BranchOptions& options) {
     RunPast past = pastToBranchFrom(options.settings.file, options.step);
     boost::json::value settings = toStandardJson(past.lineage.spec);
     for (const std::string& assignment :
-         assignmentsByRank(settings, options.settings.assignments, past.lineage.numbers()))
+         valueOrThrow(assignmentsByRank(settings, options.settings.assignments, past.lineage.numbers())))
         settings = valueOrThrow(withAssignment(settings, assignment));
     BranchChoice choice{options.step, valueOrThrow(runSpecFrom(settings)),
                         ranksToKill(options.killed, past.lineage.numbers())};

@@ -39,14 +39,20 @@ std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& given,
     if (!saved) return {load(given), {}};
     SettingsOptions settings = given;
     settings.mayClip = saved->spec.clipNorm.has_value();
-    if (namesWorkers(given.assignments))
-        settings.assignments =
-            assignmentsByRank(loadUnchecked({.file = given.file, .assignments = {}}), given.assignments,
-                              numbersToResume(*saved, static_cast<int>(saved->spec.workers)));
-    if (const auto example = resumedExample(*saved, settingsFile(settings.file), settings.assignments))
-        return {example->spec, example->note};
+    const WorkerNumbers numbers = numbersToResume(*saved, static_cast<int>(saved->spec.workers));
+    const boost::json::value own = toStandardJson(saved->spec);
+    if (const auto assignments = assignmentsByRank(own, given.assignments, numbers))
+        if (const auto example = resumedExample(*saved, settingsFile(settings.file), *assignments))
+            return {example->spec, example->note};
+    std::string note;
+    if (!numbers.areIndices()) {
+        RankedSettings ranked = fileByRank(loadUnchecked({.file = given.file, .assignments = {}}), own,
+                                           given.assignments, numbers);
+        settings.assignments = std::move(ranked.assignments);
+        note = std::move(ranked.notice);
+    }
     if (isFromFiles(saved->spec.data))
-        for (std::string& former : formerDataDefaults(loadUnchecked(settings), toStandardJson(saved->spec)))
+        for (std::string& former : formerDataDefaults(loadUnchecked(settings), own))
             settings.assignments.push_back(std::move(former));
     // The data may have had other clients, and so other defaults, under an earlier reading.
     std::vector<SettingsOptions> readings(3, settings);
@@ -57,11 +63,11 @@ std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& given,
     for (const SettingsOptions& options : readings) {
         const auto spec = runSpecFrom(loadUnchecked(options));
         if (!spec || !resumeProblems({.spec = saved->spec}, *spec).empty()) continue;
-        if (spec->algorithm == saved->spec.algorithm) return {*spec, {}};
+        if (spec->algorithm == saved->spec.algorithm) return {*spec, note};
         if (!usable) usable = *spec;
     }
-    if (usable) return {*usable, {}};
-    return {load(settings), {}};
+    if (usable) return {*usable, note};
+    return {load(settings), note};
 }
 
 TrainingOptions trainingOptions(const RunSpec& spec, const CheckpointOptions& options) {

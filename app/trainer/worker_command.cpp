@@ -48,6 +48,7 @@ int workerCommand(const WorkerOptions& options) {
                            .peerPort = static_cast<std::uint16_t>(options.port),
                            .tunnelledPort = static_cast<std::uint16_t>(options.tunnelledPort),
                            .giveUpAfter = std::optional<std::chrono::seconds>(options.giveUpSeconds)});
+    const Interrupt interrupt([&] { session.leave(); });
     std::optional<InputReader> parent;
     if (options.parent.leaveOnEof) parent.emplace([&] { session.leave(); });
     const net::MemberEnd end = session.run();

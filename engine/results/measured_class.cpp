@@ -28,7 +28,7 @@ void MeasuredClass::sortSites() {
     const std::vector<MeasuredSite> before = std::exchange(sites, {});
     std::ranges::stable_sort(order, {}, [&](std::int64_t index) {
         const MeasuredSite& site = before[static_cast<std::size_t>(index)];
-        return std::pair(!site.isCertain, site.mbitPerS);
+        return std::pair(!site.isCertain, site.mbitPerS());
     });
     for (const std::int64_t site : order) sites.push_back(before[static_cast<std::size_t>(site)]);
     for (MeasuredMachine& machine : machines)
@@ -36,7 +36,7 @@ void MeasuredClass::sortSites() {
 }
 
 std::string MeasuredClass::nameOfSite(std::size_t site) const {
-    if (sites.at(site).isCertain) return "Site " + std::to_string(site + 1);
+    if (sites.at(site).isCertain || sites[site].atLeast) return "Site " + std::to_string(site + 1);
     const bool isFirst = site == 0 || sites[site - 1].isCertain;
     return isFirst ? "Slow together" : "Slow together " + std::to_string(site + 1);
 }

@@ -37,8 +37,13 @@ struct MeasuredMachine {
 
 /// Machines that reach the host and all others through one slow uplink.
 struct MeasuredSite {
-    double mbitPerS = 1;
-    bool isCertain = true;  ///< otherwise they are slow together, which may also be due to their own links
+    double upMbitPerS = 1, downMbitPerS = 1;  ///< out of the site, and into it
+    /// False if the probe had no time to confirm the site, or the run's traffic has contradicted it.
+    bool isCertain = true;
+    bool atLeast = false;  ///< the uplink has become faster, and no longer limits the traffic
+
+    /// The slower direction.
+    double mbitPerS() const { return std::min(upMbitPerS, downMbitPerS); }
 };
 
 /// The bytes that a run sent besides its payload.
@@ -58,7 +63,7 @@ struct MeasuredClass {
     std::vector<std::string> names() const;
     /// Restores the order of the sites, and drops those without a machine.
     void sortSites();
-    /// "Site 1", or "Slow together" if it is not certain.
+    /// "Site 1", or "Slow together" for slow machines that may not share an uplink.
     std::string nameOfSite(std::size_t site) const;
     bool hasLinks() const { return !machines.empty() && host.mbitPerS(); }
 
@@ -66,15 +71,21 @@ struct MeasuredClass {
     static void fields(auto& io, auto& all) {
         constexpr bool kReads = std::remove_reference_t<decltype(io)>::reads;
         io.objects("measured_sites", all.sites, [](auto& item, auto& site) {
-            item("mbit_per_s", site.mbitPerS, 1e-3, 1e9);
+            double slower = site.mbitPerS();
+            item("mbit_per_s", slower, 1e-3, 1e9);
+            if constexpr (kReads)
+                site.upMbitPerS = site.downMbitPerS = slower;  // all that older reports have
+            item.defaulted("up_mbit_per_s", site.upMbitPerS, 1e-3, 1e9);
+            item.defaulted("down_mbit_per_s", site.downMbitPerS, 1e-3, 1e9);
+            item.defaulted("at_least", site.atLeast);
             item("certain", site.isCertain);
         });
         // `uplink_mbit_per_s` and `second_switch` describe the slowest site. Older reports have only these.
         std::optional<double> slowest;
-        if (!all.sites.empty() && all.sites.front().isCertain) slowest = all.sites.front().mbitPerS;
+        if (!all.sites.empty() && all.sites.front().isCertain) slowest = all.sites.front().mbitPerS();
         io("uplink_mbit_per_s", slowest, 1e-3, 1e9);
         if constexpr (kReads)
-            if (slowest && all.sites.empty()) all.sites.push_back({*slowest});
+            if (slowest && all.sites.empty()) all.sites.push_back({*slowest, *slowest});
         io.objects("machines", all.machines, [&](auto& item, auto& machine) {
             item("name", machine.name);
             if constexpr (!kReads) item("rank", &machine - all.machines.data());

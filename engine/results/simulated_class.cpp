@@ -106,9 +106,16 @@ void setMeasuredSites(RunSpec& spec, const MeasuredClass& measured) {
     ClusterSpec& cluster = spec.cluster;
     if (measured.sites.empty() || !cluster.sites.empty()) return;
     // The machines' measured latencies already include the uplinks.
-    for (const MeasuredSite& site : measured.sites)
-        cluster.sites.push_back(
-            {measured.nameOfSite(cluster.sites.size()), {}, settingValue(site.mbitPerS / 1e3), 0});
+    for (const MeasuredSite& site : measured.sites) {
+        // An uplink that no longer limits anything must not do so in the simulation.
+        const double floor = site.atLeast ? measured.host.mbitPerS().value_or(0) : 0;
+        const double up = settingValue(std::max(floor, site.upMbitPerS) / 1e3),
+                     down = settingValue(std::max(floor, site.downMbitPerS) / 1e3);
+        cluster.sites.push_back({.name = measured.nameOfSite(cluster.sites.size()),
+                                 .gbitPerS = up,
+                                 .latencyUs = 0,
+                                 .downGbitPerS = down == up ? std::nullopt : std::optional(down)});
+    }
     for (std::int64_t worker = 0; const MeasuredMachine& machine : measured.machines) {
         if (machine.site) cluster.sites.at(static_cast<std::size_t>(*machine.site)).workers.push_back(worker);
         ++worker;
@@ -177,7 +184,10 @@ std::string assumptionsOfSimulation(const RunSpec& real, const MeasuredClass& me
     add(bounds && mostLinksAreLowerBounds(measured), "The links may be faster than the measurements show.");
     add(bounds && !mostLinksAreLowerBounds(measured) && measured.host.atLeast,
         "The host's link carries " + measured.host.bandwidthText() + ", and may be faster.");
-    add(!std::ranges::all_of(measured.sites, &MeasuredSite::isCertain),
+    add(std::ranges::any_of(measured.sites, &MeasuredSite::atLeast),
+        "An uplink that has become faster is at least as fast as the host's link here.");
+    add(std::ranges::any_of(measured.sites,
+                            [](const auto& site) { return !site.isCertain && !site.atLeast; }),
         "Machines that are slow together share an uplink here, although their own links may be the cause.");
     add(real.cluster.shaped, "The links are those of the traffic shaping.");
     add(!medianMachine(measured, &MeasuredMachine::gflops), "The machines' speeds were not measured.");

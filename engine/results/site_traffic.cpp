@@ -9,7 +9,6 @@ std::vector<SiteTraffic> trafficOfSites(const RunSpec& spec, std::span<const Lin
     const ClientsSpec* clients = clientsOf(spec);
     const bool clientsMove = clients && spec.runOn != RunOn::Virtual && !clientsAreProcesses(spec);
     if (spec.cluster.sites.empty() || traitsOf(spec).represented || clientsMove) return {};
-    // Workers that joined during the run come after the servers, and are on the switch.
     std::vector<int> sites = clients ? sitesOfWorkers(clusterOfClients(spec), clients->clients)
                                      : sitesOfWorkers(spec.cluster, spec.workers);
     const int serverSite = siteOfServers(spec.cluster);
@@ -34,6 +33,28 @@ std::vector<SiteTraffic> trafficOfSites(const RunSpec& spec, std::span<const Lin
         count(via, to, link.traffic.payloadBytes);
     }
     return traffic;
+}
+
+std::vector<std::string> siteNamesOfWorkers(const RunSpec& spec) {
+    std::vector<std::string> names;
+    if (spec.cluster.sites.empty()) return names;
+    for (const int site : sitesOfWorkers(spec.cluster, spec.workers))
+        names.push_back(site == kNone ? std::string()
+                                      : spec.cluster.sites[static_cast<std::size_t>(site)].name);
+    return names;
+}
+
+RunSpec withLastingNumbers(RunSpec spec, const WorkerNumbers& numbers,
+                           std::span<const std::string> siteNames) {
+    spec.workers = std::ssize(siteNames);
+    for (WorkerOverride& own : spec.cluster.overrides)
+        own.worker = numbers.numberOf(static_cast<std::int32_t>(own.worker));
+    for (SiteSpec& site : spec.cluster.sites) {
+        site.workers.clear();
+        for (std::size_t number = 0; number < siteNames.size(); ++number)
+            if (siteNames[number] == site.name) site.workers.push_back(static_cast<std::int64_t>(number));
+    }
+    return spec;
 }
 
 }  // namespace rondo

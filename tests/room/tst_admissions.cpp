@@ -19,7 +19,7 @@ LinkRecord recordOfFourWorkers(double host) {
     LinkRecord record;
     NetworkEstimate probe{std::vector(4, LinkEstimate{kRate, kRate, false}), {}};
     probe.machines.push_back({host, host, false});
-    record.setProbe(std::vector<net::MemberId>{1, 2, 3, 4, kHost}, probe);
+    record.addProbe(std::vector<net::MemberId>{1, 2, 3, 4, kHost}, probe, {}, {});
     return record;
 }
 
@@ -46,6 +46,34 @@ class TestAdmissions : public QObject {
         }
         QCOMPARE(admissions.failuresOf("laptop", now), 4);
         QCOMPARE(admissions.failuresOf("laptop", now + 1h), 0);
+    }
+
+    void goodbyeDuringAProof_isNoFailure_inEitherOrder() {
+        Admissions admissions;
+        admissions.noteFailure("laptop", "it froze", 1h);
+        admissions.noteFailedProof({1, "laptop"}, 1h + 10s);
+        admissions.noteGoodbye(1, "laptop", 1h + 11s);
+        admissions.noteGoodbye(2, "laptop", 1h + 20s);
+        admissions.noteFailedProof({2, "laptop"}, 1h + 21s);
+        QCOMPARE(admissions.failuresOf("laptop", 1h + 21s), 1);
+        QCOMPARE(admissions.whyWaiting("laptop", 1h + 21s), "");
+        admissions.noteFailedProof({3, "laptop"}, 1h + 30s);
+        admissions.noteGoodbye(3, "laptop", 1h + 40s);
+        QCOMPARE(admissions.failuresOf("laptop", 1h + 40s), 2);
+    }
+
+    void laterProbe_describesOnlyTheTimeSinceTheChange() {
+        LinkRecord record = recordOfFourWorkers(kRate);
+        NetworkEstimate later{std::vector(5, LinkEstimate{kRate, kRate, false}), {}};
+        later.machines[1] = {kRate / 10, kRate, false};
+        record.addProbe(std::vector<net::MemberId>{1, 2, 3, 4, kHost}, later, 60s, 70s);
+        const std::map<net::MemberId, int> computers{{1, 0}, {2, 1}, {3, 2}, {4, 3}, {kHost, 4}};
+        const LinkFinding before = record.estimate(computers, {0s, 59s, 55s}, true).machines[1];
+        QVERIFY(before.link.up == kRate && !before.slowSince);
+        const NetworkFindings after = record.estimate(computers, {0s, 90s, 85s}, true);
+        QCOMPARE(after.machines[1].link.up, kRate / 10);
+        QCOMPARE(after.machines[1].slowSince, 60s / kTransferSlice);
+        QVERIFY(!after.slowSince && !after.machines[0].slowSince);
     }
 
     void machineThatWaits_holdsUpNoOther() {

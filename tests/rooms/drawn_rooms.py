@@ -8,7 +8,8 @@ SERVED = ("server", "async", "fedavg", "large-batch")
 STRATEGIES = ("ring", "tree", "pipeline", "zero", "gossip", *SERVED)
 CAUSES = ("none", "slow link", "slow download", "changed link", "slow CPU", "packet loss", "slow link, one leaves", "two slow links",
           "slow link and host", "distant host", "sampled clients", "temporary slowdown", "changed link, relayed", "standstills",
-          "changed uplink", *["sites"] * 5)
+          *["changed uplink", "mended uplink"] * 2, *["sites", "home lines"] * 3)
+WITH_SITES = ("sites", "home lines", "changed uplink", "mended uplink")
 MAX_DESKS = 12
 HOST_DELAY = 0.025
 
@@ -25,6 +26,7 @@ class Room:
     loss_percent: int = 0
     leaves: int = 0  # an innocent desk that is killed in the fourth step
     sites: list[tuple[list[int], float]] = field(default_factory=list)  # the desks behind each uplink, and its rate
+    speedups: list[tuple[float, float]] = field(default_factory=list)  # of each uplink's two directions over that rate
 
     @property
     def recovers(self):
@@ -45,10 +47,11 @@ class Room:
         if self.cause == "sampled clients":
             algorithm |= {"clients": 20, "fraction": 0.1}
         batch = 2048 if self.cause == "slow CPU" else 256 if self.strategy == "pipeline" else 32
+        steps = 8 * STEPS if self.cause == "mended uplink" else STEPS * (1 + self.recovers)
+        changes = self.later_rate or self.leaves or self.cause in ("standstills", "changed uplink", "mended uplink")
         return {"algorithm": algorithm, "batch": batch, "data": {"kind": "digits", "train": max(1536, batch * self.desks), "test": 100},
                 "model": {"kind": "mlp", "hidden": [128] * (self.desks - 1 if self.strategy == "pipeline" else 1)},
-                "stop": {"rounds" if "clients" in algorithm else "steps": 2 * STEPS if self.recovers else STEPS},
-                "evaluate_every": 3 if self.later_rate or self.leaves or self.cause in ("standstills", "changed uplink") else 0}
+                "stop": {"rounds" if "clients" in algorithm else "steps": steps}, "evaluate_every": 3 if changes else 0}
 
     def expected(self):
         """The patterns that the verdict must match."""
@@ -56,8 +59,10 @@ class Room:
             return [rf"desk-{self.guilty[0]}\b.*(straggler|compute time)"]
         if self.cause == "standstills":
             return [rf"desk-{self.guilty[0]}\b.*straggler"]
+        if self.cause == "mended uplink":
+            return ["links|transfers|host's .*link|steps 1 to|rounds 1 to"]
         if self.sites:
-            return ["share a slow uplink" if self.cause == "changed uplink" else "uplink to the switch of"]
+            return ["uplink to the switch of"]
         # If a machine exchanges data with only one other, either may be at fault.
         in_pair = r"|connection between [^;]*desk-{0}\b" * bool(self.later_rate or (self.download and self.strategy in SERVED))
         patterns = [(r"desk-{0}'s [^;]*link" + in_pair).format(desk) for desk in self.guilty]
@@ -82,7 +87,15 @@ class Room:
         certain = sorted(desks for desks, site in zip(found, report["measured_sites"]) if site["certain"])
         if not all(any(set(desks) <= set(real) for real, _ in self.sites) for desks in certain):
             return "WRONG"
-        return "explained" if self.cause != "sites" or certain == sorted(desks for desks, _ in self.sites) else "unexplained"
+        if self.cause == "mended uplink":
+            return "WRONG" if certain else "explained"
+        for (desks, rate), (up, down) in zip(self.sites, self.speedups):
+            site = next((site for own, site in zip(found, report["measured_sites"]) if own == desks and site["certain"]), None)
+            # A direction that is faster than a desk's own link may show only a lower bound.
+            pairs = [(site["up_mbit_per_s"], rate * up), (site["down_mbit_per_s"], rate * down)] if site else []
+            if not site or not all(0.6 * min(real, self.rates[1]) < measured < 1.3 * real for measured, real in pairs):
+                return "unexplained"
+        return "explained"
 
     def judge(self, report, simulated_by_real):
         """A verdict is wrong if it blames something that is not there, and unexplained if it misses something."""
@@ -122,16 +135,16 @@ def draw_room(draw, strategy=None, cause=None):
     fitting = {"slow link and host": SERVED, "slow link, one leaves": ("ring", "tree", "server", "gossip"),
                "distant host": ("ring", "tree", "zero", "gossip"), "sampled clients": ("fedavg", "large-batch"),
                "temporary slowdown": tuple(one for one in STRATEGIES if one != "async"),
-               "changed uplink": ("server", "fedavg", "large-batch"),
+               "changed uplink": tuple(one for one in STRATEGIES if one != "async"),
                "changed link, relayed": ("server", "fedavg", "large-batch")}.get(cause, STRATEGIES)
     strategy = strategy or draw.choice(fitting)
-    has_sites = cause in ("sites", "changed uplink")
+    has_sites = cause in WITH_SITES
     most = MAX_DESKS if has_sites and strategy != "pipeline" else 5
     desks = draw.randint(4 if "two" in cause or "leaves" in cause or has_sites else 3, most)
     usual = draw.choice([200, 300] if cause == "slow CPU" else [30, 50, 100])
     room = Room(strategy, cause, [usual * draw.choice([1, 1, 10] if strategy not in SERVED or cause == "none" else [10])] + [usual] * desks)
     slow = usual / draw.uniform(6, 14)
-    culprits = {"none": 0, "sites": 0, "changed uplink": 0, "distant host": 0, "sampled clients": 0, "two slow links": 2}.get(cause, 1)
+    culprits = 0 if has_sites else {"none": 0, "distant host": 0, "sampled clients": 0, "two slow links": 2}.get(cause, 1)
     room.guilty = draw.sample(range(1, desks + 1), culprits)
     if cause == "slow CPU" and strategy == "pipeline":
         room.guilty = [1]  # The first layer has most of the work.
@@ -140,7 +153,9 @@ def draw_room(draw, strategy=None, cause=None):
     elif cause.startswith("changed link") or room.recovers:
         room.later_rate = slow
     elif has_sites:
-        room.sites = draw_sites(draw, desks, draw.randint(1, min(3, (desks - 1) // 2)) if cause == "sites" else 1, usual)
+        room.sites = draw_sites(draw, desks, draw.randint(1, min(3, (desks - 1) // 2)) if "uplink" not in cause else 1, usual)
+        lines = [(1, 3), (1, 25), (1, 25), (25, 1)] if cause == "home lines" else [(1, 1)]
+        room.speedups = [draw.choice(lines) for _ in room.sites]
     elif cause == "sampled clients":
         room.rates[0] = usual * (desks - 0.5)
     elif cause == "packet loss":

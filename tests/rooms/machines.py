@@ -129,9 +129,9 @@ class Net:
         if not self.delay_line.stdout.readline():
             raise Skip("the kernel has no TAP devices")
 
-    def limit_uplink(self, mbit, site=SITES[0]):
-        for end in "near", "far":
-            self.throttle(LAN, f"{site}-{end}", mbit)
+    def limit_uplink(self, mbit, site=SITES[0], download=0):
+        self.throttle(LAN, f"{site}-far", mbit)
+        self.throttle(LAN, f"{site}-near", download or mbit)
 
     def isolate(self, number, isolated=True):
         """Isolated machines reach the others, but not each other, as on a campus Wi-Fi."""

@@ -274,7 +274,7 @@ class TestNetworkCapacities : public QObject {
 
     void measuredSites_areSimulatedAndNamed_andOlderReportsKeepTheirs() {
         MeasuredClass measured = desks();
-        measured.sites = {{9}, {2}};
+        measured.sites = {{9, 9}, {2, 2}};
         measured.machines[1].site = measured.machines[2].site = 1;
         measured.sortSites();
         const ResolvedRun run = runWith("run_on=class cluster={}");
@@ -290,7 +290,7 @@ class TestNetworkCapacities : public QObject {
         for (boost::json::value& machine : json["machines"].as_array()) machine.as_object().erase("site");
         Prediction ignored;
         const MeasuredClass older = readClassEvent({{}, boost::json::serialize(json)}, ignored);
-        QVERIFY(older.sites.size() == 1 && older.sites[0].mbitPerS == 2);
+        QVERIFY(older.sites.size() == 1 && older.sites[0].mbitPerS() == 2);
         QVERIFY(!older.machines[0].site && older.machines[1].site == 0 && older.machines[2].site == 0);
 
         measured.sites[0].isCertain = false;

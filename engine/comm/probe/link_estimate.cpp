@@ -170,13 +170,17 @@ double totalGoodput(const ProbeRound& round) {
                            [](double sum, const ProbeFlow& flow) { return sum + flow.bytesPerSecond; });
 }
 
+double SharedUplink::fastestLimit() const {
+    return std::max(isLimit[0] ? rates[0] : 0, isLimit[1] ? rates[1] : 0);
+}
+
 NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds, const ProbedSites& probed) {
     const std::vector<ProbedSite>& sites = probed.found;
     std::vector<std::optional<std::size_t>> siteOf(static_cast<std::size_t>(machines));
     double fastestUplink = 0;
     for (std::size_t site = 0; site < sites.size(); ++site) {
         for (const int worker : sites[site].workers) siteOf[static_cast<std::size_t>(worker)] = site;
-        fastestUplink = std::max(fastestUplink, sites[site].uplink.bytesPerSecond);
+        fastestUplink = std::max(fastestUplink, sites[site].uplink.fastestLimit());
     }
     std::vector<ProbeRound> ofLinks(rounds.begin(), rounds.end());
     const auto isUntried = [&](int machine) { return std::ranges::count(probed.untried, machine) > 0; };
@@ -192,8 +196,8 @@ NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds, 
         LinkEstimate& link = estimate.machines[worker];
         link.site = siteOf[worker];
         // Such a machine may have met only those across an uplink.
-        const SharedUplink uplink = link.site ? sites[*link.site].uplink : SharedUplink{fastestUplink};
-        if (!uplink.isCertain || (link.atLeast && link.up < 2 * uplink.bytesPerSecond))
+        const SharedUplink uplink = link.site ? sites[*link.site].uplink : SharedUplink{{fastestUplink}};
+        if (!uplink.isCertain || (link.atLeast && link.up < 2 * uplink.fastestLimit()))
             link = {.site = link.site, .peerRoundTrip = link.peerRoundTrip};
     }
     return estimate;

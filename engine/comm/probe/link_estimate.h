@@ -30,8 +30,12 @@ double totalGoodput(const ProbeRound& round);
 
 /// The link through which the workers of a site reach the host and all other machines.
 struct SharedUplink {
-    double bytesPerSecond = 0;  ///< in each direction
-    bool isCertain = true;      ///< otherwise the workers' own links may be slow instead
+    std::array<double, 2> rates = {};            ///< in bytes per second, out of the site and into it
+    bool isCertain = true;                       ///< otherwise the workers' own links may be slow instead
+    std::array<bool, 2> isLimit = {true, true};  ///< otherwise that rate is only a lower bound
+
+    /// The higher of the rates that are limits; 0 if neither is one.
+    double fastestLimit() const;
 };
 struct ProbedSite {
     std::vector<int> workers;

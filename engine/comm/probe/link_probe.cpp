@@ -215,18 +215,16 @@ class ProbeLeader {
             if (!round.flows.empty() && own_.now() < end)
                 done.push_back(play(std::move(round), secondsAfter(done)));
         std::vector<ProbeRound> further;
-        const auto send = [&](const std::vector<int>& workers,
-                              SiteRoundPurpose purpose) -> std::optional<ProbeRound> {
+        const auto playFurther = [&](ProbeRound round,
+                                     SiteRoundPurpose purpose) -> std::optional<ProbeRound> {
             const bool isCheck = purpose == SiteRoundPurpose::Check;
             if (own_.now() >= began + (isCheck ? kSiteCheckSeconds : kSiteSearchSeconds)) return std::nullopt;
-            ProbeRound round;
-            for (const int worker : workers) round.flows.push_back({host_, worker});
             // Few flows are faster than those of the first rounds, and need less time.
-            const bool isCrowded = workers.size() > kProbeGroup + 2;
+            const bool isCrowded = round.flows.size() > kProbeGroup + 2;
             return further.emplace_back(
                 play(std::move(round), isCrowded ? secondsAfter(done) : kSearchRoundSeconds));
         };
-        const ProbedSites sites = findSites(host_ + 1, done, oneOfEachComputer(computers), send);
+        const ProbedSites sites = findSites(host_ + 1, done, oneOfEachComputer(computers), playFurther);
         done.insert(done.end(), further.begin(), further.end());
         finish();
         ProbeResult result{estimateLinks(host_ + 1, done, sites), static_cast<std::int64_t>(bytes_)};

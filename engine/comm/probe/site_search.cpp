@@ -13,6 +13,7 @@ namespace {
 
 /// Rates whose ratio is closer to 1 may differ by chance.
 constexpr double kClearlyLess = 0.8;
+constexpr double kFarSlower = 0.5, kSlowLink = 0.6;
 
 using Workers = std::set<int>;
 using Purpose = SiteRoundPurpose;
@@ -28,13 +29,64 @@ double rateIn(const ProbeRound& round, int worker) {
     return flow ? flow->bytesPerSecond : 0;
 }
 
+ProbeRound reversed(ProbeRound round) {
+    for (ProbeFlow& flow : round.flows) std::swap(flow.from, flow.to);
+    return round;
+}
+
+/// Searches one direction. It is written for flows from the host, and sees all flows reversed if it searches
+/// upwards.
 class SiteSearch {
   public:
-    SiteSearch(int machines, std::span<const ProbeRound> rounds, SendFromHost send)
-        : host_(machines - 1), rounds_(rounds), send_(send), received_(static_cast<std::size_t>(machines)) {
-        for (const ProbeRound& round : rounds) noteLoads(round);
+    SiteSearch(int machines, std::span<const ProbeRound> rounds, PlayRound play, bool isUpwards)
+        : host_(machines - 1),
+          rounds_(rounds.begin(), rounds.end()),
+          play_(play),
+          isUpwards_(isUpwards),
+          received_(static_cast<std::size_t>(machines)) {
+        if (isUpwards) {
+            std::ranges::transform(rounds, rounds_.begin(), reversed);
+            std::swap(rounds_[0], rounds_[1]);
+        }
+        for (const ProbeRound& round : rounds_) noteLoads(round);
     }
 
+    /// How many of these workers are much slower in this direction than in the other.
+    std::ptrdiff_t lagging(std::span<const int> workers) {
+        return std::ranges::count_if(workers, [this](int worker) {
+            const ProbeFlow* flow = flowOf(rounds_[0], worker);
+            return flow && flow->saturated &&
+                   (flow->bytesPerSecond < kFarSlower * rateIn(rounds_[1], worker) ||
+                    receivedBy(worker) < kSlowLink * mostSentBy(worker));
+        });
+    }
+    /// True if a flow between two of these workers was slow, which either direction of an uplink may cause.
+    bool hasSlowFlowAmong(std::span<const int> workers) {
+        return !inSlowFlows({workers.begin(), workers.end()}).empty();
+    }
+
+    /// Sets this direction of a site that a search of the other one has found.
+    void measure(ProbedSite& site) {
+        constexpr double kAsymmetric = 1.3;
+        const Workers members(site.workers.begin(), site.workers.end());
+        const auto round = site.uplink.isCertain ? sendTo(members) : std::nullopt;
+        const auto sumIn = [&members](const ProbeRound& star) {
+            double sum = 0;
+            for (const int worker : members) sum += rateIn(star, worker);
+            return sum;
+        };
+        const std::size_t side = isUpwards_ ? 0 : 1;
+        const double other = site.uplink.rates[1 - side];
+        // Among all workers, the host's link may have held them up, so that is only a lower bound.
+        const double rate = round ? sumIn(*round) : std::max(other, sumIn(rounds_[0]));
+        if (std::max(rate, other) < kAsymmetric * std::min(rate, other)) return;
+        site.uplink.rates[side] = rate;
+        const double ownLinks = static_cast<double>(members.size()) * bestLink_;
+        site.uplink.isLimit[side] =
+            rate < other || (round && !fillsHost(rate) && rate < kClearlyLess * ownLinks);
+    }
+
+    /// Its sites have the same rate in both directions.
     ProbedSites run(std::span<const int> eligible) {
         const std::vector<int> suspects = suspectsAmong(eligible);
         Workers untried = classifyAll(suspects);
@@ -55,14 +107,14 @@ class SiteSearch {
             const auto rate = confirm(members, group.capacity);
             if (isOutOfTime_ && !rate && members.size() > 1) untried.insert(members.begin(), members.end());
             if (!rate) continue;
-            sites.push_back({{members.begin(), members.end()}, {*rate}});
+            sites.push_back({{members.begin(), members.end()}, {{*rate, *rate}}});
             placed.merge(members);
         }
-        ProbedSite unsure{{}, {0, false}};
+        ProbedSite unsure{{}, {.isCertain = false}};
         for (const int worker : untried) {
             if (placed.contains(worker) || !isSlow(worker)) continue;
             unsure.workers.push_back(worker);
-            unsure.uplink.bytesPerSecond += rateIn(rounds_[0], worker);
+            for (double& rate : unsure.uplink.rates) rate += rateIn(rounds_[0], worker);
         }
         if (sites.empty()) untried.clear();
         if (unsure.workers.size() > 1) sites.push_back(std::move(unsure));
@@ -90,9 +142,13 @@ class SiteSearch {
         bestLink_ = *std::max_element(received_.begin(), received_.end() - 1);
     }
     std::optional<ProbeRound> sendTo(const Workers& workers, Purpose purpose = Purpose::Check) {
-        auto round = send_({workers.begin(), workers.end()}, purpose);
+        ProbeRound star;
+        for (const int worker : workers) star.flows.push_back({host_, worker});
+        auto round = play_(isUpwards_ ? reversed(star) : star, purpose);
         isOutOfTime_ = !round;
-        if (round) noteLoads(*round);
+        if (!round) return std::nullopt;
+        if (isUpwards_) round = reversed(*std::move(round));
+        noteLoads(*round);
         return round;
     }
     bool fillsHost(double rate) const { return rate >= kClearlyLess * hostSent_; }
@@ -111,21 +167,28 @@ class SiteSearch {
         return most;
     }
     bool isSlow(int worker) {
-        constexpr double kSlowLink = 0.6;
         const ProbeFlow* flow = flowOf(rounds_[0], worker);
         return flow && flow->saturated &&
                std::min(receivedBy(worker), mostSentBy(worker)) < kSlowLink * bestLink_;
     }
 
-    /// The workers that the regular rounds have seen held up by something.
-    std::vector<int> suspectsAmong(std::span<const int> eligible) {
-        constexpr double kFarSlower = 0.5, kSlowInRing = 0.4;
-        Workers inSlowFlows;
+    /// The ends of the ring's slow flows among these workers and the host.
+    Workers inSlowFlows(Workers among) {
+        constexpr double kSlowInRing = 0.4;
+        among.insert(host_);
+        Workers ends;
         for (const ProbeRound& round : rounds_)
             for (const ProbeFlow& flow : round.flows)
-                if (round.disjoint && flow.saturated &&
+                if (round.disjoint && flow.saturated && among.contains(flow.from) &&
+                    among.contains(flow.to) &&
                     flow.bytesPerSecond < kSlowInRing * std::min(receivedBy(flow.from), receivedBy(flow.to)))
-                    inSlowFlows.insert({flow.from, flow.to});
+                    ends.insert({flow.from, flow.to});
+        return ends;
+    }
+
+    /// The workers that the regular rounds have seen held up by something.
+    std::vector<int> suspectsAmong(std::span<const int> eligible) {
+        const Workers slowInRing = inSlowFlows({eligible.begin(), eligible.end()});
         const auto lagsIn = [this](const ProbeRound& star, int worker) {
             const double fastest =
                 std::ranges::max(star.flows, {}, &ProbeFlow::bytesPerSecond).bytesPerSecond;
@@ -135,8 +198,8 @@ class SiteSearch {
         };
         std::vector<int> suspects;
         for (const int worker : eligible)
-            if (isSlow(worker) || inSlowFlows.contains(worker) ||
-                (lagsIn(rounds_[0], worker) && lagsIn(rounds_[1], worker)))
+            if (isSlow(worker) || slowInRing.contains(worker) ||
+                (lagsIn(rounds_[0], worker) && (lagsIn(rounds_[1], worker) || lagging({&worker, 1}) > 0)))
                 suspects.push_back(worker);
         if (!suspects.empty()) return suspects;
         // If all workers are in sites and have never met a neighbour, they all look alike.
@@ -144,8 +207,7 @@ class SiteSearch {
         const ProbeFlow* flow = flowOf(rounds_[0], slowest);
         const auto alone = flow && flow->saturated ? sendTo({slowest}) : std::nullopt;
         const double rate = alone ? rateIn(*alone, slowest) : 0;
-        if (!fillsHost(rate) &&
-            std::max(rateIn(rounds_[0], slowest), rateIn(rounds_[1], slowest)) < kClearlyLess * rate)
+        if (!fillsHost(rate) && rateIn(rounds_[0], slowest) < kClearlyLess * rate)
             suspects.assign(eligible.begin(), eligible.end());
         return suspects;
     }
@@ -270,8 +332,9 @@ class SiteSearch {
     }
 
     const int host_;
-    const std::span<const ProbeRound> rounds_;
-    const SendFromHost send_;
+    std::vector<ProbeRound> rounds_;
+    const PlayRound play_;
+    const bool isUpwards_;
     std::vector<double> received_;  ///< by machine, the most in one round
     double hostSent_ = 0, bestLink_ = 0;
     std::vector<Group> groups_;
@@ -282,9 +345,26 @@ class SiteSearch {
 }  // namespace
 
 ProbedSites findSites(int machines, std::span<const ProbeRound> rounds, std::span<const int> eligible,
-                      SendFromHost send) {
+                      PlayRound play) {
     if (eligible.size() < 2 || rounds.size() < 2) return {};
-    return SiteSearch(machines, rounds, send).run(eligible);
+    SiteSearch down(machines, rounds, play, false), up(machines, rounds, play, true);
+    const bool beginsUpwards = up.lagging(eligible) > down.lagging(eligible);
+    SiteSearch &first = beginsUpwards ? up : down, &second = beginsUpwards ? down : up;
+    ProbedSites sites = first.run(eligible);
+    std::vector<int> rest(eligible.begin(), eligible.end());
+    for (ProbedSite& site : sites.found) {
+        second.measure(site);
+        std::erase_if(rest, [&](int worker) { return std::ranges::count(site.workers, worker) > 0; });
+    }
+    if (rest.size() < 2 || (second.lagging(rest) < 2 && !second.hasSlowFlowAmong(rest))) return sites;
+    for (ProbedSite& site : second.run(rest).found) {
+        if (!site.uplink.isCertain) continue;  // the first search has tried these workers
+        first.measure(site);
+        std::erase_if(sites.untried,
+                      [&](int worker) { return std::ranges::count(site.workers, worker) > 0; });
+        sites.found.push_back(std::move(site));
+    }
+    return sites;
 }
 
 }  // namespace rondo

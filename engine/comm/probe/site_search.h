@@ -11,9 +11,8 @@ namespace rondo {
 
 /// The search must leave time for the checks.
 enum class SiteRoundPurpose { Search, Check };
-/// Lets the host send to these workers, and to no others. Empty if the probe's time is up.
-using SendFromHost =
-    FunctionRef<std::optional<ProbeRound>(const std::vector<int>& workers, SiteRoundPurpose)>;
+/// Measures these flows, and no others. Empty if the probe's time is up.
+using PlayRound = FunctionRef<std::optional<ProbeRound>(ProbeRound, SiteRoundPurpose)>;
 
 /// Finds the groups of workers that share a slow uplink. `rounds` are the probe's regular ones, of which the
 /// first two are from and to the host, the last machine. Only the `eligible` workers are tried.
@@ -23,7 +22,11 @@ using SendFromHost =
 /// uplink with those. Each group is then checked alone: it must get less than its members have carried
 /// separately, and less than the host has sent. Slow workers that could not be tried form one more group,
 /// which is not certain.
+///
+/// A home line is slow only upwards, so the same search also works with every flow reversed. It begins with
+/// the direction in which more workers lag, and measures each site in the other one too. The other direction
+/// is searched if some of the remaining workers lag in it.
 ProbedSites findSites(int machines, std::span<const ProbeRound> rounds, std::span<const int> eligible,
-                      SendFromHost send);
+                      PlayRound play);
 
 }  // namespace rondo

@@ -19,6 +19,8 @@ constexpr double kBusyLink = 0.6;
 constexpr double kMinEvidenceSeconds = 0.4;
 constexpr double kSliceSeconds = std::chrono::duration<double>(kTransferSlice).count();
 constexpr std::int64_t kRecentSlices = 100;
+/// A token bucket lets short transfers exceed its rate.
+constexpr double kAboveCapacity = 1.5;
 
 double secondsOfUs(std::int64_t microseconds) {
     return static_cast<double>(microseconds) * 1e-6;
@@ -71,19 +73,26 @@ struct TrafficPort {
         return load != loads.end() && isFull(slice) &&
                secondsOfUs(load->second.longestBacklogUs) > 0.7 * kSliceSeconds;
     }
-    /// The rate that a quarter of its bytes since that slice have reached.
-    double shownRate(std::int64_t since) const {
+    /// The rate that a quarter of its bytes since that slice have reached, in slices of at least `minBytes`.
+    double shownRate(std::int64_t since, double minBytes = 0) const {
         std::vector<std::pair<double, std::int64_t>> rates;
         std::int64_t bytes = 0;
         for (auto load = loads.lower_bound(since); load != loads.end(); ++load) {
-            rates.emplace_back(load->second.lowestRate(), load->second.all.bytes);
-            bytes += load->second.all.bytes;
+            const std::int64_t carried = load->second.all.bytes;
+            if (static_cast<double>(carried) >= minBytes)
+                rates.emplace_back(load->second.lowestRate(), carried);
+            bytes += carried;
         }
         std::ranges::sort(rates, std::greater());
         std::int64_t faster = 0;
         for (const auto& [rate, carried] : rates)
             if (faster += carried; 4 * faster >= bytes) return rate;
         return 0;
+    }
+    /// The same if no burst can explain it, and it is `factor` times the capacity; otherwise 0.
+    double excessRate(std::int64_t since, double factor) const {
+        const double shown = shownRate(since, kBusyLink * factor * capacity * kSliceSeconds);
+        return shown > factor * capacity ? shown : 0;
     }
 };
 
@@ -94,6 +103,7 @@ struct SlowFlow {
     std::array<double, 2> rates = {};  ///< of each link, if it is the cause
     std::array<bool, 2> suspects = {};
 
+    bool hasSuspect() const { return suspects[0] || suspects[1]; }
     bool maybeDueTo(int machine) const {
         return (suspects[0] && machines[0] == machine) || (suspects[1] && machines[1] == machine);
     }
@@ -114,11 +124,10 @@ class TrafficAnalysis {
             ports_[machine][0].capacity = link.up > 0 ? link.up : typical_;
             ports_[machine][1].capacity = link.down > 0 ? link.down : typical_;
         }
-        for (std::size_t site = 0; site < uplinks_.size(); ++site) {
-            for (TrafficPort& direction : uplinkPorts_[site])
-                direction.capacity = uplinks_[site].bytesPerSecond;
-            fastestUplink_ = std::max(fastestUplink_, uplinks_[site].bytesPerSecond);
-        }
+        for (std::size_t site = 0; site < uplinks_.size(); ++site)
+            for (const std::size_t side : {0U, 1U})
+                uplinkPorts_[site][side].capacity = uplinks_[site].rates[side];
+        mediumPort_.capacity = probe.medium.value_or(0);
         for (const TransferSlice& transfer : transfers) add(transfer);
     }
 
@@ -127,25 +136,27 @@ class TrafficAnalysis {
         std::vector<SlowFlow> slow;
         for (const auto& [ends, backlogged] : flows_)
             if (const auto flow = slowFlowOf(backlogged, latestChange)) slow.push_back(*flow);
+        std::optional<std::int64_t> slowSince;
+        for (const SlowFlow& flow : slow)
+            if (!isLossy(flow)) slowSince = std::min(slowSince.value_or(flow.since), flow.since);
+        for (std::size_t site = 0; site < uplinks_.size(); ++site) raiseUplink(site);
         for (int machine = 0; machine < std::ssize(ports_); ++machine) refine(machine);
         for (std::size_t site = 0; site < uplinks_.size(); ++site) blameUplink(site, slow);
-        const auto ofNeitherEnd = std::ranges::stable_partition(
-            slow, [](const SlowFlow& flow) { return flow.suspects[0] || flow.suspects[1]; });
+        nameConnections(slow);
+        const auto ofNeitherEnd = std::ranges::stable_partition(slow, &SlowFlow::hasSuspect);
         const std::vector<SlowFlow> inBetween(ofNeitherEnd.begin(), ofNeitherEnd.end());
         slow.erase(ofNeitherEnd.begin(), ofNeitherEnd.end());
         while (!slow.empty()) blameLikeliest(slow);
         for (const SlowFlow& flow : inBetween)
-            if (std::ranges::none_of(lowered_, [&](const Lowered& one) {
-                    return std::ranges::count(flow.machines, one.machine) > 0;
-                }))
+            if (std::ranges::count(lowered_, workerAmong(flow), &Lowered::machine) == 0)
                 lowered_.push_back({workerAmong(flow), flow.rates[0], flow.since});
         groupSlowWorkers();
-        return {findings_, uplinks_};
+        return {findings_, uplinks_, medium(), slowSince};
     }
 
   private:
     using Flow = std::vector<const TransferSlice*>;
-    /// A worker whose link has been blamed, or that stands for a slow flow.
+    /// A worker whose transfers with the host are slow.
     struct Lowered {
         int machine = 0;
         double rate = 0;
@@ -158,6 +169,14 @@ class TrafficAnalysis {
     LinkFinding& findingOf(int machine) { return findings_.at(static_cast<std::size_t>(machine)); }
     double& rateOf(int machine, std::size_t side) {
         return side == 0 ? findingOf(machine).link.up : findingOf(machine).link.down;
+    }
+
+    int host() const { return static_cast<int>(ports_.size()) - 1; }
+    bool isLossy(const SlowFlow& flow) {
+        return portOf(flow.machines[0], 0).loss > 0 || portOf(flow.machines[1], 1).loss > 0;
+    }
+    std::int64_t firstRecentSlice() const {
+        return totalRates_.empty() ? 0 : totalRates_.rbegin()->first - kRecentSlices;
     }
 
     /// The directions of the uplinks on the way from one machine to another.
@@ -173,6 +192,7 @@ class TrafficAnalysis {
         const TransferCounts& counts = transfer.counts;
         std::vector<TrafficPort*> ports = uplinksBetween(transfer.from, transfer.to);
         ports.insert(ports.end(), {&portOf(transfer.from, 0), &portOf(transfer.to, 1)});
+        if (probe_.medium) ports.push_back(&mediumPort_);
         for (TrafficPort* port : ports) {
             PortLoad& load = port->loads[transfer.slice];
             load.carriesRelay = load.carriesRelay || transfer.relayed;
@@ -253,7 +273,7 @@ class TrafficAnalysis {
     std::optional<SlowFlow> slowFlowOf(const Flow& flow, std::int64_t latestChange) {
         SlowFlow slow{{flow.front()->from, flow.front()->to}};
         const std::array ends{&portOf(slow.machines[0], 0), &portOf(slow.machines[1], 1)};
-        const bool isLossy = ends[0]->loss > 0 || ends[1]->loss > 0;
+        const bool isLossy = this->isLossy(slow);
         const auto part = slowPartOf(flow, isLossy);
         if (part.empty() || part.front()->slice > latestChange) return std::nullopt;
         slow.since = part.front()->slice;
@@ -287,8 +307,7 @@ class TrafficAnalysis {
             slow.suspects = {wasFaster[1], wasFaster[0]};
         // If both ends are faster at times, the flow takes turns with others on a link between them.
         const bool isFarSlower = slow.rates[0] < kFarSlower * std::min(ends[0]->capacity, ends[1]->capacity);
-        return slow.suspects[0] || slow.suspects[1] || (isFarSlower && !isLossy) ? std::optional(slow)
-                                                                                 : std::nullopt;
+        return slow.hasSuspect() || (isFarSlower && !isLossy) ? std::optional(slow) : std::nullopt;
     }
 
     /// The recent rate of a link while it alone has held up a transfer.
@@ -309,11 +328,50 @@ class TrafficAnalysis {
         return rate;
     }
 
+    /// In Wi-Fi, the traffic of a wired host crosses the air once, and that between stations twice.
+    std::optional<double> medium() const {
+        if (!probe_.medium) return std::nullopt;
+        return std::max(*probe_.medium, mediumPort_.excessRate(firstRecentSlice(), 2 * kAboveCapacity));
+    }
+
+    /// True if the transfers that exceed this direction of an uplink still wait for it, and not for their
+    /// ends.
+    bool stillLimits(const TrafficPort& uplink) {
+        double unexplained = 0, all = 0;
+        for (const auto& [ends, flow] : flows_) {
+            if (std::ranges::count(uplinksBetween(ends.first, ends.second), &uplink) == 0) continue;
+            for (const TransferSlice* transfer : flow) {
+                const std::int64_t slice = transfer->slice;
+                if (slice < firstRecentSlice() ||
+                    uplink.loads.at(slice).highestRate() < kAboveCapacity * uplink.capacity)
+                    continue;
+                const double seconds = secondsOfUs(transfer->counts.backlogUs);
+                all += seconds;
+                if (!portOf(ends.first, 0).isFull(slice) && !portOf(ends.second, 1).isFull(slice))
+                    unexplained += seconds;
+            }
+        }
+        return unexplained >= kMinEvidenceSeconds && 2 * unexplained > all;
+    }
+
+    void raiseUplink(std::size_t site) {
+        SharedUplink& uplink = uplinks_[site];
+        for (const std::size_t side : {0U, 1U}) {
+            const TrafficPort& port = uplinkPorts_[site][side];
+            const double shown = port.excessRate(firstRecentSlice(), kAboveCapacity);
+            if (shown == 0) continue;
+            uplink.rates[side] = shown;
+            if (!uplink.isLimit[side]) continue;
+            uplink.isCertain = false;
+            uplink.isLimit[side] = stillLimits(port);
+        }
+        fastestUplink_ = std::max(fastestUplink_, uplink.fastestLimit());
+    }
+
     /// Raises what the probe has understated, and settles its lower bounds.
     void refine(int machine) {
-        constexpr double kClearlyFaster = 1.5;  // a token bucket lets short transfers exceed its rate
         if (totalRates_.empty()) return;
-        const std::int64_t since = totalRates_.rbegin()->first - kRecentSlices;
+        const std::int64_t since = firstRecentSlice();
         LinkEstimate& link = findingOf(machine).link;
         const LinkEstimate probed = link;
         for (const std::size_t side : {0U, 1U}) {
@@ -322,7 +380,7 @@ class TrafficAnalysis {
             if (port.loss > 0 || 2 * shown < typical_ || shown < 2 * fastestUplink_) continue;
             if (probed.up == 0)
                 link.up = link.down = std::max(link.up, shown);
-            else if (shown > kClearlyFaster * port.capacity)
+            else if (shown > kAboveCapacity * port.capacity)
                 rateOf(machine, side) = shown;
         }
         const bool wasUnderstated = std::min(link.up, link.down) > std::min(probed.up, probed.down);
@@ -338,13 +396,11 @@ class TrafficAnalysis {
 
     /// One of several workers and the host, as when the others have finished an asynchronous run.
     bool isLoneWorker(const std::set<int>& machines) const {
-        return ports_.size() > 2 && machines.size() == 2 && *machines.rbegin() + 1 == std::ssize(ports_);
+        return ports_.size() > 2 && machines.size() == 2 && *machines.rbegin() == host();
     }
 
     /// The receiver, unless that is the host.
-    int workerAmong(const SlowFlow& flow) const {
-        return flow.machines[flow.machines[1] + 1 == std::ssize(ports_) ? 0 : 1];
-    }
+    int workerAmong(const SlowFlow& flow) const { return flow.machines[flow.machines[1] == host() ? 0 : 1]; }
 
     /// If the transfers of several of a site's workers across its uplink are slow, so is that uplink.
     void blameUplink(std::size_t site, std::vector<SlowFlow>& slow) {
@@ -363,8 +419,37 @@ class TrafficAnalysis {
         }
         const bool mayBeOneOutsider = outside.size() == 1 && !outside.contains(kNone);
         if (inside.size() < 2 || mayBeOneOutsider) return;
-        uplinks_[site].bytesPerSecond = std::min(uplinks_[site].bytesPerSecond, std::ranges::max(rates));
+        for (const std::size_t side : {0U, 1U}) {
+            if (rates[side] == 0) continue;
+            uplinks_[site].rates[side] = std::min(uplinks_[site].rates[side], rates[side]);
+            uplinks_[site].isLimit[side] = true;
+        }
         std::erase_if(slow, crosses);
+    }
+
+    /// Removes the flows between workers that point to no machine. The receiver stands for each of them in
+    /// the simulation.
+    void nameConnections(std::vector<SlowFlow>& slow) {
+        constexpr std::size_t kNeighboursInRing = 2;
+        std::map<int, std::set<int>> peers;  // by suspect
+        for (const SlowFlow& flow : slow)
+            for (const std::size_t side : {0U, 1U})
+                if (flow.suspects[side]) peers[flow.machines[side]].insert(flow.machines[1 - side]);
+        std::set<int> culprits;
+        for (const auto& [machine, others] : peers) {
+            const auto isDueToIt = [one = machine](const SlowFlow& flow) { return flow.maybeDueTo(one); };
+            if (others.size() > kNeighboursInRing || std::ranges::all_of(slow, isDueToIt))
+                culprits.insert(machine);
+        }
+        const auto connections = std::ranges::stable_partition(slow, [&](const SlowFlow& flow) {
+            return std::ranges::max(flow.machines) == host() || isLossy(flow) ||
+                   std::ranges::any_of(culprits, [&](int machine) { return flow.maybeDueTo(machine); });
+        });
+        for (SlowFlow& flow : connections) {
+            flow.suspects = {true, true};
+            lowerLink(flow.machines[1], {flow});
+        }
+        slow.erase(connections.begin(), connections.end());
     }
 
     void groupSlowWorkers() {
@@ -378,9 +463,9 @@ class TrafficAnalysis {
             });
             const std::span together(lowered_.begin(), others.begin());
             if (together.size() > 1) {
-                SharedUplink& uplink = uplinks_.emplace_back(SharedUplink{0, false});
+                SharedUplink& uplink = uplinks_.emplace_back(SharedUplink{.isCertain = false});
                 for (const Lowered& one : together) {
-                    uplink.bytesPerSecond += one.rate;
+                    for (double& rate : uplink.rates) rate += one.rate;
                     findingOf(one.machine) = {probe_.machines[static_cast<std::size_t>(one.machine)]};
                     findingOf(one.machine).link.site = uplinks_.size() - 1;
                 }
@@ -450,8 +535,7 @@ class TrafficAnalysis {
         const double either = std::max(finding.link.up, finding.link.down);
         if (finding.link.up == 0 || finding.link.down == 0) finding.link.up = finding.link.down = either;
         finding.link.atLeast = false;
-        if (lowered.rate > 0 && finding.loss == 0 && machine + 1 < std::ssize(ports_))
-            lowered_.push_back(lowered);
+        if (lowered.rate > 0 && finding.loss == 0 && peers.contains(host())) lowered_.push_back(lowered);
         // Packet loss has been seen with several peers.
         if (peers.size() != 1 || finding.loss > 0) return;
         finding.onlyPeer = *peers.begin();
@@ -462,6 +546,7 @@ class TrafficAnalysis {
     const double typical_;
     std::vector<std::array<TrafficPort, 2>> ports_;        ///< by machine: up, down
     std::vector<std::array<TrafficPort, 2>> uplinkPorts_;  ///< by site: outwards, inwards
+    TrafficPort mediumPort_;
     std::vector<SharedUplink> uplinks_;
     double fastestUplink_ = 0;
     std::vector<Lowered> lowered_;

@@ -22,6 +22,7 @@ struct WorldFigures {
     int workers = 0;  ///< the first ranks; the others are servers
     FiguresOfRanks ranks;
     std::vector<std::int32_t> numbers = {};  ///< as in WorldsMeasured::add()
+    std::vector<std::string> sites = {};     ///< as siteNamesOfWorkers() gives them
 };
 
 /// What a resumed run needs from before the checkpoint for its report.

@@ -169,10 +169,11 @@ struct CheckpointFormat : PlainJson {
         newer(io, "epsilon", epsilon);
     }
     static void fields(auto& io, MaybeConst<WorldFigures> auto& world) {
-        auto& [workers, ranks, numbers] = world;
+        auto& [workers, ranks, numbers, sites] = world;
         io("workers", workers);
         io("ranks", ranks);
         newer(io, "numbers", numbers);
+        newer(io, "sites", sites);
     }
     static void fields(auto& io, MaybeConst<RunProgress> auto& progress) {
         auto& [history, payloadBytes, samples, seconds, wallSeconds, bubbleSum, bubbleSteps, worlds,
@@ -271,6 +272,8 @@ void checkProgress(const RunProgress& progress, int workers) {
         require(world.workers >= 0 && world.workers <= ranks, where + ".workers",
                 std::to_string(world.workers) + ", expected at most " + std::to_string(ranks));
         checkNumbers(world.numbers, world.workers, where);
+        require(world.sites.empty() || std::ssize(world.sites) == world.workers, where + ".sites",
+                "expected a site for each of the " + std::to_string(world.workers) + " workers");
         for (const auto& figures : world.ranks) {
             if (!figures) continue;
             sum += sumOfCounts(*figures);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/results/site_traffic.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/server_restart.h"
 
@@ -86,8 +87,8 @@ Checkpoint StateCollector::wholeOf(Gathering& gathering) const {
     checkpoint.stepsDone = gathering.save.border.value;
     checkpoint.states = gathering.states.take();
     if (workersWait_) pullServerWeights(checkpoint.states, checkpoint.stepsDone);
-    checkpoint.progress.worlds.push_back(
-        {workers_, std::move(gathering.figures), checkpoint.progress.numbers});
+    checkpoint.progress.worlds.push_back({workers_, std::move(gathering.figures), checkpoint.progress.numbers,
+                                          siteNamesOfWorkers(checkpoint.spec)});
     const StepTimes times = stepTimes(checkpoint.progress);
     checkpoint.progress.seconds = secondsOf(times.ended - times.began);
     return checkpoint;

@@ -42,7 +42,11 @@ bool linksDiffer(const MeasuredClass& one, const MeasuredClass& other) {
         const double before = a.mbitPerS().value_or(0), now = b.mbitPerS().value_or(0);
         return std::max(before, now) > 1.3 * std::min(before, now);
     };
-    return differ(one.host, other.host) ||
+    const auto isSameSite = [](const MeasuredSite& a, const MeasuredSite& b) {
+        return a.isCertain == b.isCertain &&
+               std::max(a.mbitPerS(), b.mbitPerS()) <= 1.3 * std::min(a.mbitPerS(), b.mbitPerS());
+    };
+    return differ(one.host, other.host) || !std::ranges::equal(one.sites, other.sites, isSameSite) ||
            !std::ranges::equal(one.machines, other.machines, std::not_fn(differ));
 }
 
@@ -95,6 +99,7 @@ void ClassWatch::beginWorld(const WorldStart& start) {
     }
     periodFrom_ = firstStep_ = start.first.value;
     firstPeriodFrom_.reset();
+    slowSince_.reset();
     const StepMark now{firstStep_, secondsOf(run_.clock.now()), run_.pool.now()};
     steps_.add(firstStep_, now.at);
     dueStep_ = firstStep_ + 2;
@@ -149,15 +154,37 @@ void ClassWatch::follow(std::int64_t stepsDone, const PeriodCutter& periods) {
         if (pending_.wait_for(std::chrono::seconds(0)) == std::future_status::ready) publish(pending_.get());
         return;
     }
-    if (stepsDone < firstStep_ + 2 || steadyNow() < due_ || !run_.sink.wantsSamples()) return;
+    if (stepsDone < firstStep_ + 2 || steadyNow() < due_) return;
     due_ = steadyNow() + std::chrono::seconds(2);
     Snapshot now = snapshot(periods.current());
+    slowSince_ = now.evidence.slowSince;
+    if (!run_.sink.wantsSamples()) return;
     const bool isNewPeriod =
         std::exchange(periodFrom_, now.period.begin.stepsDone) != now.period.begin.stepsDone;
     if (stepsDone < dueStep_ && !isNewPeriod && !linksDiffer(now.evidence.measured, published_)) return;
     if (stepsDone >= dueStep_ || isNewPeriod) dueStep_ = periodFrom_ + 2 * (stepsDone - periodFrom_);
     now.tallies = run_.pool.computeTallies(workers_);
     pending_ = std::async(std::launch::async, &ClassWatch::simulate, this, std::move(now));
+}
+
+bool ClassWatch::needsProbe() const {
+    return slowSince_ && probes_.allows(secondsOf(run_.clock.now() - began_));
+}
+
+void ClassWatch::probeAgain() {
+    const std::optional<Nanoseconds> since = std::exchange(slowSince_, std::nullopt);
+    if (!since) return;
+    const auto inform = [this](std::string text) {
+        run_.sink.publish(Notice{.stamp = run_.sequence.stampAfterLast(),
+                                 .kind = Notice::Kind::Information,
+                                 .text = std::move(text)});
+    };
+    inform("The traffic has become slower, so the run pauses for a few seconds to measure the links again.");
+    const Nanoseconds began = run_.pool.now();
+    if (std::string why = run_.pool.probeLinks(workers_, *since, run_.control.stopToken()); !why.empty())
+        inform(std::move(why));
+    probes_.spend(secondsOf(run_.pool.now() - began));
+    dueStep_ = 0;
 }
 
 void ClassWatch::endWorld(const FiguresOfRanks& figures, std::int64_t stepsDone, const StepPeriod& last) {

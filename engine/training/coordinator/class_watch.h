@@ -5,6 +5,7 @@
 #include "engine/results/simulated_class.h"
 #include "engine/training/coordinator/class_findings.h"
 #include "engine/training/coordinator/period_cutter.h"
+#include "engine/training/coordinator/probe_budget.h"
 #include "engine/training/coordinator/step_log.h"
 #include "engine/training/coordinator/world.h"
 
@@ -41,6 +42,10 @@ class ClassWatch {
     void beginWorld(const WorldStart& start);
     /// Call it often. It never waits for a simulation.
     void follow(std::int64_t stepsDone, const PeriodCutter& periods);
+    /// True if the traffic has been slower than the links for several steps, and there is time for a probe.
+    bool needsProbe() const;
+    /// Measures the links again. Call it between two steps.
+    void probeAgain();
     void endWorld(const FiguresOfRanks& figures, std::int64_t stepsDone, const StepPeriod& last);
     /// Of the world that has ended last.
     const Snapshot& lastSnapshot() const { return last_; }
@@ -71,7 +76,10 @@ class ClassWatch {
     MeasuredClass published_;
     bool isWholeRun_ = true;
     Nanoseconds due_{0};
-    std::future<Update> pending_;  ///< last, because its destructor waits for simulate()
+    std::optional<Nanoseconds> slowSince_;  ///< as in ClassEvidence
+    ProbeBudget probes_;
+    const Picoseconds began_ = run_.clock.now();  ///< later than 0 in a resumed run
+    std::future<Update> pending_;                 ///< last, because its destructor waits for simulate()
 };
 
 }  // namespace rondo

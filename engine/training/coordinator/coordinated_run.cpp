@@ -267,7 +267,7 @@ void CoordinatedRun::probeLinks() {
     if (spec_.runOn != RunOn::Lab || hasNothingToTrain()) return;
     const std::vector<MemberId> workers = firstWorkers();
     tellPreparing("measuring the links");
-    if (std::string why = pool_.probeLinks(workers, control_.stopToken()); !why.empty())
+    if (std::string why = pool_.probeLinks(workers, {}, control_.stopToken()); !why.empty())
         noticeFromOutside(Notice::Kind::Information, std::move(why));
 }
 

@@ -1,6 +1,7 @@
 #include "engine/training/coordinator/local_checkpoints.h"
 
 #include "engine/base/shared_work.h"
+#include "engine/results/site_traffic.h"
 #include "engine/training/checkpoint/rank_states.h"
 #include "engine/training/checkpoint/resume.h"
 
@@ -99,7 +100,8 @@ RunProgress LocalCheckpoints::progressAt(Gathering& gathering, Step border) cons
         progress.worlds = worldsBefore(*run_.origin, workers, servers);
         progress.numbers = numbersToResume(*run_.origin, workers).first();
     }
-    progress.worlds.push_back({workers, std::move(gathering.figures), progress.numbers});
+    progress.worlds.push_back(
+        {workers, std::move(gathering.figures), progress.numbers, siteNamesOfWorkers(run_.spec)});
     const StepTimes times = stepTimes(progress);
     progress.seconds = secondsOf(times.ended - times.began);
     progress.wallSeconds = run_.wallSeconds();

@@ -16,6 +16,7 @@
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/model/worker_threads.h"
+#include "engine/results/site_traffic.h"
 #include "engine/training/checkpoint/rank_states.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/server_restart.h"
@@ -421,7 +422,8 @@ void LocalRun::report() {
         if (const auto& worker = localRanks_.workers[static_cast<std::size_t>(struck.fault.worker)])
             worker->publish(struck);
     measure(origin_ ? worldsBefore(*origin_, ranks_, servers_) : std::vector<WorldFigures>{},
-            {ranks_, figuresOf(localRanks_), numbers_.first()}, totals_->samplesTrained());
+            {ranks_, figuresOf(localRanks_), numbers_.first(), siteNamesOfWorkers(spec_)},
+            totals_->samplesTrained());
 }
 
 void LocalRun::makeCheckpoints() {

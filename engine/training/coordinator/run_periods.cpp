@@ -80,7 +80,7 @@ StepMark RunPeriods::markOf(const World& world) const {
     return mark;
 }
 
-void RunPeriods::follow(const World& world) {
+void RunPeriods::follow(World& world) {
     const std::int64_t done = world.totals().stepsCompleted();
     // The first step includes connecting and LibTorch's warm-up.
     if (!cutter_ && done >= world_.firstStep) cutter_.emplace(markOf(world), traits_.stepsPerRound);
@@ -99,6 +99,7 @@ void RunPeriods::follow(const World& world) {
         }
     }
     class_.follow(done, *cutter_);
+    if (class_.needsProbe()) world.betweenSteps([this] { class_.probeAgain(); });
 }
 
 bool RunPeriods::takeFreeze(const StepMark& mark) {

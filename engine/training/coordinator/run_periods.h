@@ -20,7 +20,7 @@ class RunPeriods {
 
     void beginWorld(const WorldStart& start);
     /// Call it often.
-    void follow(const World& world);
+    void follow(World& world);
     void endWorld(const World& world);
 
     /// After the last world has ended. Adds the machines of a class to the report.

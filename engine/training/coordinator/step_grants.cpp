@@ -54,6 +54,15 @@ void StepGrants::releaseAll() {
     for (Progress& progress : ranks_) progress.stopsBefore = kNever;
 }
 
+void StepGrants::settle(bool together) {
+    const std::int32_t last = furthest().value;
+    for (Progress& progress : ranks_) progress.restsAfter = together ? last : progress.granted;
+}
+
+void StepGrants::proceed() {
+    for (Progress& progress : ranks_) progress.restsAfter = kNever;
+}
+
 void StepGrants::waits(Rank rank, Step before) {
     Progress& progress = ranks_[rank.index()];
     // Not if the permission for that step is already under way.
@@ -82,7 +91,7 @@ std::optional<StepGrants::Grant> StepGrants::next(Rank rank) {
     std::int64_t most = std::int64_t{progress.reported} + ahead(progress) + underWay_;
     if (planned_ > 0) most = std::min(most, planned_ - 1);
     if (meetEvery_ > 0 && underWay_ == 0) most = std::min(most, met_ + meetEvery_ - 1);
-    most = std::min<std::int64_t>(most, progress.stopsBefore);
+    most = std::min<std::int64_t>(most, std::min(progress.stopsBefore, progress.restsAfter));
     if (gathers_) most = std::min<std::int64_t>(most, furthest().value);
     while (progress.granted < most && !(held_ && progress.granted >= *held_)) {
         const RunControl::Gate gate = control_.tryEnter(rank, Step{progress.granted + 1});

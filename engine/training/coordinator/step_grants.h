@@ -62,6 +62,10 @@ class StepGrants {
     void releaseAll();
     /// Lets all ranks stop before the same step, where the next world begins.
     void gather() { gathers_ = true; }
+    /// Lets the ranks come to rest until proceed(): before the same step if they need each other, and
+    /// otherwise each before its next one.
+    void settle(bool together);
+    void proceed();
 
     struct Grant {
         Step upTo;
@@ -85,7 +89,7 @@ class StepGrants {
         Nanoseconds ended{0};
         bool left = false, over = false;
         double stepSeconds = 0;  ///< of its last step, on the real clock; 0 if unknown
-        std::int32_t stopsBefore = kNever;
+        std::int32_t stopsBefore = kNever, restsAfter = kNever;
     };
     std::int32_t ahead(const Progress& rank) const;
 

@@ -11,6 +11,7 @@
 #include "engine/results/client_scores.h"
 #include "engine/results/large_model_report.h"
 #include "engine/results/measured_memory.h"
+#include "engine/results/site_traffic.h"
 #include "engine/results/time_split.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/resume.h"
@@ -60,6 +61,23 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     bubbles_.emplace(ranks_, before);
 }
 
+namespace {
+
+/// The name of the site in which each worker has trained last, by its number.
+std::vector<std::string> latestSitesIn(std::span<const WorldFigures> worlds) {
+    std::vector<std::string> sites;
+    for (const WorldFigures& world : worlds)
+        for (std::size_t rank = 0; rank < world.sites.size(); ++rank) {
+            const std::size_t number =
+                world.numbers.empty() ? rank : static_cast<std::size_t>(world.numbers[rank]);
+            sites.resize(std::max(sites.size(), number + 1));
+            sites[number] = world.sites[rank];
+        }
+    return sites;
+}
+
+}  // namespace
+
 void TrainingFrame::measure(std::vector<WorldFigures> finished, WorldFigures last, std::int64_t samples) {
     Report& report = result_.report;
     report.rounds = monitor_->roundsAfter(report.steps);
@@ -69,6 +87,7 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, WorldFigures las
     std::set<std::int64_t> worldSizes;
     const auto hasPrivateData = [](const auto& rank) { return rank && !rank->privateWorkers.empty(); };
     finished.push_back(std::move(last));
+    std::vector<std::string> sites = latestSitesIn(finished);
     for (WorldFigures& world : finished) {
         usedPrivateData_ |= std::ranges::any_of(world.ranks, hasPrivateData);
         worldSizes.insert(std::ssize(world.ranks) - servers_);
@@ -91,6 +110,9 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, WorldFigures las
                                          : report.samplesPerSecond);
     }
     measureInto(report, figures, worlds.workers());
+    sites.resize(static_cast<std::size_t>(worlds.workers()));
+    if (!traits_.hasClients() && !report.siteTraffic.empty())
+        report.siteTraffic = trafficOfSites(withLastingNumbers(spec_, numbers_, sites), report.links);
     measureMemory(*report.memory, {spec_, {data_->train.shape, data_->train.size()}}, worldSizes, figures);
     if (traits_.hasClients() && spec_.runOn == RunOn::Virtual)
         report.timeSplit = splitClientTime(report, result_.model, split_.amounts());

@@ -123,6 +123,8 @@ struct EvidenceWindow {
 struct ClassEvidence {
     MeasuredClass measured;
     std::vector<MachineFindings> findings;  ///< by rank, and then the host
+    /// Since when some transfers have been slower than the latest probe explains, by the host's clock.
+    std::optional<Nanoseconds> slowSince = {};
 };
 
 /// A timeout for a user who can stop the run.
@@ -166,7 +168,9 @@ class WorkerPool {
     /// The members that are still receiving the samples, or proving their links.
     virtual std::vector<MemberId> preparing() { return {}; }
     /// Measures these workers' links, which takes a few seconds. Returns a sentence if any stays unknown.
-    virtual std::string probeLinks(std::span<const MemberId> /*workers*/, const std::stop_token& /*stop*/) {
+    /// The result replaces that of an earlier probe for the time from `validFrom` on.
+    virtual std::string probeLinks(std::span<const MemberId> /*workers*/, Nanoseconds /*validFrom*/,
+                                   const std::stop_token& /*stop*/) {
         return {};
     }
     /// Everything that is known about these workers, except their speeds.

@@ -9,6 +9,7 @@
 #include "engine/base/text.h"
 #include "engine/data/sources/private_data.h"
 #include "engine/model/worker_threads.h"
+#include "engine/results/site_traffic.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/link_sharing.h"
@@ -220,6 +221,10 @@ void World::beginMonitoring(const WorldStart& start) {
     run_.clock.withStoppedClock([&] { run_.monitor.evaluate(all, first_.value); });
 }
 
+WorldFigures World::numberedFigures() const {
+    return {static_cast<int>(spec_.workers), figures(), numbers_, siteNamesOfWorkers(spec_)};
+}
+
 Rank World::rankOf(MemberId member) const {
     for (std::size_t rank = 0; rank < members_.size(); ++rank)
         if (members_[rank].id == member) return Rank{static_cast<std::int32_t>(rank)};
@@ -236,6 +241,7 @@ World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
         if (hasBegun()) {
             takeCommands();
             allowSteps();
+            workBetweenSteps();
             strikeKills();
             watchPulses();
         }
@@ -290,6 +296,26 @@ void World::allowSteps() {
         run_.pool.order(members_[static_cast<std::size_t>(r)].id,
                         AllowSteps{grant->upTo, grant->end, run_.clock.stoodStill()});
     }
+}
+
+void World::betweenSteps(std::function<void()> work) {
+    if (betweenSteps_ || !overdueAt_) return;
+    betweenSteps_ = std::move(work);
+    grants_->settle(traits_.synchrony != Synchrony::Asynchronous);
+}
+
+void World::workBetweenSteps() {
+    if (!betweenSteps_) return;
+    const bool isWanted = overdueAt_ && !run_.control.stopToken().stop_requested() && !workersEnded() &&
+                          std::ranges::none_of(members_, &Member::lost);
+    if (isWanted && !grants_->allWait()) return;
+    const auto work = std::exchange(betweenSteps_, {});
+    if (isWanted) {
+        run_.clock.pause();
+        work();
+    }
+    grants_->proceed();
+    allowSteps();
 }
 
 void World::sendTimeToServers() {

@@ -140,6 +140,10 @@ class World {
     /// parts can't reach each other although no member is lost. It calls `meanwhile` at least five times a
     /// second.
     Outcome carryOut(FunctionRef<void()> meanwhile);
+    /// carryOut() lets the workers come to rest between two steps, and calls `work` while the run's clock
+    /// stands still. It drops the request if the world ends, is stopped or stalls before that. One request
+    /// waits at a time.
+    void betweenSteps(std::function<void()> work);
     /// Ends all ranks after Regroup. It waits for lost workers to reconnect if none is left, if the host was
     /// suspended, or if only they have a part of the model. Throws WorkersDidNotReturn if it then has no
     /// worker at all.
@@ -166,7 +170,7 @@ class World {
     FiguresOfRanks figures() const;
     /// What the rank has sent last, which may be a step old.
     const RankFigures& reportedBy(Rank rank) const { return members_.at(rank.index()).figures; }
-    WorldFigures numberedFigures() const { return {static_cast<int>(spec_.workers), figures(), numbers_}; }
+    WorldFigures numberedFigures() const;
 
     struct Weights {
         std::vector<float> whole;
@@ -237,6 +241,7 @@ class World {
     /// True once all ranks are ready for their first step.
     bool hasBegun();
     void allowSteps();
+    void workBetweenSteps();
     void warn(std::string text);
 
     // Faults, and workers that the user starts (world_faults.cpp).
@@ -374,6 +379,7 @@ class World {
     std::int64_t planned_ = 0;
     std::unique_ptr<StepTotals> totals_;
     std::optional<StepGrants> grants_;
+    std::function<void()> betweenSteps_;
     std::optional<StateCollector> collector_;
     std::optional<StateValidator> validator_;
     StandstillWatch standstills_{static_cast<std::size_t>(spec_.workers),

@@ -1,6 +1,7 @@
 #include "engine/training/messages/join_status.h"
 
 #include "engine/base/json/json_line.h"
+#include "engine/comm/control/progress_rule.h"
 
 namespace rondo {
 
@@ -25,6 +26,7 @@ std::string textOf(const JoinStatus& status) {
                    (status.run.empty() ? std::string() : " in " + status.run) +
                    (status.privacy.empty() ? std::string() : ". " + status.privacy);
         case Kind::Waiting:
+            if (status.why.starts_with(kHeldBackDetail)) return status.why;
             return "waiting for the next run" + (status.why.empty() ? std::string() : ": " + status.why);
         case Kind::Lost:
             if (status.againIn == 0) return status.why + "; waiting for the host";

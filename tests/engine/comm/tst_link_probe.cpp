@@ -202,7 +202,8 @@ class TestLinkProbe : public QObject {
 
             const NetworkEstimate network = probe(cluster).network;
             QVERIFY2(!network.medium && network.uplinks.size() == 1 &&
-                         isNear(network.uplinks[0].bytesPerSecond, uplink),
+                         isNear(network.uplinks[0].rates[0], uplink) &&
+                         isNear(network.uplinks[0].rates[1], uplink),
                      where);
             for (const WorkerOverride& own : cluster.overrides) {
                 const LinkEstimate& link = network.machines.at(static_cast<std::size_t>(own.worker));
@@ -212,7 +213,13 @@ class TestLinkProbe : public QObject {
         }
     }
 
+    void severalSites_areFoundBesideSlowLinks_data() {
+        QTest::addColumn<bool>("directionsDiffer");
+        QTest::newRow("equal directions") << false;
+        QTest::newRow("home lines") << true;
+    }
     void severalSites_areFoundBesideSlowLinks() {
+        QFETCH(bool, directionsDiffer);
         Random random(11);
         int trials = test::exhaustive() ? 600 : 60, complete = 0;
         for (int trial = 0; trial < trials; ++trial) {
@@ -229,6 +236,10 @@ class TestLinkProbe : public QObject {
                 for (std::size_t count = 2 + random.below(spare / 2 + 1); count > 0;
                      --count, order.pop_back())
                     sites[site].workers.push_back(order.back());
+                if (!directionsDiffer) continue;
+                sites[site].downGbitPerS =
+                    sites[site].gbitPerS * std::array{1, 3, 10, 100}.at(random.below(4));
+                if (random.below(3) == 0) std::swap(sites[site].gbitPerS, *sites[site].downGbitPerS);
             }
             if (!order.empty() && trial % 4 == 0) rates[static_cast<std::size_t>(order.back())] = 4;
             ClusterSpec cluster = room(rates, trial % 2 == 0 ? 40 : 400);
@@ -245,10 +256,16 @@ class TestLinkProbe : public QObject {
                 const bool isPlaced = link.site && network.uplinks[*link.site].isCertain;
                 hasAll = hasAll && isPlaced == (truth[one] != kNone);
                 if (!isPlaced) continue;
-                QVERIFY2(
-                    truth[one] != kNone && isNear(network.uplinks[*link.site].bytesPerSecond,
-                                                  1e3 * sites[static_cast<std::size_t>(truth[one])].gbitPerS),
-                    qPrintable(where));
+                QVERIFY2(truth[one] != kNone, qPrintable(where));
+                const SiteSpec& real = sites[static_cast<std::size_t>(truth[one])];
+                const SharedUplink& found = network.uplinks[*link.site];
+                const std::array mbitPerS{1e3 * real.gbitPerS,
+                                          1e3 * real.downGbitPerS.value_or(real.gbitPerS)};
+                for (const std::size_t side : {0U, 1U}) {
+                    const bool isBound = mbitPerS[side] > 30 && found.rates[side] * 8e-6 < mbitPerS[side] &&
+                                         found.rates[side] * 8e-6 > 30;
+                    QVERIFY2(isBound || isNear(found.rates[side], mbitPerS[side]), qPrintable(where));
+                }
                 for (std::size_t other = 0; other < one; ++other)
                     QVERIFY2(network.machines[other].site != link.site || truth[other] == truth[one],
                              qPrintable(where));
@@ -265,9 +282,7 @@ class TestLinkProbe : public QObject {
             rounds[0].flows.push_back({4, worker, worker < 2 ? 100.0 : 5.0, true});
             rounds[1].flows.push_back({worker, 4, worker < 2 ? 100.0 : 5.0, true});
         }
-        const auto timeIsUp = [](const std::vector<int>&, SiteRoundPurpose) {
-            return std::optional<ProbeRound>();
-        };
+        const auto timeIsUp = [](const ProbeRound&, SiteRoundPurpose) { return std::optional<ProbeRound>(); };
         const auto sites = findSites(5, rounds, std::vector{0, 1, 2, 3}, timeIsUp);
         QVERIFY(sites.found.size() == 1 && !sites.found[0].uplink.isCertain);
         QCOMPARE(sites.found[0].workers, (std::vector{2, 3}));
@@ -298,7 +313,7 @@ class TestLinkProbe : public QObject {
         cluster.sites = {{"apart", {0, 1, 4, 7}, 0.006, 0}};
         const NetworkEstimate network = probe(cluster).network;
         QVERIFY(!network.medium && network.uplinks.size() == 1 &&
-                isNear(network.uplinks[0].bytesPerSecond, 6));
+                isNear(network.uplinks[0].fastestLimit(), 6));
     }
 
     void equallySlowLinks_areNoUplink() {

@@ -55,21 +55,23 @@ class Traffic {
     }
     /// Such as "2 3: 1", with MB/s, and a question mark if it is not certain.
     QString sites() const {
-        const auto [machines, uplinks] = network(1000);
+        const NetworkFindings found = network(1000);
+        const auto& machines = found.machines;
+        const auto& uplinks = found.uplinks;
         QStringList all;
         for (std::size_t site = 0; site < uplinks.size(); ++site) {
             QStringList members;
             for (std::size_t machine = 0; machine < machines.size(); ++machine)
                 if (machines[machine].link.site == site) members << QString::number(machine);
-            all << members.join(' ') + QString(uplinks[site].isCertain ? ": %1" : ": %1?")
-                                           .arg(uplinks[site].bytesPerSecond / 1e6);
+            all << members.join(' ') +
+                       QString(uplinks[site].isCertain ? ": %1" : ": %1?").arg(uplinks[site].rates[0] / 1e6);
         }
         return all.join(", ");
     }
     NetworkFindings network(std::int64_t latestChange) const {
         NetworkEstimate probe{std::vector(kWorkers + 1, LinkEstimate{kRate, kRate, false}), {}};
         if (uplink) {
-            probe.uplinks = {{*uplink}};
+            probe.uplinks = {SharedUplink{{*uplink, *uplink}}};
             probe.machines[2].site = probe.machines[3].site = 0;
         }
         probe.machines[1].reached = reached;
@@ -123,22 +125,46 @@ class TestTrafficEstimate final : public QObject {
     void inARing_theMachineBetweenTwoSlowTransfersIsBlamed() {
         QCOMPARE(Traffic().then(20, ring()).then(30, ring({1, 2})).changes(), "2: 1/1 from 20");
     }
-    void workersThatBecomeSlowTogether_mayShareAnUplink() {
+    void workersOfAServerThatBecomeSlowTogether_mayShareAnUplink() {
         Traffic together;
-        together.then(20, ring()).then(30, ring({0, 1, 2, 3}));
+        together.then(20, pushes(kRate));
+        for (int step = 0; step < 6; ++step)
+            together.then(1, {{0, kHost, 8e6}, {1, kHost, 1e6}, {3, kHost, 1e6}})
+                .then(8, {{1, kHost, 1e6}, {3, kHost, 1e6}});
         QCOMPARE(together.changes(), "");
         QCOMPARE(together.sites(), "1 3: 2?");
         QCOMPARE(together.findings()[1].link.up, kRate);
-        QCOMPARE(Traffic().then(20, ring()).then(80, ring({0, 1})).then(80, ring({0, 1, 2, 3})).changes(),
-                 "1: 1/1 from 20, 3: 1/1 from 100");
     }
-    void flowsThatTakeTurnsOnAnUplink_keepTheOthersFromBeingBlamed() {
+    void inARing_severalSlowTransfersRemainConnections_andAskForAProbe() {
+        QVERIFY(!Traffic().then(50, ring()).network(1000).slowSince);
+        Traffic together;
+        together.then(20, ring()).then(30, ring({0, 1, 2, 3}));
+        QCOMPARE(together.changes(),
+                 "1: 10/1 from 20 or 0, 2: 10/1 from 20 or 1, 3: 10/1 from 20 or 2, 4: 10/1 from 20 or 3");
+        QCOMPARE(together.sites(), "");
+        QCOMPARE(together.network(1000).slowSince, 20);
+        QVERIFY(!together.network(15).slowSince);
+    }
+    void flowsThatTakeTurnsOnAnUplink_blameNoMachine() {
         Traffic traffic;
         for (int step = 0; step < 10; ++step)
             traffic.then(5, {{0, 1, 0.5e6}, {1, 2, 0.5e6}, {3, 4, 0.5e6}})
                 .then(1, {{0, 1, 0.5e6}, {1, 2, 0.5e6}, {3, 4, 1.5e6}});
-        QCOMPARE(traffic.changes(), "");
-        QVERIFY(traffic.sites().startsWith("1 4: "));
+        QVERIFY(traffic.network(1000).slowSince);
+        for (const LinkFinding& found : traffic.findings())
+            QVERIFY(!found.link.site && found.link.up == kRate &&
+                    (found.link.down == kRate || found.onlyPeer));
+    }
+    void fasterTraffic_raisesAnUplink_whichIsNoLongerCertain() {
+        Traffic slow;
+        slow.uplink = kRate / 10;
+        slow.then(30, ring({1, 3}));
+        const Flow burst{3, 4, kRate, 0.001};
+        QCOMPARE(Traffic(slow).then(500, {burst}).sites(), "2 3: 1");
+        QCOMPARE(Traffic(slow).then(5, ring()).sites(), "2 3: 10?");
+        QCOMPARE(Traffic(slow).then(5, ring()).network(1000).uplinks[0].fastestLimit(), 0.0);
+        const auto better = Traffic(slow).then(20, {{1, 2, 3e6}, {3, 4, 1e6}}).network(1000).uplinks[0];
+        QVERIFY(!better.isCertain && better.fastestLimit() == 3e6 && better.rates[0] == 1e6);
     }
     void unprobedWorker_getsNoRateThatItHasNotShown() {
         Traffic traffic;
@@ -156,7 +182,7 @@ class TestTrafficEstimate final : public QObject {
     void transfersAcrossAFullUplink_blameNoMachine() {
         Traffic traffic;
         traffic.then(30, ring({1, 3}));
-        QCOMPARE(traffic.sites(), "2 4: 2?");
+        QCOMPARE(traffic.sites(), "");
         for (const double probed : {kRate / 10, kRate / 2}) {
             traffic.uplink = probed;
             QCOMPARE(traffic.changes(), "");

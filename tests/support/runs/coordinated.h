@@ -168,6 +168,17 @@ class ThreadWorkerPool final : public WorkerPool {
         if (endsProcesses) kill(member);
     }
 
+    /// What a class's traffic shows, and what happens in the place of a probe.
+    std::optional<Nanoseconds> slowSince;
+    std::function<void()> onProbe = [] {};
+    ClassEvidence describe(std::span<const MemberId>, const EvidenceWindow&) override {
+        return {.slowSince = slowSince};
+    }
+    std::string probeLinks(std::span<const MemberId>, Nanoseconds, const std::stop_token&) override {
+        onProbe();
+        return {};
+    }
+
     std::vector<MemberId> workers() override {
         const std::lock_guard lock(mutex_);
         return workers_;

@@ -4,6 +4,7 @@
 #include <QRegularExpression>
 
 #include "engine/base/join_code.h"
+#include "engine/comm/control/progress_rule.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/rank_words.h"
 #include "ui/tr.h"
@@ -137,6 +138,8 @@ CardWords connectionWords(const JoinProcess& process, quint64 lost) {
                 return {tr("Watching the class at %1").arg(host), detail};
             }
             const QString title = tr("This computer is “%1” in the class at %2").arg(process.name(), host);
+            if (!process.part() && process.whyWithoutPart().startsWith(kHeldBackDetail))
+                return {title, closed(tr("This computer is %1").arg(process.whyWithoutPart()))};
             if (!process.part() && !process.whyWithoutPart().isEmpty())
                 return {title,
                         tr("Waiting for the next run. %1").arg(closed(sentence(process.whyWithoutPart())))};

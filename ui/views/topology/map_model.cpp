@@ -79,11 +79,16 @@ void MapModel::findMeasuredSites() {
     };
     sites_.front().name = measured.hasLinks() ? tr("On the host's switch") : tr("The class's machines");
     sites_.front().medium = rateOf(measured.mediumMbitPerS);
-    for (std::size_t site = 0; site < measured.sites.size(); ++site)
+    for (std::size_t site = 0; const MeasuredSite& uplink : measured.sites) {
+        const bool differs = uplink.downMbitPerS != uplink.upMbitPerS;
         sites_.push_back({static_cast<int>(site),
                           QString::fromStdString(measured.nameOfSite(site)),
                           {},
-                          rateOf(measured.sites[site].mbitPerS)});
+                          rateOf(uplink.upMbitPerS),
+                          {},
+                          differs ? rateOf(uplink.downMbitPerS) : std::nullopt});
+        ++site;
+    }
     // A machine is looked for by its name. Those that join later come last, so that no other has to move.
     QCollator collator{QLocale(QLocale::English)};
     collator.setNumericMode(true);
