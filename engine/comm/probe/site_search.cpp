@@ -1,6 +1,7 @@
 #include "engine/comm/probe/site_search.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <map>
 #include <numeric>
@@ -87,11 +88,13 @@ class SiteSearch {
     }
 
     /// Its sites have the same rate in both directions.
-    ProbedSites run(std::span<const int> eligible) {
-        const std::vector<int> suspects = suspectsAmong(eligible);
+    ProbedSites run(std::span<const int> eligible, bool knowsOfASite) {
+        groups_.clear();
+        isThorough_ = knowsOfASite;
+        const std::vector<int> suspects = isThorough_ ? unprovenAmong(eligible) : suspectsAmong(eligible);
         Workers untried = classifyAll(suspects);
         // Once a worker is known to share a limit, those that looked healthy may share it too.
-        if (!groups_.empty()) {
+        if (!groups_.empty() && !isThorough_) {
             std::vector<int> others;
             std::ranges::copy_if(eligible, std::back_inserter(others), [&](int worker) {
                 return std::ranges::count(suspects, worker) == 0 &&
@@ -116,7 +119,7 @@ class SiteSearch {
             unsure.workers.push_back(worker);
             for (double& rate : unsure.uplink.rates) rate += rateIn(rounds_[0], worker);
         }
-        if (sites.empty()) untried.clear();
+        if (sites.empty() && !isThorough_) untried.clear();
         if (unsure.workers.size() > 1) sites.push_back(std::move(unsure));
         std::erase_if(untried, [&](int worker) { return placed.contains(worker); });
         return {sites, {untried.begin(), untried.end()}};
@@ -212,13 +215,28 @@ class SiteSearch {
         return suspects;
     }
 
+    /// The workers that have not yet received fast from the host, or from one that has.
+    std::vector<int> unprovenAmong(std::span<const int> eligible) const {
+        Workers proven{host_};
+        for (std::size_t known = 0; std::exchange(known, proven.size()) != proven.size();)
+            for (const ProbeRound& round : rounds_)
+                for (const ProbeFlow& flow : round.flows)
+                    if (proven.contains(flow.from) &&
+                        flow.bytesPerSecond >= kClearlyLess * std::min(bestLink_, hostSent_))
+                        proven.insert(flow.to);
+        std::vector<int> unproven;
+        std::ranges::copy_if(eligible, std::back_inserter(unproven),
+                             [&](int worker) { return !proven.contains(worker); });
+        return unproven;
+    }
+
     /// In a healthy room, chance makes some workers look slow. Their first few rounds show that.
     bool looksHealthy() const {
         constexpr std::ptrdiff_t kMaxCleared = 3, kMoreForEachSign = 3;
         const auto signs = std::ranges::count_if(groups_, [this](const Group& group) {
             return group.members.size() > 1 || 2 * group.capacity < bestLink_;
         });
-        return cleared_ >= kMaxCleared + kMoreForEachSign * signs;
+        return !isThorough_ && cleared_ >= kMaxCleared + kMoreForEachSign * signs;
     }
 
     /// Tries the slowest first. Returns the workers about which it has learnt nothing.
@@ -285,21 +303,37 @@ class SiteSearch {
         return !alone || rate < kClearlyLess * rateIn(*alone, worker);
     }
 
-    /// A worker that has exchanged data with a member much faster than the uplink could carry is behind it
-    /// too.
-    Workers withNeighbours(const Group& group) const {
+    /// What the group's uplink carries in the other direction. Infinite if that is not known, or if the host
+    /// may have been the limit.
+    double otherDirectionOf(const Group& group) {
+        for (const int member : group.members)
+            if (otherDirection_.contains(member)) return otherDirection_[member];
+        const int member = *group.members.begin();
+        const ProbeRound alone{{{member, host_}}};
+        const auto round = play_(isUpwards_ ? reversed(alone) : alone, Purpose::Check);
+        const double rate = round ? totalGoodput(*round) : HUGE_VAL;
+        return otherDirection_[member] = rate < kClearlyLess * receivedBy(host_) ? rate : HUGE_VAL;
+    }
+
+    /// A worker that has exchanged data with a member much faster than the uplink could carry it in that
+    /// direction is behind it too.
+    Workers withNeighbours(const Group& group) {
         constexpr double kMuchFaster = 1.6;
         Workers members = group.members;
+        const auto staysInside = [&](const ProbeFlow& flow) {
+            if (std::max(flow.from, flow.to) == host_ ||
+                members.contains(flow.from) == members.contains(flow.to) ||
+                flow.bytesPerSecond <= kMuchFaster * group.capacity)
+                return false;
+            return members.contains(flow.to) || flow.bytesPerSecond > kMuchFaster * otherDirectionOf(group);
+        };
         for (std::size_t known = 0; std::exchange(known, members.size()) != members.size();)
             for (const ProbeRound& round : rounds_)
                 for (const ProbeFlow& flow : round.flows)
-                    if (flow.bytesPerSecond > kMuchFaster * group.capacity &&
-                        std::max(flow.from, flow.to) < host_ &&
-                        (members.contains(flow.from) || members.contains(flow.to)))
-                        members.insert({flow.from, flow.to});
+                    if (staysInside(flow)) members.insert({flow.from, flow.to});
         return members;
     }
-    bool isNearAGroup(int worker) const {
+    bool isNearAGroup(int worker) {
         return std::ranges::any_of(groups_, [&](const Group& group) {
             return group.members.size() > 1 && withNeighbours(group).contains(worker);
         });
@@ -338,8 +372,9 @@ class SiteSearch {
     std::vector<double> received_;  ///< by machine, the most in one round
     double hostSent_ = 0, bestLink_ = 0;
     std::vector<Group> groups_;
+    std::map<int, double> otherDirection_;  ///< by the member that was tried
     std::ptrdiff_t cleared_ = 0;  ///< the rounds that have filled the host's link without finding a neighbour
-    bool isOutOfTime_ = false;
+    bool isOutOfTime_ = false, isThorough_ = false;
 };
 
 }  // namespace
@@ -350,20 +385,26 @@ ProbedSites findSites(int machines, std::span<const ProbeRound> rounds, std::spa
     SiteSearch down(machines, rounds, play, false), up(machines, rounds, play, true);
     const bool beginsUpwards = up.lagging(eligible) > down.lagging(eligible);
     SiteSearch &first = beginsUpwards ? up : down, &second = beginsUpwards ? down : up;
-    ProbedSites sites = first.run(eligible);
+    ProbedSites sites;
     std::vector<int> rest(eligible.begin(), eligible.end());
-    for (ProbedSite& site : sites.found) {
-        second.measure(site);
-        std::erase_if(rest, [&](int worker) { return std::ranges::count(site.workers, worker) > 0; });
-    }
-    if (rest.size() < 2 || (second.lagging(rest) < 2 && !second.hasSlowFlowAmong(rest))) return sites;
-    for (ProbedSite& site : second.run(rest).found) {
-        if (!site.uplink.isCertain) continue;  // the first search has tried these workers
-        first.measure(site);
-        std::erase_if(sites.untried,
-                      [&](int worker) { return std::ranges::count(site.workers, worker) > 0; });
-        sites.found.push_back(std::move(site));
-    }
+    const auto search = [&](SiteSearch& along, SiteSearch& against) {
+        const bool knowsOfASite = !sites.found.empty();
+        ProbedSites more = along.run(rest, knowsOfASite);
+        std::ranges::copy(more.untried, std::back_inserter(sites.untried));
+        for (ProbedSite& site : more.found) {
+            if (knowsOfASite && !site.uplink.isCertain) continue;
+            against.measure(site);
+            for (std::vector<int>* workers : {&rest, &sites.untried})
+                std::erase_if(*workers,
+                              [&](int worker) { return std::ranges::count(site.workers, worker) > 0; });
+            sites.found.push_back(std::move(site));
+        }
+    };
+    search(first, second);
+    if (rest.size() > 1 &&
+        (!sites.found.empty() || second.lagging(rest) > 1 || second.hasSlowFlowAmong(rest)))
+        search(second, first);
+    if (rest.size() > 1 && !sites.found.empty()) search(first, second);
     return sites;
 }
 

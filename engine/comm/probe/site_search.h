@@ -25,7 +25,8 @@ using PlayRound = FunctionRef<std::optional<ProbeRound>(ProbeRound, SiteRoundPur
 ///
 /// A home line is slow only upwards, so the same search also works with every flow reversed. It begins with
 /// the direction in which more workers lag, and measures each site in the other one too. The other direction
-/// is searched if some of the remaining workers lag in it.
+/// is searched if some of the remaining workers lag in it. Once a site is known, both directions are searched
+/// among all workers that have not shown a fast path to the host, because a full host's link hides a lag.
 ProbedSites findSites(int machines, std::span<const ProbeRound> rounds, std::span<const int> eligible,
                       PlayRound play);
 

@@ -262,8 +262,7 @@ class TestLinkProbe : public QObject {
                 const std::array mbitPerS{1e3 * real.gbitPerS,
                                           1e3 * real.downGbitPerS.value_or(real.gbitPerS)};
                 for (const std::size_t side : {0U, 1U}) {
-                    const bool isBound = mbitPerS[side] > 30 && found.rates[side] * 8e-6 < mbitPerS[side] &&
-                                         found.rates[side] * 8e-6 > 30;
+                    const bool isBound = !found.isLimit[side] && found.rates[side] * 8e-6 < mbitPerS[side];
                     QVERIFY2(isBound || isNear(found.rates[side], mbitPerS[side]), qPrintable(where));
                 }
                 for (std::size_t other = 0; other < one; ++other)
@@ -273,7 +272,9 @@ class TestLinkProbe : public QObject {
             complete += hasAll ? 1 : 0;
             if (!hasAll) qInfo() << "incomplete:" << where;
         }
-        QVERIFY2(complete >= trials * 95 / 100, qPrintable(QString::number(complete)));
+        // Three sites behind a slow host can use up the time for two directions. Nobody is blamed then.
+        qInfo("%d of %d rooms are complete", complete, trials);
+        QVERIFY(complete >= trials * (directionsDiffer ? 85 : 95) / 100);
     }
 
     void slowWorkersThatCannotBeTried_areNeitherASiteNorBlamed() {

@@ -164,7 +164,9 @@ class TestTrafficEstimate final : public QObject {
         QCOMPARE(Traffic(slow).then(5, ring()).sites(), "2 3: 10?");
         QCOMPARE(Traffic(slow).then(5, ring()).network(1000).uplinks[0].fastestLimit(), 0.0);
         const auto better = Traffic(slow).then(20, {{1, 2, 3e6}, {3, 4, 1e6}}).network(1000).uplinks[0];
-        QVERIFY(!better.isCertain && better.fastestLimit() == 3e6 && better.rates[0] == 1e6);
+        QVERIFY(!better.isCertain);
+        QCOMPARE(better.fastestLimit(), 3e6);
+        QCOMPARE(better.rates[0], 1e6);
     }
     void unprobedWorker_getsNoRateThatItHasNotShown() {
         Traffic traffic;

@@ -152,7 +152,7 @@ inline Report fullReport() {
     measuredClass = {{{"desk-1", 20, 50, false, 0.5, 12, true}, {"desk-2", 90, 90, true, 1.5, 8}},
                      {"", 200, 200, true},
                      400,
-                     {{40}, {5, false}},
+                     {{40, 80}, {5, 5, false, true}},
                      {1, 2, 3, 4, 5, 6},
                      {"Use a ring."}};
     bottleneck.firstStep = 2;
