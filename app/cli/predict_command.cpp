@@ -14,8 +14,10 @@
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_rounds.h"
+#include "engine/preview/derivation.h"
 #include "engine/preview/step_preview.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/results/metrics.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
@@ -72,8 +74,15 @@ void checkModelFiles(const RunSpec& spec, const SampleShape& shape, const DataSc
 struct PredictedOutcome {
     Prediction prediction;
     Bottleneck bottleneck;  ///< without a text if only a run can tell
+    std::vector<DerivationLine> derivation = {};
     DataSchema schema = {};
 };
+
+std::vector<DerivationLine> derivationOf(const ResolvedRun& run, const Prediction& prediction,
+                                         std::span<const std::int64_t> amounts) {
+    const auto work = predictedWork(run, prediction, amounts);
+    return work ? deriveStep(run, prediction, *work) : std::vector<DerivationLine>();
+}
 
 Bottleneck predictBottleneck(const ResolvedRun& run, Prediction prediction,
                              std::span<const std::int64_t> amounts) {
@@ -91,7 +100,7 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
     if (!canLoad(spec)) {
         checkModelFiles(spec, run.data().shape, nullptr);
         const Prediction prediction = predict(run);
-        return {prediction, predictBottleneck(run, prediction, {})};
+        return {prediction, predictBottleneck(run, prediction, {}), derivationOf(run, prediction, {})};
     }
     const auto loaded = loadData(spec, {});
     const Dataset& data = *loaded;
@@ -103,9 +112,11 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
         !unused.empty())
         std::fprintf(stderr, "warning: %s\n", unused.c_str());
     const Prediction prediction = predict(spec, data.train.size(), data.train.shape, split.amounts());
-    return {prediction,
-            predictBottleneck({spec, {data.train.shape, data.train.size()}}, prediction, split.amounts()),
-            data.schema};
+    DataFacts facts{data.train.shape, data.train.size()};
+    facts.clientNames = run.data().clientNames;
+    const ResolvedRun loadedRun(spec, facts);
+    return {prediction, predictBottleneck(loadedRun, prediction, split.amounts()),
+            derivationOf(loadedRun, prediction, split.amounts()), data.schema};
 }
 
 }  // namespace
@@ -113,7 +124,7 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
 int predictCommand(const PredictOptions& options) {
     const ResolvedRun run = resolveRun(load(options.settings));
     const RunSpec& spec = run.spec();
-    auto [p, bottleneck, schema] = predictWithData(run);
+    auto [p, bottleneck, derivation, schema] = predictWithData(run);
     addRemedies(*p.memory, run);
     Verdict verdict = verdictOn(spec, evidenceIn(p, bottleneck));
     // Where the verdict names no harm, such as that on privacy, the remedies are those for the bottleneck.
@@ -122,6 +133,7 @@ int predictCommand(const PredictOptions& options) {
         remediesFor(run, forSpeed ? VerdictKind::Speed : verdict.kind, namedCause(bottleneck, p));
     if (options.json) {
         boost::json::object json = toJson(p);
+        json["derivation"] = toJson(derivation);
         boost::json::array& listed = json["remedies"].emplace_array();
         for (const RunRemedy& remedy : remedies)
             listed.push_back(
@@ -141,6 +153,8 @@ int predictCommand(const PredictOptions& options) {
         return kDone;
     }
     std::string text = predictionText(p, run);
+    if (!derivation.empty()) text += derivationTitle(spec, *infoOf(Metric::StepSeconds).predicted(p)) + ":\n";
+    for (const DerivationLine& line : derivation) text += "  " + withoutCommands(line.text()) + '\n';
     std::vector<std::string> lines{verdict.kind == VerdictKind::None ? "" : verdict.text};
     // The remedies follow the line that they address.
     if (bottleneck.text() != verdict.text)

@@ -26,6 +26,7 @@
 #include "engine/results/metrics.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/setting_words.h"
+#include "engine/spec/split_learning.h"
 
 namespace rondo::cli {
 
@@ -103,6 +104,7 @@ std::string byStage(const std::vector<Number>& values, const char* unit) {
 
 /// The rows of a pipeline, for a StagesReport or a Prediction::Parts.
 std::string pipelineRows(const auto& stages, const ResolvedRun& run, Figure predictedBubble = {}) {
+    if (isSplitLearning(run.spec())) return {};
     std::string text;
     if (stages.bubbleFraction)
         text = row(infoOf(Metric::LongestStageIdle).lowerLabel().c_str(),

@@ -18,6 +18,7 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/planner/plan_text.h"
+#include "engine/spec/split_learning.h"
 
 namespace rondo {
 
@@ -352,7 +353,11 @@ class TrainingDiagnosis {
     }
 
     void considerBubble(double seconds) {
-        consider({BottleneckKind::Bubble, {}, seconds, "The pipeline bubble is the largest overhead"});
+        consider({BottleneckKind::Bubble,
+                  {},
+                  seconds,
+                  isSplitLearning(spec_) ? "The device and the server wait for each other in turn"
+                                         : "The pipeline bubble is the largest overhead"});
     }
 
     /// Faults, local steps and sampled clients make the steps differ.

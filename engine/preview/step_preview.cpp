@@ -12,6 +12,7 @@
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_quickly.h"
 #include "engine/estimate/predict_rounds.h"
+#include "engine/preview/preview_amounts.h"
 #include "engine/results/step_trace.h"
 #include "engine/serving/queue_theory.h"
 #include "engine/settings/run_spec_json.h"
@@ -26,14 +27,8 @@ struct RunPreview {
     Prediction prediction = {};
     SpeedVerdict verdict = {};
     std::optional<StepTrace> trace = {};
+    bool knowsShards = false;  ///< although they depend on the data
 };
-
-/// True if only the data can tell how many samples each worker or client has.
-bool hasUnknownShards(const RunSpec& spec) {
-    if (!traitsOf(spec).hasClients() && !workersOwnSamples(spec)) return false;
-    return spec.quantitySkew > 0 ||
-           !(std::holds_alternative<IidSplit>(spec.split) || std::holds_alternative<ShardsSplit>(spec.split));
-}
 
 /// True for the schedules whose first stage begins a step before the others have ended the previous one.
 bool hasStaggeredStages(const RunSpec& spec) {
@@ -122,26 +117,34 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
         if (auto steady = traceSteadyServerStep(run)) preview.trace->events = *std::move(steady);
 }
 
-void previewRounds(RunPreview& preview, const ResolvedRun& run) {
-    const RunSpec& spec = run.spec();
-    preview.trace = traceRound(run.with(asSimulation(spec)));
-    preview.prediction = predictQuickly(run, std::nullopt);
-    if (!preview.trace) return;
-    if (spec.runOn != RunOn::Virtual) preview.trace.reset();  // its ranks are clients, not workers
+std::optional<RoundsEstimate> firstRounds(const ResolvedRun& run, std::span<const std::int64_t> amounts,
+                                          const Prediction& quick) {
     constexpr std::int64_t kMaxClientVisits = 100'000;
+    const RunSpec& spec = run.spec();
     const std::int64_t visits =
         (clientsOf(spec)->clients + 50) * std::max<std::int64_t>(1, traitsOf(spec).updateBuffer);
     const std::int64_t period = std::max<std::int64_t>(1, traitsOf(spec).siteRounds),
                        affordable = std::max(period, kMaxClientVisits / visits / period * period);
-    const auto rounds = predictRounds(spec, run.model(), *run.data().trainSamples, {},
-                                      std::min(preview.prediction.steps.value_or(100), affordable),
-                                      clientTitles(spec, run.data().clientNames));
+    return predictRounds(spec, run.model(), *run.data().trainSamples, amounts,
+                         std::min(quick.steps.value_or(100), affordable),
+                         clientTitles(spec, run.data().clientNames));
+}
+
+void previewRounds(RunPreview& preview, const ResolvedRun& run) {
+    const RunSpec& spec = run.spec();
+    const std::vector<std::int64_t> amounts = previewAmounts(run);
+    preview.knowsShards = !amounts.empty();
+    preview.trace = traceRound(run.with(asSimulation(spec)), amounts);
+    preview.prediction = predictQuickly(run, std::nullopt);
+    if (!preview.trace) return;
+    if (spec.runOn != RunOn::Virtual) preview.trace.reset();  // its ranks are clients, not workers
+    const auto rounds = firstRounds(run, amounts, preview.prediction);
     if (!rounds) return;
     preview.prediction = predictQuickly(run, StepSeconds{rounds->roundSeconds, rounds->roundSeconds});
     preview.prediction.machines = rankTitles(spec, run.data().clientNames);
     preview.prediction.delay =
         spec.cluster.clientsOnWorkers
-            ? predictDelay(spec, run.model(), *run.data().trainSamples, {}, preview.prediction.steps)
+            ? predictDelay(spec, run.model(), *run.data().trainSamples, amounts, preview.prediction.steps)
             : rounds->delay;
     preview.verdict.bottleneck = diagnose({.spec = spec,
                                            .prediction = preview.prediction,
@@ -221,7 +224,7 @@ std::vector<Event> previewStep(const ResolvedRun& run) {
                                    .virtualTime = true,
                                    .parameters = preview->prediction.parameters,
                                    .plannedSteps = preview->trace->steps});
-    if (hasUnknownShards(spec))
+    if (hasUnknownShards(spec) && !preview->knowsShards)
         events.emplace_back(Notice{.text = "The preview assumes that all shards have the same size."});
     events.insert(events.end(), preview->trace->events.begin(), preview->trace->events.end());
     return events;
@@ -233,10 +236,7 @@ std::optional<double> previewStepSeconds(const ResolvedRun& run) try {
     if (!hasModelledTimes(spec) || !traits.trains || !run.data().shapeKnown || !run.data().trainSamples)
         return std::nullopt;
     if (traits.hasClients()) {
-        constexpr std::int64_t kRounds = 8;
-        const std::int64_t period = std::max<std::int64_t>(1, traits.siteRounds);
-        const auto rounds = predictRounds(spec, run.model(), *run.data().trainSamples, {},
-                                          (kRounds + period - 1) / period * period, {});
+        const auto rounds = firstRounds(run, previewAmounts(run), predictQuickly(run, std::nullopt));
         return rounds ? std::optional(rounds->roundSeconds) : std::nullopt;
     }
     // The difference leaves out the start, in which a server staggers its workers or a pipeline fills.

@@ -39,6 +39,8 @@ class MetricClause {
             {Metric::SecondsToTarget, reaching},
             {Metric::StepsToTarget, reaching, ' ' + step + 's'},
             {Metric::StepSeconds, "a " + step + " takes"},
+            {Metric::ComputeSeconds, "the compute of a " + step + " takes"},
+            {Metric::CommunicationSeconds, "the communication of a " + step + " takes"},
             {Metric::SlowestStep, "the slowest " + step + " takes"},
             {Metric::FinalStep, "each of the last " + step + "s takes"},
             {Metric::RequestsPerSecond, "throughput is", " requests/s"},

@@ -10,6 +10,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/results/class_scores.h"
 #include "engine/results/outside_report.h"
+#include "engine/results/step_parts.h"
 #include "engine/results/time_shares.h"
 #include "engine/spec/origin_traits.h"
 
@@ -123,6 +124,12 @@ Value stepSeconds(const Prediction& prediction) {
     if (prediction.stepSeconds || !prediction.seconds || !(prediction.steps > 0))
         return prediction.stepSeconds;
     return *prediction.seconds / static_cast<double>(*prediction.steps);
+}
+
+template <auto Member>
+Value partOfStep(const Report& report) {
+    const auto parts = stepPartsOf(report);
+    return parts ? Value(*parts.*Member) : Value();
 }
 
 template <auto Member>
@@ -276,6 +283,13 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
      "The steps or rounds until the score at which the run stops."},
     {Metric::StepSeconds, "step_seconds", "Step time", Unit::Seconds, Better::Lower, stepSeconds, stepSeconds,
      kInKeptRuns | kInCompare, "The mean duration of a step or round, without evaluations."},
+    {Metric::ComputeSeconds, "compute_seconds", "Compute time", Unit::Seconds, Better::Lower,
+     partOfStep<&StepParts::compute>, nullptr, kInCompare | kInSweepCharts | kInSweepTable,
+     "The time for which the slowest worker computes in a step. In a round, it is the mean of the clients."},
+    {Metric::CommunicationSeconds, "communication_seconds", "Communication time", Unit::Seconds,
+     Better::Lower, partOfStep<&StepParts::communication>, nullptr,
+     kInCompare | kInSweepCharts | kInSweepTable,
+     "The time for which a worker communicates in a step or round, including what overlap hides."},
     {Metric::SlowestStep, "slowest_step_seconds", "Slowest step", Unit::Seconds, Better::Lower,
      field<&Report::slowestStepSeconds>, nullptr, 0, "It shows a passing fault, which the mean would hide."},
     {Metric::FinalStep, "final_step_seconds", "Final step time", Unit::Seconds, Better::Lower,

@@ -47,6 +47,8 @@ enum class Metric {
     SecondsToTarget,
     StepsToTarget,
     StepSeconds,
+    ComputeSeconds,
+    CommunicationSeconds,
     SlowestStep,
     FinalStep,
     RequestsPerSecond,

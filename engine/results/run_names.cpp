@@ -51,7 +51,8 @@ std::string strategyPhrase(const RunSpec& spec) {
 }
 
 std::string placePhrase(const RunSpec& spec, const RunSpec& other) {
-    if (spec.runOn == RunOn::Processes && isSlowed(spec)) return "slowed processes";
+    if (spec.runOn == RunOn::Processes && isSlowed(spec))
+        return slowMotionOf(spec) < 1 ? "sped-up processes" : "slowed processes";
     if (spec.runOn == RunOn::Processes && other.runOn == RunOn::Processes) return "processes at full speed";
     if (spec.runOn == RunOn::Lab && isSlowed(spec)) return "the class's slowed machines";
     return settingPhrase(spec, {.path = kPlacePath}, std::string(nameOf(spec.runOn)).c_str());

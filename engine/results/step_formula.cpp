@@ -12,6 +12,7 @@
 #include "engine/comm/network_terms.h"
 #include "engine/estimate/step_cost.h"
 #include "engine/model/running_statistics.h"
+#include "engine/spec/split_learning.h"
 
 namespace rondo {
 
@@ -27,15 +28,14 @@ std::string timeOfTerm(double seconds) {
 }
 
 /// "Step = symbols = numbers = total", with a term for what the symbols leave of `stepSeconds`.
-std::string equationOf(const RunSpec& spec, std::string symbols, std::string numbers, double sum,
-                       double stepSeconds, const char* excess) {
+std::string equationOf(std::string symbols, std::string numbers, double sum, double stepSeconds,
+                       const char* excess) {
     constexpr double kNegligible = 0.005;
     if (const double rest = stepSeconds - sum; std::abs(rest) > kNegligible * stepSeconds) {
         symbols += rest < 0 ? std::string(" − overlap") : std::string(" + ") + excess;
         numbers += (rest < 0 ? " − " : " + ") + timeOfTerm(std::abs(rest));
     }
-    return (spec.faults.empty() ? "Step = " : "Step without faults = ") + symbols + " = " + numbers + " = " +
-           timeOfTerm(stepSeconds);
+    return "Step = " + symbols + " = " + numbers + " = " + timeOfTerm(stepSeconds);
 }
 
 std::string networkValues(const ResolvedRun& run, const Prediction& prediction, const std::string& formula) {
@@ -45,20 +45,23 @@ std::string networkValues(const ResolvedRun& run, const Prediction& prediction, 
     const LinkTerms link = hasTwoLevels ? network.link : network.slowest();
     const double bytes = 4 * static_cast<double>(run.model().trainedParameters());
     std::string values;
-    const auto add = [&](const std::string& letter, const std::string& value) {
+    const auto add = [&](const char* name, const std::string& letter, const std::string& value) {
         if (formula.find(letter) != std::string::npos)
-            values += (values.empty() ? "" : ", ") + letter + " = " + value;
+            values += (values.empty() ? "" : ", ") + (name + letter) + "\u00a0=\u00a0" + value;
     };
-    add("N", groupedDigits(spec.workers));
-    add("K", std::to_string(traitsOf(spec).servers));
-    if (hasTwoLevels) add("g", std::to_string(network.groupSize));
-    add("S", quantityText(bytes, Quantity::Bytes));
-    add("c", quantityText(bytes / prediction.compressionRatio.value_or(1), Quantity::Bytes));
-    add("β", formatBandwidth(link.bytesPerSecond * 8 / 1e9));
+    add("", "N", counted(spec.workers, "worker"));
+    add("", "K", counted(traitsOf(spec).servers, "server"));
+    if (hasTwoLevels) add("", "g", std::to_string(network.groupSize) + " workers per rack");
+    add("gradient size ", "S", quantityText(bytes, Quantity::Bytes));
+    add("compressed size ", "c",
+        quantityText(bytes / prediction.compressionRatio.value_or(1), Quantity::Bytes));
+    add("bandwidth ", "β", formatBandwidth(link.bytesPerSecond * 8 / 1e9));
     const auto buckets = std::ssize(planBuckets(run.model(), spec.algorithm));
-    add("α", (buckets > 1 ? counted(buckets, "bucket") + " × " : "") + formatLatency(link.latency));
-    add("β'", formatBandwidth(network.between.bytesPerSecond * 8 / 1e9));
-    add("α'", (buckets > 1 ? std::to_string(buckets) + " × " : "") + formatLatency(network.between.latency));
+    add("latency ", "α",
+        (buckets > 1 ? counted(buckets, "bucket") + " × " : "") + formatLatency(link.latency));
+    add("uplink bandwidth ", "β'", formatBandwidth(network.between.bytesPerSecond * 8 / 1e9));
+    add("uplink latency ", "α'",
+        (buckets > 1 ? std::to_string(buckets) + " × " : "") + formatLatency(network.between.latency));
     return values;
 }
 
@@ -77,37 +80,32 @@ std::optional<StepFormula> dataParallelFormula(const ResolvedRun& run, const Pre
     const std::string symbols = compute + " + " + (term.empty() ? "all-reduce" : term);
     const std::string numbers = timeOfTerm(*p.computeSeconds) + " + " + timeOfTerm(*p.collectiveSeconds);
     const double sum = *p.computeSeconds + *p.collectiveSeconds;
-    const std::string values = networkValues(run, p, term);
-    if (p.stepSeconds)
-        return StepFormula{equationOf(spec, symbols, numbers, sum, *p.stepSeconds, "waiting"), values};
-    if (traitsOf(spec).lockStep()) return std::nullopt;
-    // Asynchronous workers also queue for the server's link, for a time that no closed form gives.
-    return StepFormula{"Slowest worker's step ≥ " + symbols + " = " + numbers + " = " + timeOfTerm(sum),
-                       values};
+    return StepFormula{equationOf(symbols, numbers, sum, *p.stepSeconds, "waiting"),
+                       networkValues(run, p, term)};
 }
 
 std::optional<StepFormula> pipelineFormula(const ResolvedRun& run, const Prediction& prediction) {
+    if (isSplitLearning(run.spec())) return std::nullopt;
     const auto shape = pipelineShapeOf(run);
-    if (!shape || !prediction.stepSeconds) return std::nullopt;
+    if (!shape) return std::nullopt;
     const PipelineTheory theory = pipelineTheory(*shape);
     const auto cost = std::ranges::find(theory.lines, "cost of a step", &ClosedForm::name);
     if (cost == theory.lines.end()) return std::nullopt;
     const PassTimes& times = shape->times;
-    std::string values =
-        "m = " + std::to_string(shape->microBatches) + ", p = " + std::to_string(shape->stages);
-    if (cost->formula.find('v') != std::string::npos) values += ", v = " + std::to_string(shape->chunks);
-    values += ", F = " + timeOfTerm(times.forward) + ", B = " +
+    std::string values = "m = " + std::to_string(shape->microBatches) +
+                         (shape->microBatches == 1 ? " micro-batch" : " micro-batches") +
+                         ", p = " + counted(shape->stages, "stage");
+    if (cost->formula.find('v') != std::string::npos) values += ", v = " + counted(shape->chunks, "chunk");
+    values += ", forward pass F = " + timeOfTerm(times.forward) + ", input gradient B = " +
               (shape->recompute ? timeOfTerm(times.backwardInput + times.forward) + " with recomputation"
                                 : timeOfTerm(times.backwardInput)) +
-              ", W = " + timeOfTerm(times.backwardWeight);
-    std::string equation = equationOf(run.spec(), cost->formula, timeOfTerm(cost->value), cost->value,
+              ", weight gradient W = " + timeOfTerm(times.backwardWeight);
+    std::string equation = equationOf(cost->formula, timeOfTerm(cost->value), cost->value,
                                       *prediction.stepSeconds, "imbalance and transfers");
     if (const std::string total = " = " + timeOfTerm(cost->value); equation.ends_with(total + total))
         equation.resize(equation.size() - total.size());
     return StepFormula{std::move(equation), std::move(values)};
 }
-
-}  // namespace
 
 bool mayHaveStepFormula(const RunSpec& spec) {
     if (spec.runOn != RunOn::Virtual || isOutside(spec) || serves(spec)) return false;
@@ -116,8 +114,10 @@ bool mayHaveStepFormula(const RunSpec& spec) {
                                  std::holds_alternative<PipelineAlgorithm>(spec.algorithm)));
 }
 
+}  // namespace
+
 std::optional<StepFormula> stepFormulaOf(const ResolvedRun& run, const Prediction& prediction) {
-    if (!mayHaveStepFormula(run.spec())) return std::nullopt;
+    if (!mayHaveStepFormula(run.spec()) || !prediction.stepSeconds) return std::nullopt;
     try {
         return stagesOf(run.spec()) ? pipelineFormula(run, prediction) : dataParallelFormula(run, prediction);
     } catch (const BadInput&) {

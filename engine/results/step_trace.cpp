@@ -14,6 +14,12 @@ namespace rondo {
 
 namespace {
 
+void addToTraffic(const Message& message, double times, std::map<std::pair<int, int>, PairTraffic>& traffic) {
+    PairTraffic& pair = traffic[{message.from.value, message.to.value}];
+    pair.bytes += times * static_cast<double>(message.payloadBytes);
+    pair.messages += times;
+}
+
 /// Keeps all spans, and the messages unless there are too many.
 class TraceSink final : public EventSink {
   public:
@@ -21,13 +27,16 @@ class TraceSink final : public EventSink {
     using EventSink::publish;
     bool wantsSamples() const override { return wanted_; }
     void publish(std::span<Event> batch) override {
-        for (Event& event : batch)
+        for (Event& event : batch) {
+            if (const auto* message = std::get_if<Message>(&event)) addToTraffic(*message, 1, traffic);
             if (!isMessage(event) || ++messages_ <= kMaxMessages) events_.push_back(std::move(event));
+        }
     }
     std::vector<Event> take() {
         if (messages_ > kMaxMessages) std::erase_if(events_, isMessage);
         return std::move(events_);
     }
+    std::map<std::pair<int, int>, PairTraffic> traffic;
 
   private:
     static constexpr std::size_t kMaxMessages = 20'000;
@@ -38,10 +47,6 @@ class TraceSink final : public EventSink {
     std::vector<Event> events_;
 };
 
-}  // namespace
-
-namespace {
-
 /// In a dry run, every worker does the same number of steps. Workers that share a budget all stay busy, so
 /// the trace stands for them only until its fastest worker has finished.
 void endWithFastestWorker(StepTrace& trace, std::int64_t workers) {
@@ -50,6 +55,10 @@ void endWithFastestWorker(StepTrace& trace, std::int64_t workers) {
         lastPush[applied.worker.index()] = std::max(lastPush[applied.worker.index()], applied.stamp.at);
     const Nanoseconds end = std::ranges::min(lastPush);
     std::erase_if(trace.applied, [end](const GradientApplied& applied) { return applied.stamp.at > end; });
+    for (const Event& event : trace.events)
+        if (const auto* message = std::get_if<Message>(&event); message && message->stamp.at > end)
+            addToTraffic(*message, -1, trace.traffic);
+    std::erase_if(trace.traffic, [](const auto& entry) { return entry.second.messages == 0; });
     std::erase_if(trace.events, [end](const Event& event) {
         const auto* span = std::get_if<Span>(&event);
         const auto* message = std::get_if<Message>(&event);
@@ -62,13 +71,15 @@ void endWithFastestWorker(StepTrace& trace, std::int64_t workers) {
 
 }  // namespace
 
-std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents) {
+std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents,
+                                    std::span<const std::int64_t> amounts) {
     constexpr std::int64_t kMaxCost = 250'000;
     TraceSink sink(withEvents);
-    const DryRun dryRun(run.spec(), run.model(), run.data().trainSamples, {}, steps, steps);
+    const DryRun dryRun(run.spec(), run.model(), run.data().trainSamples, amounts, steps, steps);
     const auto times = dryRun.trace(steps, sink, kMaxCost);
     if (!times) return std::nullopt;
-    StepTrace trace{sink.take(), steps, times->seconds, times->cost / steps, times->applied};
+    StepTrace trace{sink.take(),         steps,          times->seconds,
+                    times->cost / steps, times->applied, std::move(sink.traffic)};
     if (sharesBudget(run.spec())) endWithFastestWorker(trace, run.spec().workers);
     return trace;
 }
@@ -100,12 +111,12 @@ std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run) 
     return steady;
 }
 
-std::optional<StepTrace> traceRound(const ResolvedRun& run) {
+std::optional<StepTrace> traceRound(const ResolvedRun& run, std::span<const std::int64_t> amounts) {
     const RunSpec& spec = run.spec();
     if (!run.data().trainSamples) return std::nullopt;
     const auto clients = static_cast<int>(clientsOf(spec)->clients);
-    std::vector<std::int64_t> samples;
-    for (int client = 0; client < clients; ++client) {
+    std::vector<std::int64_t> samples(amounts.begin(), amounts.end());
+    for (int client = 0; amounts.empty() && client < clients; ++client) {
         const auto [begin, end] = chunkOf(*run.data().trainSamples, clients, client);
         samples.push_back(end - begin);
     }

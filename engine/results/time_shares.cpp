@@ -6,6 +6,7 @@
 
 #include "engine/base/quantity.h"
 #include "engine/model/large/plan_estimate.h"
+#include "engine/spec/split_learning.h"
 
 namespace rondo {
 
@@ -55,7 +56,7 @@ TimeShares timeSharesOf(const RunSpec& spec, const MeasuredInterval& measured,
     if (computing <= 0) return {};
 
     const double compute = withoutRoundingError(computing / static_cast<double>(workers) / measured.seconds);
-    if (traits.mesh.pipeline == 1) return {compute};
+    if (traits.mesh.pipeline == 1 || isSplitLearning(spec)) return {compute};
     if (isPlainPipeline(spec)) return {compute, 1 - compute};
     if (split.empty()) return {compute};
     double idle = 0;

@@ -8,6 +8,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
+#include "engine/settings/pace_word.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -283,8 +284,10 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
 }
 
 std::string placeName(const RunSpec& spec) {
-    if (spec.runOn == RunOn::Processes) return isSlowed(spec) ? "Processes, slowed" : "Processes, full speed";
-    if (spec.runOn == RunOn::Lab) return isSlowed(spec) ? "Machines, slowed" : "Machines";
+    if (spec.runOn == RunOn::Processes)
+        return std::string("Processes, ") + (isSlowed(spec) ? paceWord(spec) : "full speed");
+    if (spec.runOn == RunOn::Lab)
+        return isSlowed(spec) ? std::string("Machines, ") + paceWord(spec) : "Machines";
     if (spec.runOn == RunOn::Gloo) return "Gloo";
     return spec.runOn == RunOn::Virtual ? "Simulated" : "Threads";
 }

@@ -51,8 +51,9 @@ class TestSweepCommand : public QObject {
         QVERIFY(csv.open(QIODevice::ReadOnly) && report.open(QIODevice::ReadOnly));
         const QList<QByteArray> lines = csv.readAll().split('\n');
         QCOMPARE(lines.size(), 6);
-        QCOMPARE(lines[0], QByteArray("workers,seed,steps,seconds,payload_bytes,test_accuracy,train_loss,"
-                                      "status,error,macro_f1,test_loss\r"));
+        QCOMPARE(lines[0],
+                 QByteArray("workers,seed,steps,seconds,payload_bytes,test_accuracy,train_loss,"
+                            "status,error,macro_f1,test_loss,compute_seconds,communication_seconds\r"));
         QVERIFY(lines[4].startsWith("2,2,20,") && lines[4].contains(",finished,,0.") && lines[5].isEmpty());
         QCOMPARE(QString::fromUtf8(report.readAll()), outcome.out);
     }

@@ -7,7 +7,7 @@
 
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
-#include "ui/run/settings/data_preview.h"
+#include "ui/run/form/data_preview.h"
 
 namespace tst_dropped_data {
 

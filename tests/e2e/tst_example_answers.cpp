@@ -19,7 +19,7 @@
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/lower_tabs.h"
 #include "ui/pages/lab/run_starter.h"
-#include "ui/run/settings/question_page.h"
+#include "ui/run/form/question_page.h"
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"

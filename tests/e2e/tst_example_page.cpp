@@ -15,15 +15,17 @@
 #include "ui/kit/segmented_control.h"
 #include "ui/pages/course/views/client/round_updates.h"
 #include "ui/pages/lab/accuracy_explainer.h"
+#include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/pages/run_name.h"
-#include "ui/run/settings/question_page.h"
+#include "ui/run/form/question_page.h"
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/learning_plots.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
+#include "ui/views/panels/derivation_card.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -46,12 +48,34 @@ class TestExamplePage final : public QObject {
                                120'000);
     }
     bool run() const { return clickOn(window_->topBar(), "Run") && ends(); }
+    bool stepsOnce() const {
+        const auto actions = window_->actions();
+        QAction* step = *std::ranges::find(actions, QStringLiteral("Step"), &QAction::text);
+        if (!QTest::qWaitFor([step] { return step->isEnabled(); }, 60'000)) return false;
+        step->trigger();
+        return true;
+    }
     QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
     QToolButton& button() const { return *window_->findChild<QToolButton*>("remedyButton"); }
     const CurveCanvas::Scene& curves() const { return window_->panels().get<CurvePlot>().canvas().scene(); }
     bool pictureShows(const QString& words) const {
         return std::ranges::any_of(TextRecorder::record(window_->panels().get<TopologyView>()),
                                    [&](const PaintedText& painted) { return painted.text.contains(words); });
+    }
+    DerivationCard& card() const { return *window_->findChild<DerivationCard*>(); }
+    bool cardSays(const QString& words) const {
+        if (QTest::qWaitFor(
+                [&] {
+                    return card().isVisible() && card().accessibleDescription().simplified().contains(words);
+                },
+                30'000))
+            return true;
+        qWarning("%s", qPrintable(card().accessibleDescription()));
+        return false;
+    }
+    double fractionOfPicture() const {
+        const QSize picture = window_->findChild<QWidget*>("centreCard")->size();
+        return 1.0 * picture.width() * picture.height() / (window_->width() * window_->height());
     }
     /// Each tab and each segment counts.
     int visibleControls() const {
@@ -78,6 +102,62 @@ class TestExamplePage final : public QObject {
         QVERIFY(QTest::qWaitForWindowActive(window_.get()));
     }
     void cleanup() { window_.reset(); }
+
+    void theLab_hasFewControlsAndALargePicture() {
+        QCOMPARE(window_->size(), QSize(1366, 768));
+        const auto isCalm = [this](const char* name, int most) {
+            finishPreviews(*window_);
+            if (!QTest::qWaitFor([this] { return !card().isPredicting(); }, 30'000)) return false;
+            settleLayouts();
+            keepPicture(*window_, name);
+            qInfo("%s: %d controls, the picture has %.1f%%", name, visibleControls(),
+                  100 * fractionOfPicture());
+            return visibleControls() <= most && fractionOfPicture() >= 0.3;
+        };
+        window_->showPlace(Place::Home);
+        QVERIFY(clickOn(*window_, "New experiment"));
+        QVERIFY(isCalm("new-experiment", 40));
+        open("server-or-ring");
+        QVERIFY(run());
+        QVERIFY(isCalm("first-example", 28));
+    }
+
+    void theCard_derivesTheSelection_andReturnsAfterARun() {
+        window_->showPlace(Place::Home);
+        QVERIFY(clickOn(*window_, "New experiment"));
+        window_->document().change("stop.steps", 5, false);
+        window_->document().change("cluster.link.gbit_per_s", 0.1, false);
+        QVERIFY(cardSays("1.34 MB ÷ 100 Mbit/s"));
+        QTRY_COMPARE(textProblems(*window_), QStringList());
+        auto& picture = window_->panels().get<TopologyView>();
+        QTest::mouseClick(&picture, Qt::LeftButton, {},
+                          picture.diagram().layout().nodes.at(1).box.center().toPoint());
+        QVERIFY(cardSays("Worker 1's forward and backward passes"));
+        keepPicture(*window_, "derived-worker");
+        const RunSpec slow = window_->document().validSpec();
+        QTRY_VERIFY(!card().isPredicting());
+        QTest::mouseClick(card().findChild<QAbstractButton*>("bestRemedy"), Qt::LeftButton);
+        QTRY_VERIFY(window_->document().validSpec() != slow);
+        QVERIFY(run());
+        QVERIFY(!card().isVisible() && clickOn(*window_, "Where the time goes ›"));
+        QTRY_VERIFY(card().isVisible() && !card().isPredicting() && card().parts());
+        const double measured =
+            window_->store().result()->seconds / static_cast<double>(window_->store().result()->steps);
+        QVERIFY(std::abs(card().parts()->step / measured - 1) < 0.01);
+        QVERIFY(clickOn(*window_, "‹ Curves") && !card().isVisible());
+    }
+
+    void aDemo_hidesTheCard_andAnExactPredictionAnswersBeforeTheRuns() {
+        open("ring-order");
+        finishPreviews(*window_);
+        QVERIFY(!card().isVisible());
+        window_->document().change("stop.steps", 100'000, false);
+        QVERIFY(clickInForm(window_->setup(), "Run all"));
+        const auto* answers = window_->findChild<ExampleAnswers*>();
+        QTRY_VERIFY(answers->grid().columns.at(0).at(1).outcome);
+        QCOMPARE(answers->count(), std::size_t{0});
+        QTRY_VERIFY(answers->comparesRuns());
+    }
 
     void differentialPrivacy_hasFewControlsAndHighCurves() {
         SKIP_UNLESS_EXHAUSTIVE();
@@ -225,7 +305,7 @@ class TestExamplePage final : public QObject {
     void aChangeThatWaitsForARunToStop_leavesTheUserOnAnotherPage() {
         open("server-or-ring");
         window_->document().change("stop.steps", 10, false);
-        QVERIFY(clickOn(window_->topBar(), "Step"));
+        QVERIFY(stepsOnce());
         QTRY_VERIFY_WITH_TIMEOUT(window_->controller().state() == RunController::State::Paused, 60'000);
         window_->document().change("workers", 2, false);
         Q_EMIT window_->setup().questionPage().controlReleased();
@@ -241,7 +321,7 @@ class TestExamplePage final : public QObject {
         SKIP_UNLESS_EXHAUSTIVE();
         open("server-or-ring");
         window_->document().change("stop.steps", 10, false);
-        QVERIFY(clickOn(window_->topBar(), "Step"));
+        QVERIFY(stepsOnce());
         QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
         QVERIFY(clickInForm(window_->setup(), "Ring"));
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().state() == RunState::Finished, 60'000);
@@ -287,12 +367,11 @@ class TestExamplePage final : public QObject {
         window_->showPlace(Place::Home);
         QVERIFY(clickOn(*window_, "New experiment") && clickInForm(window_->setup(), "Pipeline"));
         window_->document().change("stop.steps", 10, false);
-        const auto& picture = window_->panels().get<TopologyView>();
-        QTRY_VERIFY(picture.formula());
+        QTRY_VERIFY(!card().isPredicting() && !card().lines().empty());
         finishPreviews(*window_);
         keepPicture(*window_, "new-pipeline");
         const QString time =
-            QString::fromStdString(picture.formula()->equation).section("= ", -1).simplified();
+            QString::fromStdString(card().lines().back().arithmetic).section("= ", -1).simplified();
         QVERIFY2(window_->findChild<CurveCanvas*>()->summary().simplified().contains(time), qPrintable(time));
         QVERIFY(std::ranges::any_of(
             TextRecorder::record(window_->panels().get<TimelineView>()),
@@ -317,7 +396,7 @@ class TestExamplePage final : public QObject {
         window_->document().change("stop.rounds", 3, false);
         window_->document().change("algorithm.local_epochs", 1, false);
         QVERIFY(run());
-        QVERIFY(clickOn(*window_, "Sweep Client fraction"));
+        QVERIFY(clickSweepOf(*window_, "Client fraction"));
         auto* panel = window_->findChild<SweepPanel*>();
         QVERIFY(comesToShow(*panel, "Trained once per value"));
         keepPicture(*window_, "sweep");

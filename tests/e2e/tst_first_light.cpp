@@ -22,7 +22,7 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/kit/outcome_words.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace tst_first_light {

@@ -54,12 +54,13 @@ class TestKnee final : public QObject {
         QVERIFY2(panel->figures().words().contains("theory"), qPrintable(panel->figures().words()));
         const QString status = window_->topBar().status();
         QVERIFY2(status.contains("p95 latency"), qPrintable(status));
-        // Back to training: the curves are there again as soon as the run is cleared.
+        // Back to training: the derivation of a step is there as soon as the run is cleared.
         window_->document().change("task", "train", false);
         window_->document().change("stop.steps", 100, false);  // else the settings can't run
         QVERIFY(window_->findChild<LoadView*>()->isVisible());
         window_->controller().reset();
-        QTRY_VERIFY(window_->findChild<CurvePlot*>()->isVisible());
+        QTRY_VERIFY(window_->findChild<QWidget*>("derivationCard")->isVisible());
+        QVERIFY(!window_->findChild<LoadView*>()->isVisible());
     }
 
     void moreRequestsThanMayWait_endTheRun_andTheWindowSaysWhy() {

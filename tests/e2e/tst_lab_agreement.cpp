@@ -14,7 +14,7 @@
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/transport.h"
 #include "ui/pages/run_name.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/timeline/timeline_view.h"

@@ -18,7 +18,7 @@
 #include "ui/pages/lab/view_picture.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/runs/run_list.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/settings/strategies.h"
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"

@@ -8,7 +8,7 @@
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/run_name.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/comparison/side_by_side.h"

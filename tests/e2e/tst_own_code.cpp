@@ -20,7 +20,7 @@
 #include "ui/pages/lab/outside_job.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/lab/script_on_disk.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/curves/curve_canvas.h"

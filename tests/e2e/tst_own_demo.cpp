@@ -15,7 +15,7 @@
 #include "ui/pages/lab/narration_bar.h"
 #include "ui/pages/lab/ticked_runs_check.h"
 #include "ui/pages/runs/run_list.h"
-#include "ui/run/settings/question_page.h"
+#include "ui/run/form/question_page.h"
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/learning_plots.h"

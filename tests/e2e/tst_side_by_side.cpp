@@ -17,8 +17,8 @@
 #include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/run_series.h"
 #include "ui/pages/runs/run_list.h"
-#include "ui/run/settings/question_page.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/question_page.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/panels/comparison_panel.h"
@@ -45,7 +45,7 @@ class TestSideBySide final : public QObject {
         window_->setup().showQuestion(false);
         auto* panel = window_->findChild<SweepPanel*>();
         const bool done =
-            clickOn(*window_, "Sweep " + setting) && comesToShow(*panel, "Predicted for the simulated");
+            clickSweepOf(*window_, setting) && comesToShow(*panel, "Predicted for the simulated");
         return done ? panel->findChild<LineChart*>()->spec() : ChartSpec();
     }
     SideBySide& pair() const { return *window_->findChild<SideBySide*>(); }

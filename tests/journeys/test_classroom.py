@@ -25,7 +25,7 @@ class Classroom(ClassJourney):
     def test_start_workers_train_and_keep_the_code(self):
         room = SshRoom(self)
         self.start()
-        self.click("Jobs", "TopBar")
+        self.choose("v", "Jobs")
         self.click("Machines", "TopBar")
         port = free_port()
         self.fill("listenAt", f"127.0.0.1:{port}")

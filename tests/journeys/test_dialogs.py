@@ -11,7 +11,7 @@ class Logins(ManagedJourney):
         room.server.kill()  # All machines are off.
         room.server.wait()
         self.start()
-        self.click("Jobs", "TopBar")
+        self.choose("v", "Jobs")
         self.click("Machines", "TopBar")
         self.fill("listenAt", f"127.0.0.1:{free_port()}")
         self.fill("sshCommand", room.ssh)
@@ -130,7 +130,7 @@ class Others(ManagedJourney):
         self.leave("tableSheet")
         self.find("Finished.*", "TopBar")
 
-        self.click("Jobs", "TopBar")
+        self.choose("v", "Jobs")
         self.choose("f", "Open job trace…")
         self.open_file(self.home / "jobs.csv")
         self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")

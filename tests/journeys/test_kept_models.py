@@ -28,7 +28,7 @@ class KeptModels(ManagedJourney):
         self.open_file(self.home / "run.json")
         self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")
         self.click("Run", "TopBar")
-        self.find(r"Step \d[\d,]{2,}.*", "TopBar")
+        self.find(r".*[Ss]tep \d[\d,]{2,}.*", "TopBar")
         subprocess.run(["xdotool", "key", "ctrl+q"], env=self.environment, check=True)
         self.assertEqual(self.rondo.wait(PATIENCE), 0)
         recording, = self.recordings()

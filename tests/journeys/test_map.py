@@ -112,7 +112,7 @@ class Map(Journey):
         self.press("Map", "viewSwitch")
         names = ["Charité", "St Mary's", "<b>Ullevål"]
         for worker, name in enumerate(names):
-            self.drag(f"Worker {worker}", "+ Site")
+            self.drag(f"Machine {worker}", "+ Site")
             self.type(name)
         self.gesture("mousemove", *self.place_of("Server"), "click", 1)
         self.set("Site rounds", "3")
@@ -129,7 +129,7 @@ class Map(Journey):
         self.press("Map", "viewSwitch")
         self.result("before the sites")
         for worker in 0, 1:
-            self.drag(f"Worker {worker}", "+ Site")
+            self.drag(f"Machine {worker}", "+ Site")
         self.click("This PC")
         self.screenshot("offer")
         self.find("(?s).*Workers to 20 and the members of the sites to match.*")

@@ -1,6 +1,7 @@
 """The window shows the user's samples, but neither its recording nor its class's board gives them away.
 Usage: test_private_class.py BUILD"""
 import random
+import re
 import shlex
 import shutil
 import subprocess
@@ -38,7 +39,6 @@ class PrivateClass(Journey):
                 shutil.rmtree(self.home / remembered, ignore_errors=True)
             self.start()
             self.open_file(recording)
-            self.click("Data", "TabBar")
             self.find("300 rows.*" if has_files else "The samples are private.*", "BoundaryView")
             self.screenshot(f"points-replay-{has_files}")
 
@@ -50,12 +50,14 @@ class PrivateClass(Journey):
         self.choose_file("Open a folder", self.home / "clinics")
         self.click("Run", "tableSheet")
         self.find("Finished.*", "TopBar")
+        self.click("More.*", "SummaryRow")
         self.click("Privacy.*", "SummaryRow")
         self.click(".*", "SettingsPage.*QComboBox")
         self.xdotool("key", "d", "Return")
         self.screenshot("asked")
         self.find("Test rows: Differential privacy does not protect test samples.*", "offerBar")
         self.click("Set Test rows to 0.2")
+        self.expected_problems = [re.compile("ε does not cover the rows that are held out for testing.*")]
         self.click("Run", "TopBar")
         self.until(lambda: len(self.recordings()) == 2, "the second recording")
         self.find("Finished.*", "TopBar")

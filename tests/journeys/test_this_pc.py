@@ -18,7 +18,7 @@ def is_running(process):
 
 class ThisPcJourney(Journey):
     def step(self):
-        found = self.widgets(r".*[Ss]low(ed| motion).*(step|round) \d+.*", "TopBar")
+        found = self.widgets(r".*([Ss]low(ed| motion)|[Ss]ped up).*(step|round) \d+.*", "TopBar")
         return int(re.search(r"(?:step|round) (\d+)", found[0]["text"] + found[0]["accessibleDescription"])[1]) if found else 0
 
     def await_steps(self, more):

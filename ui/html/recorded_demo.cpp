@@ -54,6 +54,7 @@ SlideDemo recordedDemo(const RunStore& store, const QDir& folder, QString& warni
         return folder.filePath(QStringLiteral("%1.rondo").arg(index));
     };
     AnswerGrid grid{{{}}};
+    std::vector<std::optional<RunSpec>> alternatives;
     for (const boost::json::value& value : control.values) {
         const auto alternative = question.with(spec, control, value);
         if (!alternative) return withoutAnswer(QString::fromStdString(alternative.error()));
@@ -65,9 +66,11 @@ SlideDemo recordedDemo(const RunStore& store, const QDir& folder, QString& warni
                        : runAlternative(*alternative, recordingOf(grid.columns.front().size()), problem);
         if (!outcome) return withoutAnswer(problem);
         grid.columns.front().push_back({outcome});
+        alternatives.emplace_back(*alternative);
     }
     demo.answer = figureOfDemo(demo.preset, grid);
-    if (const auto other = contrastIn(grid, question)) demo.contrast = recordingOf(*other);
+    if (const auto other = grid.chosen ? contrastIn(alternatives, spec, question) : std::nullopt)
+        demo.contrast = recordingOf(*other);
     return demo;
 }
 

@@ -256,7 +256,10 @@ RunSlides runSlides(const QString& recording, const RunPageOptions& options, boo
                                                             " are missing; choose another with --step"});
     SlideDemo demo;
     const QTemporaryDir alternatives;
-    if (!asGif) demo = lab ? lab->demo : recordedDemo(store, alternatives.path(), missing);
+    // The window may not have run all alternatives yet, and the slides must not depend on that.
+    const bool usesLab = lab && !lab->lacksRuns;
+    if (!asGif) demo = usesLab ? lab->demo : recordedDemo(store, alternatives.path(), missing);
+    if (!asGif && lab && !demo.preset.isDemo()) demo = lab->demo;
     const DetachedPanel detached(lab ? QString() : demo.preset.picture, demo.preset.plots, store);
     SlideDeck deck(store, *step, std::move(stops), options.hideAttackers, demo,
                    lab ? lab->picture : detached.get());

@@ -18,6 +18,7 @@ struct RunSlides {
 struct LabSlides {
     SlideDemo demo;
     const Panel* picture = nullptr;  ///< the demo's own, or else the one that is featured
+    bool lacksRuns = false;          ///< of simulated alternatives, which the export then runs itself
 };
 
 /// The narration of one step of a recording: a PDF with a page for each stop, or a GIF that moves from stop

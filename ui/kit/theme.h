@@ -82,11 +82,11 @@ inline QColor faded(QColor colour, int alpha) {
 /// Between `a` (share 0) and `b` (share 1).
 QColor mixed(const QColor& a, const QColor& b, double share);
 
-/// Colours for the labels of a data set: eight by Okabe and Ito, the first two far apart with every kind of
-/// colour blindness, and two by Tol. Further labels repeat them, so something else must tell labels apart as
-/// well.
-inline constexpr std::array<QRgb, 10> kClassColours{0x0072b2, 0xe69f00, 0x009e73, 0xcc79a7, 0x56b4e9,
-                                                    0xd55e00, 0xf0e442, 0x666666, 0x882255, 0x44aa99};
+/// Colours for the labels of a data set and the chunks of a ring, which appear beside the phases and so avoid
+/// their hues. The first two also differ in lightness, for colour blindness. Further labels repeat them, so
+/// something else must tell labels apart as well.
+inline constexpr std::array<QRgb, 10> kClassColours{0x2bb5a0, 0xb02862, 0x8fa31e, 0xf59ac0, 0x14692f,
+                                                    0x8c5a3c, 0xe4e65a, 0x858585, 0x8ce8e4, 0xc9b2f2};
 
 inline QColor classColour(int label) {
     return QColor::fromRgb(kClassColours[static_cast<std::size_t>(label) % kClassColours.size()] |

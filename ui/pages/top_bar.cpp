@@ -5,6 +5,8 @@
 #include <QLineEdit>
 #include <QTabBar>
 #include <QToolButton>
+#include <algorithm>
+#include <array>
 
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
@@ -13,6 +15,23 @@
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
+
+namespace {
+
+constexpr std::array kTabOrder{Place::Home, Place::Lab,     Place::Course, Place::Class,
+                               Place::Runs, Place::Planner, Place::Cluster};
+
+}  // namespace
+
+QString TopBar::nameOf(Place place) {
+    const QStringList names{tr("Home"), tr("Course"),   tr("Lab"), tr("Planner"),
+                            tr("Jobs"), tr("Machines"), tr("Runs")};
+    return names.at(static_cast<int>(place));
+}
+
+int TopBar::tabOf(Place place) {
+    return static_cast<int>(std::ranges::find(kTabOrder, place) - kTabOrder.begin());
+}
 
 QToolButton* transportButton(QAction* action) {
     auto* button = new QToolButton;
@@ -66,11 +85,9 @@ TopBar::TopBar(const Actions& actions, QWidget* parent)
     places_->setAccessibleName(tr("Places"));
     places_->setExpanding(false);
     places_->setUsesScrollButtons(false);
-    for (const QString& name :
-         {tr("Home"), tr("Course"), tr("Lab"), tr("Planner"), tr("Jobs"), tr("Machines"), tr("Runs")})
-        places_->addTab(name);
+    for (const Place place : kTabOrder) places_->addTab(nameOf(place));
     connect(places_, &QTabBar::currentChanged, this,
-            [this](int index) { Q_EMIT placeChosen(static_cast<Place>(index)); });
+            [this](int index) { Q_EMIT placeChosen(kTabOrder.at(static_cast<std::size_t>(index))); });
     search_->setObjectName(QStringLiteral("search"));
     search_->setPlaceholderText(tr("Search: FedAvg, 1F1B, straggler"));
     search_->setAccessibleName(tr("Search examples, lessons and the glossary"));
@@ -97,11 +114,18 @@ QWidget* TopBar::makeRunControls() {
     run_->setObjectName(QStringLiteral("runButton"));
     step_ = transportButton(actions_.step);
     stop_ = transportButton(actions_.stop);
-    replay_ = transportButton(actions_.replay);
     speed_ = new SpeedButton;
 
     auto* controls = new QWidget(this);
-    layOutTransport(*controls, name_, status_, run_, {step_, stop_, replay_, speed_});
+    layOutTransport(*controls, name_, status_, run_, {step_, stop_, speed_});
+    // They appear left of Run, which therefore stays under the mouse.
+    auto* row = static_cast<QHBoxLayout*>(controls->layout());
+    for (QToolButton* button : {step_, stop_}) row->insertWidget(row->indexOf(run_), button);
+    const auto followRun = [this] {
+        for (QToolButton* button : {step_, stop_}) button->setVisible(actions_.stop->isEnabled());
+    };
+    connect(actions_.stop, &QAction::enabledChanged, this, followRun);
+    followRun();
     return controls;
 }
 
@@ -114,8 +138,7 @@ void TopBar::themeChanged() {
     actions_.stop->setIcon(icon(QStringLiteral("stop"), theme().text));
     actions_.reset->setIcon(icon(QStringLiteral("reset"), theme().text));
     actions_.replay->setIcon(icon(QStringLiteral("replay"), theme().text));
-    for (QAbstractButton* button :
-         std::initializer_list<QAbstractButton*>{run_, step_, stop_, replay_, speed_}) {
+    for (QAbstractButton* button : std::initializer_list<QAbstractButton*>{run_, step_, stop_, speed_}) {
         button->setFixedHeight(search_->maximumHeight());
         button->setIconSize(QSize(theme().space(4), theme().space(4)));
     }
@@ -130,12 +153,10 @@ void TopBar::fitToWidth() {
     restyle(*places_, "narrow", !wide);
     places_->setIconSize(places_->iconSize());  // makes QTabBar lay out its tabs again
     static_cast<QHBoxLayout*>(controls_->layout())->setStretchFactor(name_, wide ? 3 : 4);
-    replay_->setVisible(wide);
     for (QToolButton* button : {step_, stop_}) {
         button->setToolButtonStyle(wide ? Qt::ToolButtonTextOnly : Qt::ToolButtonIconOnly);
         button->setFixedWidth(theme().space(wide ? 14 : 8));
     }
-    replay_->setFixedWidth(theme().space(9));
 }
 
 void TopBar::resizeEvent(QResizeEvent*) {
@@ -154,7 +175,10 @@ void TopBar::setControls(Place place, QWidget* controls) {
 
 void TopBar::setPlace(Place place, bool lesson) {
     const QSignalBlocker quiet(places_);
-    places_->setCurrentIndex(static_cast<int>(place));
+    // These two have a tab only while they are open.
+    for (const Place other : {Place::Planner, Place::Cluster})
+        places_->setTabVisible(tabOf(other), other == place);
+    places_->setCurrentIndex(tabOf(place));
     search_->setVisible(place == Place::Home || (place == Place::Course && !lesson));
     if (lesson_) lesson_->setVisible(lesson);
     for (const auto& [owner, controls] : ownControls_) controls->setVisible(place == owner);

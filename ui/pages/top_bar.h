@@ -40,6 +40,8 @@ class TopBar final : public Themed<QFrame> {
     QString status() const;
 
     QTabBar* placeTabs() const { return places_; }
+    static int tabOf(Place place);
+    static QString nameOf(Place place);
     QLineEdit* search() const { return search_; }
     RunName* runName() const { return name_; }
     QPushButton* runButton() const { return run_; }
@@ -66,7 +68,7 @@ class TopBar final : public Themed<QFrame> {
     RunName* name_ = nullptr;
     FittingLabel* status_ = nullptr;
     QPushButton* run_ = nullptr;
-    QToolButton *step_ = nullptr, *stop_ = nullptr, *replay_ = nullptr;
+    QToolButton *step_ = nullptr, *stop_ = nullptr;
     SpeedButton* speed_ = nullptr;
 };
 

@@ -81,10 +81,9 @@ bool Frame::hasSidePane() const {
 }
 
 void Frame::fillMenu(QMenu& menu) {
-    const QTabBar& tabs = *parts_.bar->placeTabs();
-    for (int i = 0; i < tabs.count(); ++i) {
+    for (int i = 0; i <= static_cast<int>(Place::Runs); ++i) {
         const auto place = static_cast<Place>(i);
-        QAction* entry = menu.addAction(tabs.tabText(i), this, [this, place] { showPlace(place); });
+        QAction* entry = menu.addAction(TopBar::nameOf(place), this, [this, place] { showPlace(place); });
         QList<QKeySequence> keys{QKeyCombination(Qt::AltModifier, static_cast<Qt::Key>(Qt::Key_1 + i))};
         if (place == Place::Home) keys << QKeySequence(Qt::CTRL | Qt::Key_Home);
         entry->setShortcuts(keys);

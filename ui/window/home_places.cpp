@@ -49,6 +49,7 @@ QWidget* HomePlaces::makeHome() {
     });
     connect(home_, &HomePage::classWanted, this, [this] { frame_.showPlace(Place::Class); });
     connect(home_, &HomePage::plannerWanted, this, [this] { frame_.showPlace(Place::Planner); });
+    connect(home_, &HomePage::jobsWanted, this, [this] { frame_.showPlace(Place::Cluster); });
     connect(home_, &HomePage::courseWanted, this, [this] { frame_.showPlace(Place::Course); });
     connect(home_, &HomePage::searchSuggested, &search_, &QLineEdit::setText, Qt::QueuedConnection);
     return home_;

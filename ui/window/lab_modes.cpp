@@ -8,7 +8,7 @@
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/pages/lab/ticked_runs_check.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/contrast_slides.h"
@@ -267,7 +267,7 @@ void LabModes::describeForm(LabLook& look) const {
     look.tabs.offersAnswer |= explainer_->isShown() || check_->isShown();
     look.tabs.explains = explainer_->isShown();
     if (!demo.isDemo()) return;
-    look.showsFormula = demo.formula || !parts_.lab.isCompact();
+    look.cards.offersDerivation = demo.formula && (!parts_.lab.isCompact() || answers_->comparesRuns());
     // A user's demo rarely lists panels, and one about speed needs the timeline.
     const bool hasTabs =
         !demo.show.isEmpty() || (demo.question.isAboutSpeed() &&
@@ -288,6 +288,7 @@ std::optional<LabSlides> LabModes::slides() const {
     LabSlides slides{{parts_.document.example(), {}}};
     if (answers_->hasChart()) slides.demo.answer = figureOfDemo(slides.demo.preset, answers_->grid());
     slides.demo.contrast = answers_->contrast();
+    slides.lacksRuns = answers_->lacksSimulatedRuns();
     for (const Panel& panel : parts_.panels.table())
         if (panelNameFor(slides.demo.preset.picture) == QLatin1String(panel.name)) slides.picture = &panel;
     if (choseTimeline && (!slides.picture || slides.picture->place == PanelPlace::Picture))
@@ -304,7 +305,6 @@ void LabModes::refresh() {
     parts_.files.setOtherTitle(look.title);
     parts_.hint.setNote(look.note);
     parts_.panels.choose(look.tabs);
-    parts_.panels.get<TopologyView>().setShowsFormula(look.showsFormula);
     parts_.lab.arrange(look.cards);
     parts_.lab.contrast().load(parts_.lab.isPresenting() && parts_.lab.isCompact() ? answers_->contrast()
                                                                                    : QString());

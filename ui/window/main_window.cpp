@@ -33,19 +33,22 @@
 #include "ui/pages/notice_overlay.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
 #include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/inference/prediction_strip.h"
 #include "ui/views/inspector/inspector.h"
+#include "ui/views/panels/derivation_card.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/panels/notice_list.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/map_editor.h"
+#include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/lab_modes.h"
 #include "ui/window/menus.h"
@@ -56,6 +59,24 @@
 #include "ui/window/window_geometry.h"
 
 namespace rondo::ui {
+
+namespace {
+
+DerivationCard* derivationCardFor(const RunStore& store, const Focus& focus, SettingsDocument& document,
+                                  MapEditor& map) {
+    auto* card = new DerivationCard(store, focus);
+    const auto preview = [card, &document] { card->setPreview(document.resolved()); };
+    QObject::connect(&document, &SettingsDocument::changed, card, preview);
+    QObject::connect(&map, &MapEditor::changed, card, [card, &map] { card->selectSite(map.selectedSite()); });
+    QObject::connect(card, &DerivationCard::remedyChosen, &document, [&document](const RunRemedy& remedy) {
+        if (const auto changed = withRemedy(document.validSpec(), remedy))
+            document.changeTo(*changed, "algorithm");
+    });
+    preview();
+    return card;
+}
+
+}  // namespace
 
 MainWindow::MainWindow(Places places, QWidget* parent)
     : QMainWindow(parent),
@@ -141,6 +162,7 @@ void MainWindow::makeFrame() {
         {.form = form_,
          .hint = hint_,
          .metrics = metrics_,
+         .derivation = derivationCardFor(store_, focus_, document_, panels_->get<TopologyView>().mapEditor()),
          .samples = new PredictionStrip(store_, focus_, classes_),
          .panels = panels_,
          .scrubber = scrubber_,

@@ -16,7 +16,7 @@
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/speed_button.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"

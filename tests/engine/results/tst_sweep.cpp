@@ -196,24 +196,28 @@ class TestSweep : public QObject {
 
     void csv_isQuotedWhereItMustBe() {
         SweepTable table({"model", "workers"});
-        QCOMPARE(table.csvHeader(), std::string("model,workers,steps,seconds,payload_bytes,test_accuracy,"
-                                                "train_loss,status,error,macro_f1,test_loss\r\n"));
+        QCOMPARE(table.csvHeader(),
+                 std::string(
+                     "model,workers,steps,seconds,payload_bytes,test_accuracy,"
+                     "train_loss,status,error,macro_f1,test_loss,compute_seconds,communication_seconds\r\n"));
         QCOMPARE(table.csvLine(row({R"({"kind":"mlp","hidden":[1,2]})", "2"}, 0.1, 0.3)),
-                 std::string(R"("{""kind"":""mlp"",""hidden"":[1,2]}",2,10,0.3,400,0.1,0.25,finished,,,)"
+                 std::string(R"("{""kind"":""mlp"",""hidden"":[1,2]}",2,10,0.3,400,0.1,0.25,finished,,,,,)"
                              "\r\n"));
         SweepRow failed = row({"", "2"}, {}, 0, RunState::Failed);
         failed.error = "line\nand another";
         failed.metrics[Metric::TrainLoss].reset();
-        QCOMPARE(table.csvLine(failed), std::string(",2,10,0,400,,,failed,\"line\nand another\",,\r\n"));
+        QCOMPARE(table.csvLine(failed), std::string(",2,10,0,400,,,failed,\"line\nand another\",,,,\r\n"));
     }
 
     void json_hasValuesAsTheSettingsHaveThem() {
         SweepTable table({"workers", "algorithm.collective"});
         table.add(row({"2", "tree"}, 0.5));
-        QCOMPARE(boost::json::serialize(table.json()),
-                 std::string(R"([{"workers":2,"algorithm.collective":"tree","steps":10,"seconds":1E0,)"
-                             R"("payload_bytes":400,"test_accuracy":5E-1,"train_loss":2.5E-1,)"
-                             R"("macro_f1":null,"test_loss":null,"status":"finished"}])"));
+        QCOMPARE(
+            boost::json::serialize(table.json()),
+            std::string(
+                R"([{"workers":2,"algorithm.collective":"tree","steps":10,"seconds":1E0,)"
+                R"("payload_bytes":400,"test_accuracy":5E-1,"train_loss":2.5E-1,)"
+                R"("macro_f1":null,"test_loss":null,"compute_seconds":null,"communication_seconds":null,"status":"finished"}])"));
         QVERIFY(table.groupsJson().empty());
     }
 
@@ -225,10 +229,10 @@ class TestSweep : public QObject {
         table.add(failed);
         const QStringList lines = QString::fromStdString(table.text()).split('\n');
         QCOMPARE(lines[1], QString("α       1        10        1            400         0.5000      0.2500   "
-                                   "      -          -  finished"));
+                                   "      -          -                -                      -  finished"));
         QVERIFY(lines[2].endsWith("failed: two lines"));
         QCOMPARE(lines[0].indexOf("steps") + 5, lines[1].indexOf("10") + 2);
-        QVERIFY(lines.filter(QRegularExpression("^longer +0 +- +- +- +-$")).size() == 1);
+        QVERIFY(lines.filter(QRegularExpression("^longer +0( +-)+$")).size() == 1);
         QVERIFY(
             lines.filter(QRegularExpression("^α +1 +1 \\(1 to 1\\) +0.5000 \\(0.5000 to 0.5000\\)")).size() ==
             1);

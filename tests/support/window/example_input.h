@@ -8,9 +8,9 @@
 
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/value_slider.h"
+#include "ui/run/form/question_page.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/settings/field_text.h"
-#include "ui/run/settings/question_page.h"
-#include "ui/run/settings/setup_form.h"
 
 namespace rondo::test {
 

@@ -9,7 +9,7 @@
 
 #include "ui/kit/pending_layouts.h"
 #include "ui/kit/value_slider.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 
 // Operates the form as a user does. Each function returns false if the form has no such control.
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QAbstractButton>
+#include <QAbstractSlider>
 #include <QLabel>
 #include <QTest>
 
@@ -43,6 +44,15 @@ inline bool clickOn(const QWidget& widget, const QString& name) {
     ui::finishPendingLayouts();  // a new text may change the size of the button
     QTest::mouseClick(found, Qt::LeftButton);
     return true;
+}
+
+/// Focuses the slider of a setting, which shows its button for a sweep, and clicks that.
+inline bool clickSweepOf(const QWidget& widget, const QString& label) {
+    const QString name = "Sweep " + label;
+    for (QAbstractButton* one : widget.findChildren<QAbstractButton*>())
+        if (one->accessibleName() == name && one->parentWidget()->isVisible())
+            one->parentWidget()->findChild<QAbstractSlider*>()->setFocus();
+    return clickOn(widget, name);
 }
 
 }  // namespace rondo::test

@@ -26,8 +26,8 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
 #include "ui/pages/speed_button.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/settings/presets.h"
-#include "ui/run/settings/setup_form.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -366,7 +366,7 @@ class TestMainWindow final : public QObject {
                 way << QApplication::focusWidget();
                 QTest::keyClick(QApplication::focusWidget(), Qt::Key_Tab);
             }
-            // Run, the settings from the top, the topology, the curves, the tabs, the timeline.
+            // Run, the settings from the top, the topology, the tabs, the timeline.
             qsizetype before = -1;
             const auto next = [&](QWidget* widget, const char* name) {
                 QVERIFY2(widget && way.indexOf(widget) > before, name);
@@ -379,7 +379,6 @@ class TestMainWindow final : public QObject {
                 if (isTabStop(*stop)) next(stop, qPrintable(stop->accessibleName()));
             }
             next(window->findChild<TopologyView*>(), "topology");
-            next(window->findChild<CurvePlot*>()->findChild<QComboBox*>(), "curves");
             next(window->findChild<QTabWidget*>("lowerTabs")->tabBar(), "lower tabs");
             next(window->findChild<TimelineView*>(), "timeline");
         };
@@ -414,7 +413,9 @@ class TestMainWindow final : public QObject {
             start->setFocus();
             QList<QWidget*> way;
             do {
-                way << QApplication::focusWidget();
+                // This button exists only while its slider is in use.
+                if (QApplication::focusWidget()->objectName() != u"sweepButton")
+                    way << QApplication::focusWidget();
                 QTest::keyClick(QApplication::focusWidget(), key,
                                 key == Qt::Key_Backtab ? Qt::ShiftModifier : Qt::NoModifier);
             } while (QApplication::focusWidget() != start && way.size() < 300);

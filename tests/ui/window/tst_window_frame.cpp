@@ -23,8 +23,8 @@
 #include "ui/pages/home/home_page.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/run_name.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/settings/form_sections.h"
-#include "ui/run/settings/setup_form.h"
 #include "ui/views/charts/boundary_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
@@ -102,10 +102,13 @@ class TestWindowFrame final : public QObject {
         QList<QRect> all;
         for (const char* name : {"formCard", "centreCard", "sideCard", "bottomCard"}) {
             const QWidget* card = window_->findChild<QWidget*>(name);
+            if (name == std::string_view("sideCard"))
+                card = card->parentWidget();  // the derivation may have its place
             all << QRect(card->mapTo(window_.get(), QPoint()), card->size());
         }
         return all;
     }
+    QWidget* derivation() const { return window_->findChild<QWidget*>("derivationCard"); }
     QStringList tabTitles() const {
         const QTabWidget& tabs = *window_->panels().tabs();
         QStringList titles;
@@ -133,7 +136,10 @@ class TestWindowFrame final : public QObject {
     void places_areReachedByClickAndByKey() {
         QTabBar* tabs = window_->topBar().placeTabs();
         for (const Place place : kPlaces) {
-            QTest::mouseClick(tabs, Qt::LeftButton, {}, tabs->tabRect(static_cast<int>(place)).center());
+            const bool hasTab = place != Place::Planner && place != Place::Cluster;
+            QCOMPARE(tabs->isTabVisible(TopBar::tabOf(place)), hasTab);
+            if (!hasTab) continue;
+            QTest::mouseClick(tabs, Qt::LeftButton, {}, tabs->tabRect(TopBar::tabOf(place)).center());
             QCOMPARE(window_->place(), place);
             QCOMPARE(child<TopologyView>()->isVisible(), place == Place::Lab);
             QCOMPARE(window_->topBar().search()->isVisible(), place == Place::Home || place == Place::Course);
@@ -141,7 +147,7 @@ class TestWindowFrame final : public QObject {
         for (int key = Qt::Key_1; const Place place : kPlaces) {
             QTest::keyClick(window_.get(), Qt::Key(key++), Qt::AltModifier);
             QCOMPARE(window_->place(), place);
-            QCOMPARE(tabs->currentIndex(), static_cast<int>(place));
+            QVERIFY(tabs->currentIndex() == TopBar::tabOf(place) && tabs->isTabVisible(tabs->currentIndex()));
         }
         for (const auto& [key, place] : {std::pair(Qt::Key_Home, Place::Home),
                                          {Qt::Key_8, Place::Class},
@@ -202,7 +208,7 @@ class TestWindowFrame final : public QObject {
         QVERIFY(window_->place() == Place::Course && child<LessonScreen>()->isVisible());
         QVERIFY(window_->document().validSpec() == before && !window_->topBar().search()->isVisible());
         window_->showPlace(Place::Home);
-        QVERIFY(test::clickOn(*window_, "Gossip SGD"));
+        QVERIFY(test::clickOn(*window_, "Ring order across sites"));
         QVERIFY(!child<LessonScreen>()->isVisible() && window_->setup().isVisible());
         QVERIFY(window_->panels().curves()->isVisible());
         window_->showPlace(Place::Course);
@@ -321,8 +327,7 @@ class TestWindowFrame final : public QObject {
         child<LabPage>()->enlarge(PanelPlace::Picture);
         QVERIFY(child<TopologyView>()->isVisible() && !child<CurvePlot>()->isVisible());
         window_->panels().feature({});
-        QTRY_VERIFY(child<CurvePlot>()->isVisible() &&
-                    child<TopologyView>()->width() > child<CurvePlot>()->width());
+        QTRY_VERIFY(derivation()->isVisible() && child<TopologyView>()->width() > derivation()->width());
     }
 
     void featuredPanel_keepsTheDarkTheme() {
@@ -354,7 +359,7 @@ class TestWindowFrame final : public QObject {
         window_->setTheme(Theme::projector());
         QTRY_VERIFY(child<TopologyView>()->width() > topologyWidth * 6 / 5);
         QVERIFY(!window_->setup().isVisible() && !child<MetricsCard>()->isVisible());
-        QVERIFY(child<CurvePlot>()->isVisible() && child<TimelineView>()->isVisible());
+        QVERIFY(derivation()->isVisible() && child<TimelineView>()->isVisible());
         window_->setup().goTo("batch");  // a setting that is asked for brings the form back
         QVERIFY(window_->setup().isVisible());
         window_->setTheme(Theme::light());

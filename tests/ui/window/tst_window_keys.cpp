@@ -26,7 +26,7 @@
 #include "ui/pages/lab/view_switch.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/pages/speed_button.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/results_view.h"
@@ -210,7 +210,6 @@ class TestWindowKeys final : public QObject {
     }
 
     void space_pressesAButtonReachedByTab() {
-        window_->controller().clear();
         QAbstractButton* button = curvesOption();
         for (int i = 0; i < 100 && QApplication::focusWidget() != button; ++i)
             QTest::keyClick(QApplication::focusWidget(), Qt::Key_Tab);
@@ -246,16 +245,6 @@ class TestWindowKeys final : public QObject {
         QTest::keyClick(add(), Qt::Key_Space);
         QCOMPARE(exceptions(), std::size_t(byMouse ? 1 : 2));
         QCOMPARE(window_->controller().busy(), byMouse);
-    }
-
-    void replayClicked_spacePausesIt() {
-        window_->topBar().speedButton()->setSpeed(0.001);
-        QToolButton* button = buttonOf("Replay");
-        QTest::mouseClick(button, Qt::LeftButton);
-        QVERIFY(!button->isEnabled());
-        QCOMPARE(QApplication::focusWidget(), window_->topBar().runButton());
-        QTest::keyClick(QApplication::focusWidget(), Qt::Key_Space);
-        QCOMPARE(window_->controller().state(), RunController::State::Paused);
     }
 
     void stopClicked_leavesTheKeyboardToRun() {

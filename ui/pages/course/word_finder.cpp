@@ -11,7 +11,7 @@
 #include <QToolTip>
 
 #include "ui/pages/course/glossary_window.h"
-#include "ui/run/settings/setting_editor.h"
+#include "ui/run/form/setting_editor.h"
 
 namespace rondo::ui {
 

@@ -9,32 +9,15 @@
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
-#include "ui/pages/home/ring_illustration.h"
 #include "ui/run/settings/json_paths.h"
 
 namespace rondo::ui {
 
-Hero::Hero(QWidget* parent) : Themed(parent), illustration_(new RingIllustration(this)) {
-    setSurface(*this, Surface::Card);
-    QLabel* lead =
-        styledLabel(tr("Train a real model on many workers and see every gradient, byte and pipeline "
-                       "bubble, next to what theory predicts."),
-                    TextStyle::Body, this);
-    lead->setObjectName(QStringLiteral("homeLead"));
-    lead->setWordWrap(true);
-
-    auto* words = new QVBoxLayout;
-    words->addStretch(2);
-    words->addWidget(styledLabel(tr("Watch machines learn together"), TextStyle::Display, this));
-    words->addWidget(lead);
-    words->addSpacing(kCardRadius);
-    words->addStretch(1);
-    words->addLayout(makeActions());
-    words->addWidget(makeRecentRow());
-    words->addStretch(2);
-    auto* row = new QHBoxLayout(this);
-    row->addLayout(words, 1);
-    row->addWidget(illustration_, 1);
+Hero::Hero(QWidget* parent) : Themed(parent) {
+    auto* column = new QVBoxLayout(this);
+    column->setContentsMargins({});
+    column->addLayout(makeActions());
+    column->addWidget(makeRecentRow());
 }
 
 QHBoxLayout* Hero::makeActions() {
@@ -50,6 +33,7 @@ QHBoxLayout* Hero::makeActions() {
     run_ = add(tr("Run a first example"), ButtonStyle::Primary, &Hero::firstRunWanted);
     add(tr("New experiment"), ButtonStyle::Secondary, &Hero::newExperimentWanted);
     add(tr("Plan a large run"), ButtonStyle::Secondary, &Hero::plannerWanted);
+    add(tr("Schedule jobs"), ButtonStyle::Secondary, &Hero::jobsWanted);
     add(tr("Host or join a class"), ButtonStyle::Secondary, &Hero::classWanted);
     row->addStretch();
     return row;
@@ -104,7 +88,6 @@ void Hero::setRecent(const QStringList& files) {
 }
 
 void Hero::themeChanged() {
-    layout()->setContentsMargins(theme().space(8), theme().space(3), theme().space(4), theme().space(3));
     layout()->setSpacing(theme().space(2));
     run_->setIcon(icon(QStringLiteral("run"), theme().accentText));
     run_->setIconSize({theme().space(4), theme().space(4)});

@@ -11,9 +11,7 @@ class QPushButton;
 
 namespace rondo::ui {
 
-class RingIllustration;
-
-/// The card at the top of Home: what Rondo does, the main actions and the recent files.
+/// The row at the top of Home: the main actions and the recent files.
 class Hero final : public Themed<QFrame> {
     Q_OBJECT
   public:
@@ -25,6 +23,7 @@ class Hero final : public Themed<QFrame> {
     void firstRunWanted();
     void newExperimentWanted();
     void plannerWanted();
+    void jobsWanted();
     void classWanted();
     void recentChosen(const QString& file);
 
@@ -40,7 +39,6 @@ class Hero final : public Themed<QFrame> {
     QWidget* recentRow_ = nullptr;
     std::vector<QPushButton*> recentLinks_;
     QStringList recentFiles_;
-    RingIllustration* illustration_;
 };
 
 }  // namespace rondo::ui

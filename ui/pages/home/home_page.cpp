@@ -40,8 +40,8 @@ HomePage::HomePage(const QString& resources, ProgressOf progressOf, QWidget* par
     auto* column = new QVBoxLayout(overview_);
     column->setContentsMargins({});
     addHero(*column);
-    addCourse(*column);
     addExamples(*column);
+    addCourse(*column);
     applyTheme(*this);
 }
 
@@ -54,6 +54,7 @@ void HomePage::addHero(QVBoxLayout& column) {
     connect(hero_, &Hero::firstRunWanted, this, [this, first] { Q_EMIT firstRunWanted(*first); });
     connect(hero_, &Hero::newExperimentWanted, this, &HomePage::newExperimentWanted);
     connect(hero_, &Hero::plannerWanted, this, &HomePage::plannerWanted);
+    connect(hero_, &Hero::jobsWanted, this, &HomePage::jobsWanted);
     connect(hero_, &Hero::classWanted, this, &HomePage::classWanted);
     connect(hero_, &Hero::recentChosen, this, &HomePage::recentChosen);
     column.addWidget(hero_);
@@ -87,7 +88,8 @@ void HomePage::addExamples(QVBoxLayout& column) {
     for (const Topic& topic : presetTopics()) titles << topic.title;
     topics_ = new ChipRow(tr("Topic of the examples"), titles, ChipRow::Kind::Filter, overview_);
     connect(topics_, &ChipRow::chosen, this, &HomePage::showTopic);
-    addHeading(column, tr("Examples"))->addWidget(topics_, 1);
+    addHeading(column, tr("Examples"));
+    column.addWidget(topics_);
 
     examples_ = new CardGrid(tr("Examples"), 5, overview_);
     for (const Preset& preset : presets_)
@@ -185,7 +187,6 @@ void HomePage::showEvent(QShowEvent* event) {
 }
 
 void HomePage::resizeEvent(QResizeEvent* event) {
-    hero_->setMinimumHeight(height() * 3 / 10);
     fitPageBody(*this, theme());
     QScrollArea::resizeEvent(event);
 }

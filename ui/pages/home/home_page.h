@@ -41,6 +41,7 @@ class HomePage final : public Themed<QScrollArea> {
     void firstRunWanted(const rondo::ui::Preset& preset);
     void newExperimentWanted();
     void plannerWanted();
+    void jobsWanted();
     void classWanted();
     void courseWanted();
     void presetChosen(const rondo::ui::Preset& preset);

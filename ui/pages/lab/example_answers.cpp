@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/conclusions.h"
+#include "engine/preview/predicted_measures.h"
 #include "ui/pages/lab/fair_checker.h"
 #include "ui/pages/lab/run_starter.h"
-#include "ui/run/settings/question_page.h"
+#include "ui/run/form/question_page.h"
 #include "ui/run/settings/run_name.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/comparison/contrast_slides.h"
@@ -65,6 +67,8 @@ void ExampleAnswers::reset() {
     checker_->forget();
     queue_.clear();
     results_.clear();
+    remembered_.clear();
+    predictor_.cancel();
     charted_.clear();
     previous_.clear();
     owesChart_ = false;
@@ -168,8 +172,10 @@ std::optional<RunOutcome> ExampleAnswers::outcomeOf(const std::optional<RunSpec>
     const std::vector<RunSpec> checked = isCheckedFairly() ? validAlternatives() : std::vector<RunSpec>();
     for (std::size_t i = 0; i < checked.size(); ++i)
         if (isSameRun(checked[i], *spec)) return checker_->outcomes()[i];
-    const Result* result = resultOf(*spec);
-    return result ? std::optional(result->outcome) : std::nullopt;
+    if (const Result* result = resultOf(*spec)) return result->outcome;
+    for (const auto& [queued, outcome] : predicted_)
+        if (isSameRun(queued, *spec)) return outcome;
+    return std::nullopt;
 }
 
 namespace {
@@ -239,10 +245,22 @@ AnswerGrid ExampleAnswers::grid() const {
     return grid;
 }
 
+std::optional<std::size_t> ExampleAnswers::contrastingAlternative() const {
+    std::pair now(parts_.page.alternatives(), parts_.document.validSpec());
+    if (now != contrastOf_) contrast_ = contrastIn(now.first, now.second, question());
+    contrastOf_ = std::move(now);
+    return contrast_;
+}
+
+bool ExampleAnswers::lacksSimulatedRuns() const {
+    return parts_.document.validSpec().runOn == RunOn::Virtual &&
+           std::ranges::any_of(validAlternatives(), [this](const RunSpec& spec) { return !resultOf(spec); });
+}
+
 QString ExampleAnswers::contrast() const {
     const auto shown = shownSpec();
     if (!shown || isDisturbed() || !isSameRun(*shown, parts_.document.validSpec())) return {};
-    const auto other = contrastIn(grid(), question());
+    const auto other = contrastingAlternative();
     const Result* result = other ? resultOf(parts_.page.alternatives()[*other].value_or(*shown)) : nullptr;
     return result ? result->recording : QString();
 }
@@ -289,7 +307,9 @@ void ExampleAnswers::runForPresentation() {
     const bool startsNoWorkers = parts_.document.validSpec().runOn == RunOn::Virtual
                                      ? !parts_.starter.usesPhones()
                                      : question().measures(Metric::ReconstructionError);
-    for (const auto& spec : parts_.page.alternatives())
+    Column alternatives = parts_.page.alternatives();
+    if (const auto first = contrastingAlternative()) std::swap(alternatives.front(), alternatives[*first]);
+    for (const auto& spec : alternatives)
         if (spec && startsNoWorkers && spec->runOn == parts_.document.validSpec().runOn)
             queue_.push_back(*spec);
     runNext();
@@ -314,7 +334,32 @@ void ExampleAnswers::onSettings() {
     runNext();
 }
 
+void ExampleAnswers::predictQueue() {
+    const auto isPredicted = [this](const RunSpec& spec) {
+        return std::ranges::any_of(predicted_, [&](const auto& one) { return isSameRun(one.first, spec); });
+    };
+    if (predictor_.pending() || std::ranges::all_of(queue_, isPredicted)) return;
+    predictor_.start(
+        [specs = queue_, measure = question().measure](const std::stop_token& stop) {
+            decltype(predicted_) all;
+            for (const RunSpec& spec : specs)
+                if (!stop.stop_requested()) all.emplace_back(spec, exactOutcome(resolveRun(spec), measure));
+            return all;
+        },
+        [this](decltype(predicted_) all) {
+            predicted_ = std::move(all);
+            predictQueue();
+            refresh();
+        });
+}
+
 void ExampleAnswers::runNext() {
+    for (const Result& earlier : remembered_) {
+        const auto isIt = [&](const RunSpec& spec) { return isSameRun(spec, earlier.outcome.spec); };
+        if (std::ranges::any_of(queue_, isIt) && !resultOf(earlier.outcome.spec) &&
+            QFile::exists(earlier.recording))
+            results_.push_back(earlier);
+    }
     std::erase_if(queue_, [this](const RunSpec& spec) { return resultOf(spec) != nullptr; });
     if (trainer_->running() && resultOf(training_)) cancelTrainer();
     const auto next = std::ranges::find_if(queue_, [this](const RunSpec& spec) {
@@ -330,6 +375,7 @@ void ExampleAnswers::runNext() {
             trainer_->start(training_, trainingFile_);
         }
     }
+    predictQueue();
     refresh();
 }
 
@@ -357,6 +403,9 @@ void ExampleAnswers::keepPreviousAlternatives() {
 }
 
 void ExampleAnswers::refresh() {
+    std::erase_if(predicted_, [this](const auto& one) {
+        return std::ranges::none_of(queue_, [&](const RunSpec& spec) { return isSameRun(spec, one.first); });
+    });
     keepPreviousAlternatives();
     std::vector<AnswerChart::Entry> entries;
     for (const auto& spec : charted_) {
@@ -395,7 +444,8 @@ void ExampleAnswers::refresh() {
 void ExampleAnswers::wordAnswer() {
     answer_ = {};
     compares_ = false;
-    const auto now = current() ? outcomeOf(parts_.document.validSpec()) : std::nullopt;
+    const auto now =
+        parts_.document.problems().empty() ? outcomeOf(parts_.document.validSpec()) : std::nullopt;
     const RunSpec& present = parts_.document.validSpec();
     if (!now || question().controls.empty() || !visited_ || !isSameRun(*visited_, present)) return;
     const ExampleControl& control = question().controls.front();

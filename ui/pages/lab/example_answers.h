@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "ui/kit/side_job.h"
 #include "ui/views/comparison/answer_figure.h"
 #include "ui/views/comparison/outcome.h"
 
@@ -44,6 +45,9 @@ class ExampleAnswers final : public QObject {
     /// Empty unless the run has ended by itself, as its settings describe it.
     std::optional<RunOutcome> outcomeIn(const RunStore& store) const;
     void add(Result result);
+    /// A result from before the demo was opened. It stays hidden until its settings are to run in the
+    /// background.
+    void remember(Result result) { remembered_.push_back(std::move(result)); }
     /// The user has turned to these settings, so they are compared with those before them.
     void visit(const RunSpec& spec);
     /// Gets a result for settings whose run on the screen will not give one soon.
@@ -63,6 +67,7 @@ class ExampleAnswers final : public QObject {
     AnswerGrid grid() const;
     /// The recording of the alternative that slides contrast with the present one; empty if there is none.
     QString contrast() const;
+    bool lacksSimulatedRuns() const;
     bool comparesRuns() const { return compares_; }
     /// The settings of the run on the screen; empty if there is none.
     std::optional<RunSpec> shownSpec() const;
@@ -84,7 +89,8 @@ class ExampleAnswers final : public QObject {
     /// The valid alternatives of the first control.
     std::vector<RunSpec> validAlternatives() const;
     bool isCheckedFairly() const;
-    /// That of the fair check, if these are the settings of a checked alternative.
+    /// That of the fair check, if these are the settings of a checked alternative. An exact prediction stands
+    /// in for a run that is queued.
     std::optional<RunOutcome> outcomeOf(const std::optional<RunSpec>& spec) const;
     using Column = std::vector<std::optional<RunSpec>>;
     /// The alternatives at each value of the second control; empty if the present settings have none of them.
@@ -98,26 +104,32 @@ class ExampleAnswers final : public QObject {
     void toggleRunAll();
     void cancelTrainer();
     void runNext();
+    void predictQueue();
     void onSettings();
     void onRunEnded();
     void refresh();
     void wordAnswer();
+    std::optional<std::size_t> contrastingAlternative() const;
 
     const Parts parts_;
     SweepTrainer* trainer_;
     FairChecker* checker_;
-    std::vector<Result> results_;
+    std::vector<Result> results_, remembered_;
+    std::vector<std::pair<RunSpec, std::optional<RunOutcome>>> predicted_;  ///< of the queue
     std::vector<RunSpec> queue_;                              ///< includes the run that the trainer has
     std::vector<std::optional<RunSpec>> charted_, previous_;  ///< now, and before another control moved
     std::size_t runAllCount_ = 0;  ///< the runs that Run all has queued, until the queue is empty
     QString previousPhrase_;
     mutable std::vector<Column> columns_;
     mutable Column columnsOf_;
+    mutable std::pair<Column, RunSpec> contrastOf_;  ///< the alternatives and the chosen settings
+    mutable std::optional<std::size_t> contrast_;
     RunSpec training_;
     QString trainingFile_;
     std::optional<RunSpec> visited_, reference_;
     ChangeOutcome answer_;
     bool owesChart_ = false, compares_ = false, hidesAttack_ = false;
+    SideJob predictor_;
 };
 
 }  // namespace rondo::ui

@@ -7,7 +7,7 @@
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/run_series.h"
-#include "ui/run/settings/question_page.h"
+#include "ui/run/form/question_page.h"
 #include "ui/views/inference/curious_panel.h"
 #include "ui/views/panels/preset_hint.h"
 

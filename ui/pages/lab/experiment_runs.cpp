@@ -203,7 +203,8 @@ void ExperimentRuns::reopen() {
         });
 }
 
-/// An earlier result answers the question only if running again would give the same one.
+/// An earlier result can answer the question only if running again would give the same one. A demo shows
+/// neither it nor its curves, which would give the answer away.
 void ExperimentRuns::takeEarlier(const QString& file, const RunStore& store) {
     auto run = KeptRun::of(store);
     if (!run) return;
@@ -211,6 +212,9 @@ void ExperimentRuns::takeEarlier(const QString& file, const RunStore& store) {
         parts_.kept.relist(std::move(*run), looks->second);
     else
         parts_.kept.record(std::move(*run));
+    if (const KeptRuns::Entry* entry = parts_.kept.entryOf(store);
+        entry && !parts_.kept.question().text.empty())
+        parts_.kept.setShown(entry->id, false);
     takeFileName(file, store);
     const RunSpec& spec = store.spec();
     const bool isRepeatable =
@@ -218,7 +222,7 @@ void ExperimentRuns::takeEarlier(const QString& file, const RunStore& store) {
         std::ranges::all_of(inputsOf(spec), [](const InputFile& input) { return input.path.empty(); });
     if (const auto outcome = parts_.answers.outcomeIn(store);
         outcome && isRepeatable && !parts_.answers.resultOf(spec))
-        parts_.answers.add({*outcome, file});
+        parts_.answers.remember({*outcome, file});
 }
 
 void ExperimentRuns::compare(const QStringList& files) {

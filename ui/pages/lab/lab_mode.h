@@ -14,7 +14,6 @@ struct LabLook {
     QString title;                         ///< of the window; empty for the name of the settings
     QString note;                          ///< in the strip, instead of a hint
     bool stripStandsInForPicture = false;  ///< the strip has the verdict while the topology is hidden
-    bool showsFormula = true;
     PanelTabs::Choice tabs;
     LabPage::Arrangement cards;
     std::optional<Transport::Outside> transport;

@@ -13,9 +13,10 @@
 #include "ui/kit/tab_stops.h"
 #include "ui/pages/lab/question_slide.h"
 #include "ui/pages/lab/view_switch.h"
-#include "ui/run/settings/question_page.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/question_page.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/comparison/contrast_slides.h"
+#include "ui/views/panels/derivation_card.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/scrubber.h"
 
@@ -29,6 +30,15 @@ std::optional<double> secondFraction(const QSplitter& splitter) {
     const QList<int> sizes = splitter.sizes();
     if (sizes.contains(0)) return {};
     return static_cast<double>(sizes[1]) / (sizes[0] + sizes[1]);
+}
+
+QToolButton* linkToggle() {
+    auto* button = new QToolButton;
+    button->setProperty("kind", "link");
+    button->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    button->setFocusPolicy(Qt::TabFocus);
+    button->setCheckable(true);
+    return button;
 }
 
 }  // namespace
@@ -65,6 +75,13 @@ LabPage::LabPage(const Parts& parts, Session& session)
         unfoldedForRun_ = false;
     });
     connect(unfold_, &QToolButton::toggled, this, [this] { unfoldedForRun_ = false; });
+    connect(why_, &QToolButton::toggled, this, &LabPage::showCards);
+    connect(parts_.panels, &PanelTabs::curvesWanted, why_, [this] { why_->setChecked(false); });
+    connect(parts_.derivation, &DerivationCard::changed, this, [this] {
+        if (const bool hasRun = parts_.derivation->hasRun(); std::exchange(hadRun_, hasRun) != hasRun)
+            why_->setChecked(false);
+        showRightColumn(parts_.panels->featured().place == PanelPlace::Curves);
+    });
 }
 
 void LabPage::makeCards() {
@@ -74,11 +91,16 @@ void LabPage::makeCards() {
     metricsCard_ = cardAround("metricsCard", parts_.metrics);
     samplesCard_ = cardAround("samplesCard", parts_.samples);
     bottomCard_ = cardAround("bottomCard", parts_.panels->tabs());
+    derivationCard_ = cardAround("whyCard", parts_.derivation);
+    why_ = linkToggle();
+    why_->setObjectName(QStringLiteral("whyButton"));
     rightColumn_ = new QWidget;
     QBoxLayout* right = gaplessBox(QBoxLayout::TopToBottom, rightColumn_, kCardGap);
     right->addWidget(sideCard_, 1);
+    right->addWidget(derivationCard_, 1);
     right->addWidget(metricsCard_);
     right->addWidget(samplesCard_);
+    right->addWidget(why_, 0, Qt::AlignLeft);
     columns_ = splitterOf(Qt::Horizontal, centreCard_, rightColumn_);
     rows_ = splitterOf(Qt::Vertical, columns_, bottomCard_);
     // Explicit minimum sizes keep a card's contents from moving its neighbours.
@@ -93,12 +115,8 @@ void LabPage::makeCards() {
     strip->addWidget(switch_);
     strip->addWidget(parts_.hint, 1);
 
-    unfold_ = new QToolButton;
+    unfold_ = linkToggle();
     unfold_->setText(tr("Timeline and details"));
-    unfold_->setProperty("kind", "link");
-    unfold_->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
-    unfold_->setFocusPolicy(Qt::TabFocus);
-    unfold_->setCheckable(true);
 
     stage_ = new QVBoxLayout;
     stage_->setSpacing(kCardGap / 2);
@@ -180,6 +198,7 @@ void LabPage::showPredictions(bool on) {
     predicts_ = on;
     parts_.panels->setShowsPredictions(on);
     parts_.metrics->setShowsPredictions(on);
+    showCards();
 }
 
 void LabPage::fillMenu(QMenu& menu) {
@@ -312,7 +331,7 @@ void LabPage::showCards() {
                              (enlarged_ || hasRoomForRightColumn()));
     metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !arranged_.substitute &&
                              !parts_.panels->showsTrainingCurves());
-    samplesCard_->setVisible(!enlarged_ && compact_ && arranged_.showsSamples);
+    showRightColumn(curvesInCentre);
     columns_->setVisible(alone != PanelPlace::Lower);
     const bool folds = compact_ && arranged_.foldsTabs && !alone;
     unfold_->setVisible(folds && !arranged_.cover);
@@ -322,6 +341,19 @@ void LabPage::showCards() {
         !arranged_.cover &&
         (presents_ || (enlarged_ == Picture && (slide_ || parts_.panels->featured().place == Picture))));
     sizeCards();
+}
+
+/// Before a run, the curves are empty, and the derivation has their place.
+void LabPage::showRightColumn(bool curvesInCentre) {
+    const bool isOffered = predicts_ && arranged_.offersDerivation && !arranged_.substitute && !enlarged_ &&
+                           !curvesInCentre && parts_.panels->showsTrainingCurves() &&
+                           parts_.derivation->hasSubject();
+    const bool derives = isOffered && (why_->isChecked() || !parts_.derivation->hasRun());
+    sideCard_->setVisible(!derives);
+    derivationCard_->setVisible(derives);
+    samplesCard_->setVisible(!enlarged_ && compact_ && arranged_.showsSamples && !derives);
+    why_->setVisible(isOffered && parts_.derivation->hasRun());
+    why_->setText(derives ? tr("‹ Curves") : tr("Where the time goes ›"));
 }
 
 void LabPage::showNarration(bool on) {

@@ -18,6 +18,7 @@ class QVBoxLayout;
 namespace rondo::ui {
 
 class ContrastSlides;
+class DerivationCard;
 class MetricsCard;
 class QuestionSlide;
 class Scrubber;
@@ -36,7 +37,8 @@ class LabPage final : public Themed<QWidget> {
         SetupForm* form;
         QWidget* hint;  ///< beside the switch of the main view
         MetricsCard* metrics;
-        QWidget* samples;  ///< some images with their predicted classes
+        DerivationCard* derivation;  ///< takes the place of the curves before a run, and on request
+        QWidget* samples;            ///< some images with their predicted classes
         PanelTabs* panels;
         Scrubber* scrubber;
         ContrastSlides* contrast;
@@ -79,6 +81,7 @@ class LabPage final : public Themed<QWidget> {
         bool isSource = false;  ///< source code needs more room, and stays on a projector
         bool staysBesideCover = false;  ///< the substitute does
         bool hasCurves = true;
+        bool offersDerivation = true;
         bool foldsTabs = false;     ///< the bottom card gives way to the picture while the Lab is compact
         bool showsSamples = false;  ///< below the curves, while the Lab is compact
         bool fillsStage = false;    ///< the main view leaves room only for the form
@@ -120,6 +123,7 @@ class LabPage final : public Themed<QWidget> {
     void watchDoubleClicks();
     void fillCards(bool curvesInCentre);
     void showCards();
+    void showRightColumn(bool curvesInCentre);
     void showNarration(bool on);
     void updateCompactness();
     void sizeCards();
@@ -132,20 +136,21 @@ class LabPage final : public Themed<QWidget> {
     const Parts parts_;
     Session& session_;
     ViewSwitch* switch_;
-    QToolButton* unfold_ = nullptr;
+    QToolButton *unfold_ = nullptr, *why_ = nullptr;
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *samplesCard_ = nullptr, *bottomCard_ = nullptr;
-    QWidget *narrationCard_ = nullptr, *questionCard_ = nullptr, *contrastCard_ = nullptr;
+    QWidget *narrationCard_ = nullptr, *questionCard_ = nullptr, *contrastCard_ = nullptr,
+            *derivationCard_ = nullptr;
     QuestionSlide* questionSlide_ = nullptr;
     std::optional<NarratedStop::Shows> slide_;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
-    Proportions usual_{0.45, 0.31}, question_{0.44, 0.31}, projected_{0.46, 0.27},
+    Proportions usual_{0.32, 0.31}, question_{0.32, 0.3}, projected_{0.35, 0.27},
         projectedQuestion_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
     bool compact_ = false, showsOtherRun_ = false, hadQuestion_ = false, predicts_ = true, presents_ = false,
-         unfoldedForRun_ = false;
+         unfoldedForRun_ = false, hadRun_ = false;
     QAction formShown_, metricsShown_;
 };
 

@@ -6,8 +6,8 @@
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/checkpoint/resumed_example.h"
 #include "ui/pages/lab/training_place.h"
-#include "ui/run/settings/setup_form.h"
-#include "ui/run/settings/table_sheet.h"
+#include "ui/run/form/setup_form.h"
+#include "ui/run/form/table_sheet.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {

@@ -1,5 +1,7 @@
 #include "ui/pages/lab/run_status.h"
 
+#include "engine/base/phrases.h"
+#include "engine/settings/pace_word.h"
 #include "engine/settings/setting_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -50,7 +52,8 @@ QStringList runningStatus(const RunController& controller, const RunStore& store
     // Even the shortest wording says whether the times are those of this PC.
     const QStringList labels = isSlowed(store.spec())
                                    ? QStringList{QString::fromStdString(slowdownLabel(store.spec())),
-                                                 tr("Real processes, slowed"), tr("Slowed")}
+                                                 tr("Real processes, %1").arg(tr(paceWord(store.spec()))),
+                                                 QString::fromStdString(capitalised(paceWord(store.spec())))}
                                    : QStringList{tr("Real processes at full speed"), tr("Full speed")};
     QStringList wordings;
     for (const QString& label : labels) wordings << statusWithProgress(series + label, store).front();
@@ -86,7 +89,7 @@ QStringList endedStatus(const RunController& controller, const RunStore& store) 
                                                           : tr("Finished");
     const QString shortest = state;
     if (isOnProcesses(store) && store.state() != RunState::Failed)
-        state += isSlowed(store.spec()) ? tr(" (slowed)") : tr(" (full speed)");
+        state += isSlowed(store.spec()) ? tr(" (%1)").arg(tr(paceWord(store.spec()))) : tr(" (full speed)");
     const auto& report = store.result();
     if (!report) return {state, shortest};
     if (report->error.empty()) {

@@ -77,10 +77,9 @@ void ViewSwitch::refresh() {
     const QString title = panelTitle(panels_.alternative());
     choice_->option(kOtherOption).setText(title);
     choice_->option(kOtherOption).setAccessibleName(tr("Main view: %1").arg(title));
-    // Beside a demo's answer, the curves are left to the menu.
+    // The curves have a card of their own, so they are left to the menu.
     choice_->option(kOtherOption)
-        .setVisible(!compact_ || !hasAnswer || place == PanelPlace::Curves ||
-                    panels_.alternative().place != PanelPlace::Curves);
+        .setVisible(place == PanelPlace::Curves || panels_.alternative().place != PanelPlace::Curves);
     choice_->option(kAnswerOption).setVisible(hasAnswer);
     choice_->option(kAnswerOption).setText(compact_ || panels_.explains() ? tr("Answer") : tr("Chart"));
     choice_->option(kAnswerOption)

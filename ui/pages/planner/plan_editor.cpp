@@ -14,7 +14,7 @@
 #include "ui/kit/value_slider.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/planner/plan_words.h"
-#include "ui/run/settings/setting_note.h"
+#include "ui/run/form/setting_note.h"
 
 namespace rondo::ui {
 

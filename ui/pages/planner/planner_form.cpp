@@ -10,7 +10,7 @@
 #include "ui/kit/widgets.h"
 #include "ui/pages/planner/plan_editor.h"
 #include "ui/pages/planner/plan_words.h"
-#include "ui/run/settings/setting_note.h"
+#include "ui/run/form/setting_note.h"
 
 namespace rondo::ui {
 

@@ -11,8 +11,8 @@
 
 #include "ui/pages/shared_cluster/cluster_front_page.h"
 #include "ui/pages/shared_cluster/cluster_rows.h"
-#include "ui/run/settings/page_header.h"
-#include "ui/run/settings/setting_rows.h"
+#include "ui/run/form/page_header.h"
+#include "ui/run/form/setting_rows.h"
 
 namespace rondo::ui {
 

@@ -7,7 +7,7 @@
 #include "ui/kit/themed.h"
 #include "ui/kit/value_slider.h"
 #include "ui/pages/shared_cluster/cluster_sections.h"
-#include "ui/run/settings/summary_row.h"
+#include "ui/run/form/summary_row.h"
 
 class QBoxLayout;
 class QLabel;

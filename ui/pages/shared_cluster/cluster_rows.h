@@ -1,7 +1,7 @@
 #pragma once
 
 #include "ui/pages/shared_cluster/cluster_document.h"
-#include "ui/run/settings/setting_rows.h"
+#include "ui/run/form/setting_rows.h"
 
 namespace rondo::ui {
 

@@ -14,10 +14,10 @@
 #include "ui/kit/widgets.h"
 #include "ui/pages/shared_cluster/cluster_rows.h"
 #include "ui/pages/shared_cluster/job_list.h"
+#include "ui/run/form/setting_note.h"
+#include "ui/run/form/setting_rows.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/setting_labels.h"
-#include "ui/run/settings/setting_note.h"
-#include "ui/run/settings/setting_rows.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {

@@ -216,6 +216,23 @@ void tieTimesToSamples(const RunSpec& before, RunSpec& next, const std::string& 
         times.samples = std::max<std::int64_t>(1, next.batch / microBatches);
 }
 
+/// Several sites, such as hospitals, and no client on the switch.
+bool hasOneClientInEachSite(const RunSpec& spec) {
+    const ClientsSpec* clients = clientsOf(spec);
+    if (!clients || clients->clients < 2 || clients->clients > std::ssize(spec.cluster.sites)) return false;
+    std::vector<int> sites = sitesOfWorkers(clusterOfClients(spec), clients->clients);
+    std::ranges::sort(sites);
+    return sites.front() != kNone && std::ranges::adjacent_find(sites) == sites.end();
+}
+
+/// A fraction that suits a hundred phones would leave such sites out of most rounds.
+void trainAllSites(const RunSpec& before, RunSpec& next, const std::string& path) {
+    if (path == "algorithm.fraction" || hasOneClientInEachSite(before) || !hasOneClientInEachSite(next))
+        return;
+    if (auto* federated = std::get_if<FederatedAlgorithm>(&next.algorithm)) federated->clients.fraction = 1;
+    if (auto* large = std::get_if<LargeBatchAlgorithm>(&next.algorithm)) large->clients.fraction = 1;
+}
+
 }  // namespace
 
 RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
@@ -234,6 +251,8 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     };
     next = withRemedies(next, follows, old.problems).run.spec();
     giveClientsTheirProcesses(next, path);
+    if (clientsOf(next) && old.problems.empty() && CheckedSpec(next).problems.empty())
+        trainAllSites(before, next, path);
     return next;
 }
 

@@ -79,7 +79,7 @@ std::vector<Topic> presetTopics() {
             {"inference", QObject::tr("Inference")},
             {kClusterTopic, QObject::tr("Shared cluster")},
             {kOwnCodeTopic, QObject::tr("PyTorch")},
-            {"mistakes", QObject::tr("Common mistakes")}};
+            {"mistakes", QObject::tr("Mistakes")}};
 }
 
 QString groupTitle(const QString& group) {

@@ -28,7 +28,7 @@ struct Preset {
     QString next = {};    ///< the name of the built-in example to try next; may be empty
     QString partOf =
         {};  ///< the name of the example that covers it and that Home lists instead; may be empty
-    bool formula = true;     ///< shows the formula of a step below the network
+    bool formula = true;     ///< offers the derivation of a step once it is answered
     QStringList plots = {};  ///< the names of the plots that replace the usual four
     QStringList goals = {};  ///< "memory" or "bubble" for a pipeline's schedule, "ring_order" for the Map
     Problems problems = {};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <utility>
 
 #include "engine/algorithms/updates/client_choice.h"
@@ -32,10 +33,13 @@ std::optional<double> LinkRates::Load::utilisation() const {
     return capacity ? std::optional(bytesPerSecond / *capacity) : std::nullopt;
 }
 
-LinkRates::LinkRates(const RunStore& store, double begin, double end)
+LinkRates::LinkRates(const RunStore& store, double begin, double end, std::optional<NetworkLink> only)
     : begin_(begin), end_(end), knowsBandwidth_(store.capacities().known()) {
     if (!(end > begin)) return;
-    for (const auto& [direction, curve] : store.linkHistory().curves())
+    const auto& curves = store.linkHistory().curves();
+    const auto first = only ? curves.lower_bound({*only, false}) : curves.begin(),
+               last = only ? curves.upper_bound({*only, true}) : curves.end();
+    for (const auto& [direction, curve] : std::ranges::subrange(first, last))
         add(direction, (curve.bytesBy(end) - curve.bytesBy(begin)) / (end - begin), store.capacities());
 }
 
@@ -87,6 +91,11 @@ void LinkRates::add(LinkDirection direction, double bytesPerSecond, const LinkCa
 std::optional<double> LinkRates::utilisation(NetworkLink link) const {
     if (const auto found = loads_.find(link); found != loads_.end()) return found->second.utilisation();
     return knowsBandwidth_ && !loads_.empty() ? std::optional(0.0) : std::nullopt;
+}
+
+LinkRates::Load LinkRates::loadOf(NetworkLink link, const RunStore& store) const {
+    const auto found = loads_.find(link);
+    return found != loads_.end() ? found->second : Load{{link, true}, 0, store.capacities().of({link, true})};
 }
 
 std::optional<LinkRates::Load> LinkRates::busiest() const {

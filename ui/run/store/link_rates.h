@@ -24,8 +24,8 @@ class LinkRates {
     };
 
     LinkRates() = default;
-    /// Of exactly this interval, in run seconds. O(links · log messages).
-    LinkRates(const RunStore& store, double begin, double end);
+    /// Of exactly this interval, in run seconds. O(links · log messages), or O(log messages) for `only` one.
+    LinkRates(const RunStore& store, double begin, double end, std::optional<NetworkLink> only = {});
     /// The rates that describe an interval. If messages were dropped, an earlier step that is complete stands
     /// in for it, or else the report. If a client that sits out some rounds has the busiest link, they are
     /// those of the last round.
@@ -35,6 +35,8 @@ class LinkRates {
     std::optional<double> utilisation(NetworkLink link) const;
     /// The link with the highest utilisation. If none has a known bandwidth, the one with the highest rate.
     std::optional<Load> busiest() const;
+    /// Its rate is 0 if it has carried nothing.
+    Load loadOf(NetworkLink link, const RunStore& store) const;
     bool carriesData(NetworkLink link) const { return loads_.contains(link); }
     /// The interval that the rates describe, in run seconds.
     double begin() const { return begin_; }

@@ -9,7 +9,7 @@
 #include "engine/results/learning_curves.h"
 #include "engine/settings/form.h"
 #include "engine/settings/setting_words.h"
-#include "ui/run/settings/key_editors.h"
+#include "ui/run/form/key_editors.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/outcome.h"
 #include "ui/views/panels/fitting_label.h"

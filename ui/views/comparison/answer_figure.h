@@ -1,7 +1,7 @@
 #pragma once
 
 #include "engine/explanation/explanation.h"
-#include "ui/run/settings/answer_chart.h"
+#include "ui/run/form/answer_chart.h"
 #include "ui/run/settings/presets.h"
 #include "ui/views/curves/kept_runs.h"
 

@@ -5,7 +5,7 @@
 #include "ui/kit/chart_text.h"
 #include "ui/kit/plot_frame.h"
 #include "ui/kit/run_legend.h"
-#include "ui/run/settings/answer_marks.h"
+#include "ui/run/form/answer_marks.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/answer_view.h"
 

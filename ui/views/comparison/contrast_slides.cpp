@@ -5,6 +5,8 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/data/sources/data_files.h"
+#include "engine/preview/predicted_measures.h"
 #include "ui/kit/cards.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/focus.h"
@@ -54,19 +56,24 @@ TimeWindow typicalWindowOf(const RunStore& store) {
 
 }  // namespace
 
-std::optional<std::size_t> contrastIn(const AnswerGrid& grid, const ExampleQuestion& question) {
-    if (!grid.chosen || question.measure.empty()) return std::nullopt;
-    const std::vector<AnswerChart::Entry>& column = grid.columns[grid.column];
-    const auto valueOf = [&](std::size_t entry) {
-        const std::optional<RunOutcome>& outcome = column[entry].outcome;
-        return outcome ? (*outcome)[question.measure.front()].value_or(0) : 0;
+std::optional<std::size_t> contrastIn(std::span<const std::optional<RunSpec>> alternatives,
+                                      const RunSpec& chosen, const ExampleQuestion& question) {
+    const auto isChosen = [&chosen](const std::optional<RunSpec>& one) {
+        return one && isSameRun(*one, chosen);
     };
-    const auto gapOf = [&](std::size_t entry) { return std::abs(valueOf(entry) - valueOf(*grid.chosen)); };
+    if (question.measure.empty() || std::ranges::none_of(alternatives, isChosen)) return std::nullopt;
+    const auto predicted = [&question](const RunSpec& spec) {
+        return predictedMeasure(resolveRun(spec), question.measure.front());
+    };
+    const std::optional<double> own = predicted(chosen);
     std::optional<std::size_t> other;
-    for (std::size_t i = 0; i < column.size(); ++i) {
-        const std::optional<RunOutcome>& outcome = column[i].outcome;
-        if (i == grid.chosen || !outcome || outcome->ending.state == RunState::Failed) continue;
-        if (!other || gapOf(i) > gapOf(*other)) other = i;
+    double widest = 0;
+    for (std::size_t i = 0; i < alternatives.size(); ++i) {
+        if (!alternatives[i] || isChosen(alternatives[i])) continue;
+        const double gap = own ? std::abs(predicted(*alternatives[i]).value_or(*own) - *own) : 0;
+        if (gap < widest) continue;
+        widest = gap;
+        other = i;
     }
     return other;
 }
@@ -141,7 +148,9 @@ std::vector<NarratedStop> ContrastSlides::story(std::vector<NarratedStop> first,
     const double speedup = b->speedupOver(*a).value_or(1);
     const bool comparesSpeed =
         question.isAboutSpeed() || std::max(speedup, 1 / speedup) >= KeptRun::kNotableSpeedup;
-    if (common == std::ssize(secondStops_) && !comparesSpeed) return first;
+    const bool hasOtherMap = !isNarratedOnTimeline(second_.spec(), picture) &&
+                             first_.spec().cluster.sites != second_.spec().cluster.sites;
+    if (common == std::ssize(secondStops_) && !comparesSpeed && !hasOtherMap) return first;
     secondWindow_ = narratedWindow(second_, *step, secondStops_);
     narratesOnTimeline_ = isNarratedOnTimeline(second_.spec(), picture);
 
@@ -169,6 +178,12 @@ std::vector<NarratedStop> ContrastSlides::story(std::vector<NarratedStop> first,
     for (const NarratedStop& stop :
          isSameStory ? std::vector<NarratedStop>() : fewStopsOf(secondStops_, first))
         stops.push_back({stop.seconds, stop.text, NarratedStop::Shows::OtherRun});
+    // The same steps take other paths. The stop before the result has messages on them.
+    if (isSameStory && hasOtherMap) {
+        const NarratedStop& stop =
+            secondStops_[secondStops_.size() - std::min<std::size_t>(2, secondStops_.size())];
+        stops.push_back({stop.seconds, stop.text, NarratedStop::Shows::OtherRun});
+    }
     if (comparesSpeed)
         stops.push_back({0, speedHeadline(*a, *b, question, hideAttackers), NarratedStop::Shows::BothRuns});
     return stops;

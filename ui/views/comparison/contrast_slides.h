@@ -11,9 +11,11 @@
 
 namespace rondo::ui {
 
-/// The alternative that a demo's slides contrast with the chosen one: the one whose result differs most. It
-/// is an index in the grid's present column, and empty if there is none.
-std::optional<std::size_t> contrastIn(const AnswerGrid& grid, const ExampleQuestion& question);
+/// The index of the alternative that a demo's slides contrast with the `chosen` settings: the one whose
+/// prediction differs most, or else the last. No result of a run has any part in it. Empty if there is no
+/// other valid one.
+std::optional<std::size_t> contrastIn(std::span<const std::optional<RunSpec>> alternatives,
+                                      const RunSpec& chosen, const ExampleQuestion& question);
 
 /// The slides of a demo's second alternative: the stops of one of its steps, and then a step of each
 /// alternative on one time scale. Thread: GUI only.

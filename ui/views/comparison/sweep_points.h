@@ -6,7 +6,7 @@
 #include "engine/model/resolved_run.h"
 #include "engine/results/metrics.h"
 #include "ui/kit/line_chart.h"
-#include "ui/run/settings/sweep_axis.h"
+#include "ui/run/form/sweep_axis.h"
 
 namespace rondo::ui {
 

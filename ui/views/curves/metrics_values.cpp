@@ -10,6 +10,8 @@
 #include "engine/estimate/step_cost.h"
 #include "engine/model/large/plan_estimate.h"
 #include "engine/preview/step_preview.h"
+#include "engine/settings/pace_word.h"
+#include "engine/spec/split_learning.h"
 #include "ui/kit/curve_quantity.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -166,7 +168,7 @@ MetricChoice characteristicMetric(const ResolvedRun& run, const MetricNumbers& m
                 compressionRatioText,
                 {},
                 tr("The size of a dense gradient divided by its compressed size.")};
-    if (meshOf(spec).pipeline > 1) return bubbleMetric(run, measured, theory);
+    if (meshOf(spec).pipeline > 1 && !isSplitLearning(spec)) return bubbleMetric(run, measured, theory);
     if (traitsOf(spec).hasClients())
         return {{tr("Updates")},  measured.updates,
                 theory.updates,   wholeText,
@@ -213,8 +215,8 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
         metric.notes.prepend(tr("simulated %1").arg(durationText(*theory.stepSeconds)));
         metric.tip += u' ' + tr("The simulation uses the measured links and speeds of the class.");
     } else if (metric.measured && theory.stepSeconds && spec.cluster.paced && spec.faults.empty()) {
-        metric.notes = {tr("simulated %1").arg(durationText(*theory.stepSeconds)), tr("slowed")};
-        metric.tip += u' ' + tr("The processes are slowed down to the cluster's speeds.");
+        metric.notes = {tr("simulated %1").arg(durationText(*theory.stepSeconds)), tr(paceWord(spec))};
+        metric.tip += u' ' + tr("The processes are held to the cluster's speeds.");
     } else if (metric.measured && theory.stepSeconds && choice.unit.isEmpty() && !spec.faults.empty()) {
         const QString predicted = durationText(*theory.stepSeconds);
         metric.notes = {tr("%1 without faults").arg(predicted), tr("no faults: %1").arg(predicted),
@@ -318,8 +320,11 @@ RunFigures measuredMetrics(const RunStore& store, const RunVerdict& verdict) {
 
 HeadlineMetric busiestLinkMetric(const RunStore& store, const RunVerdict& verdict) {
     if (!store.hasRun() || verdict.stale) return {};
-    const LinkRates rates = LinkRates::of(store, verdict.interval);
-    const auto load = rates.busiest();
+    const auto followed = store.linkHistory().busiest(store.capacities());
+    const LinkRates rates = followed && store.eventsDropped() == 0
+                                ? LinkRates(store, verdict.interval.begin, verdict.interval.end, followed)
+                                : LinkRates::of(store, verdict.interval);
+    const auto load = followed && !rates.isFromReport() ? rates.loadOf(*followed, store) : rates.busiest();
     if (!load) return {};
     const QString name = linkName(load->direction.link, store);
     HeadlineMetric metric{.names = infoOf(CurveQuantity::Link).titles,

@@ -5,6 +5,7 @@
 
 #include "engine/results/metrics.h"
 #include "engine/spec/origin_traits.h"
+#include "engine/spec/split_learning.h"
 
 namespace rondo::ui {
 
@@ -34,7 +35,7 @@ bool suitsRuns(CurveQuantity quantity, const PlotChoice::Runs& runs) {
         case Efficiency:
             return true;
         case Bubble:
-            return meshOf(spec).pipeline > 1 || runs.occurring[indexOf(Bubble)];
+            return (meshOf(spec).pipeline > 1 && !isSplitLearning(spec)) || runs.occurring[indexOf(Bubble)];
         default:
             return runs.occurring[indexOf(quantity)];
     }
@@ -54,7 +55,7 @@ std::vector<CurveQuantity> usualPlots(const PlotChoice::Runs& runs) {
     const auto occurs = [&](CurveQuantity quantity) { return runs.occurring[indexOf(quantity)]; };
     if (isThinned(spec.origin)) return occurs(Loss) ? std::vector{Loss, StepTime} : std::vector{StepTime};
     if (isOutside(spec)) return {Loss};
-    const bool isPipeline = meshOf(spec).pipeline > 1;
+    const bool isPipeline = meshOf(spec).pipeline > 1 && !isSplitLearning(spec);
     if (spec.weights.modelled) return {Progress, isPipeline ? Bubble : Efficiency, Link, StepTime};
     if (occurs(Backdoor)) return {TestLoss, Accuracy, Backdoor, occurs(Epsilon) ? Epsilon : StepTime};
     if (occurs(Epsilon)) return {TestLoss, Accuracy, Epsilon, StepTime};

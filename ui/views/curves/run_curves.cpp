@@ -122,6 +122,7 @@ void RunCurves::follow(const RunStore& store) {
                                : CurvePoint{fork.step - 1, secondsOf(fork.stamp.at), 0, 0, fork.step});
     }
     if (!isOutside(store.spec())) followIntervals(store);
+    followLink(store);
     if (!learns) return;
     followEvaluations(store);
     takeDivergenceWarning(store);
@@ -171,13 +172,28 @@ void RunCurves::addInterval(const RunStore& store, std::size_t first, std::size_
     if (meshOf(store.spec()).pipeline > 1) add(Bubble, shares.bubble);
     add(Staleness, meanStalenessIn(store, interval));
     // Without the messages that were dropped, the rate would be too low.
-    if (store.eventsDropped() > eventsDropped_) return;
-    const LinkRates rates = store.eventsDropped() > 0 ? LinkRates(store, interval.begin, interval.end)
-                                                      : LinkRates::of(store, interval);
-    const auto load = rates.isFromReport() ? std::nullopt : rates.busiest();
-    if (!load) return;
-    add(Link, 8 * load->bytesPerSecond);
-    if (load->capacity) add(Capacity, 8 * *load->capacity);
+    if (store.eventsDropped() <= eventsDropped_)
+        linkIntervals_.push_back({curvePointAt(steps[last], 0), interval.begin, interval.end});
+}
+
+void RunCurves::followLink(const RunStore& store) {
+    using enum CurveQuantity;
+    if (linkIntervalsTaken_ == linkIntervals_.size() && !store.over()) return;
+    const auto busiest = store.linkHistory().busiest(store.capacities());
+    if (!busiest) return;
+    if (std::exchange(link_, busiest) != busiest) {
+        curve(Link).clear();
+        curve(Capacity).clear();
+        linkIntervalsTaken_ = 0;
+    }
+    for (; linkIntervalsTaken_ < linkIntervals_.size(); ++linkIntervalsTaken_) {
+        auto [point, begin, end] = linkIntervals_[linkIntervalsTaken_];
+        const LinkRates::Load load = LinkRates(store, begin, end, busiest).loadOf(*busiest, store);
+        point.value = 8 * load.bytesPerSecond;
+        curve(Link).add(point);
+        point.value = 8 * load.capacity.value_or(0);
+        if (load.capacity) curve(Capacity).add(point);
+    }
 }
 
 void RunCurves::takeDivergenceWarning(const RunStore& store) {

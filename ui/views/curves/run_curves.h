@@ -6,6 +6,7 @@
 
 #include "engine/spec/run_spec.h"
 #include "ui/kit/curve_quantity.h"
+#include "ui/run/store/links.h"
 #include "ui/views/curves/curve_points.h"
 #include "ui/views/curves/run_rates.h"
 
@@ -65,6 +66,8 @@ class RunCurves {
     /// run.
     void followIntervals(const RunStore& store);
     void addInterval(const RunStore& store, std::size_t first, std::size_t last);
+    /// Redraws the curve of the busiest link if another one has become the busiest of the whole run.
+    void followLink(const RunStore& store);
     void addRate(CurvePoint point);
     /// Recomputes the curve of the learning rate if the run has a new fork or generation.
     void followRates(const RunStore& store);
@@ -75,6 +78,13 @@ class RunCurves {
     std::optional<std::size_t> rateChangesTaken_;
     std::optional<CurvePoint> divergence_, spike_;
     std::vector<CurvePoint> forks_;
+    struct LinkInterval {
+        CurvePoint point;
+        double begin = 0, end = 0;
+    };
+    std::vector<LinkInterval> linkIntervals_;  ///< those of which no message was dropped
+    std::size_t linkIntervalsTaken_ = 0;
+    std::optional<NetworkLink> link_;
     double stepsPerEpoch_ = 1, startLoss_ = 1;
     bool countsRounds_ = false, hasKnownStartLoss_ = false;
     quint64 stepsTaken_ = 0, evaluationsTaken_ = 0, stepsInIntervals_ = 0, eventsDropped_ = 0;

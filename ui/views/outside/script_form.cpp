@@ -9,9 +9,9 @@
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
+#include "ui/run/form/setting_rows.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/setting_labels.h"
-#include "ui/run/settings/setting_rows.h"
 
 namespace rondo::ui {
 

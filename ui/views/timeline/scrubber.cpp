@@ -155,6 +155,12 @@ void Scrubber::refresh() {
     if (!byMessage->isEnabled() && byMessage->isChecked()) units_.actions().at(1)->setChecked(true);
     const double begin = forkSeconds(store_), length = end() - begin;
     setEnabled(length > 0);
+    restyle(*this, "empty", !(length > 0));
+    slider_->setVisible(length > 0);
+    // The top bar pauses and steps a run that is under way.
+    pause_->setVisible(length > 0 && store_.over());
+    for (QToolButton* button : {back_, forward_})
+        button->setVisible(length > 0 && (store_.over() || !compact_ || isHeld()));
     QSizePolicy place = unit_->sizePolicy();
     place.setRetainSizeWhenHidden(!compact_);
     unit_->setSizePolicy(place);
@@ -165,7 +171,7 @@ void Scrubber::refresh() {
     if (std::exchange(replaying_, moves) != moves) showPauseIcon();
     pause_->setEnabled(store_.over() && !store_.steps().empty() && !serves(store_.spec()));
     release_->setEnabled(isHeld() || (moves && store_.over()));
-    release_->setVisible(!compact_ || isHeld());
+    release_->setVisible(length > 0 && (!compact_ || isHeld()));
     if (slider_->isSliderDown()) return;
     const QSignalBlocker unheard(slider_);
     const double seconds = focus_.playhead() ? focus_.playhead()->seconds : end();

@@ -2,6 +2,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/base/phrases.h"
+#include "engine/preview/step_preview.h"
+#include "engine/settings/pace_word.h"
 #include "engine/settings/setting_words.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/faults.h"
@@ -28,7 +31,13 @@ QStringList predictedWordings(const RunStore& store, double seconds) {
     const QString time = durationText(seconds);
     const auto timed = [&](const QString& what) { return QStringList{tr("%1: %2").arg(what, time), time}; };
     if (serves(store.spec())) return timed(tr("One batch"));
-    if (traitsOf(store.spec()).hasClients()) return timed(tr("One round"));
+    if (traitsOf(store.spec()).hasClients()) {
+        const auto mean = meanStepSeconds(store.prediction());
+        if (!mean) return {tr("One round, if all clients had equally many samples"), tr("One round")};
+        if (durationText(*mean) == time) return timed(tr("One round"));
+        const QString first = tr("First round: %1").arg(time);
+        return {tr("%1, mean round: %2").arg(first, durationText(*mean)), first};
+    }
     if (traitsOf(store.spec()).stepsPerRound > 1) return timed(tr("One period"));
     const auto hasLaterStep = [](const SpanLane& lane) { return lane.spans().back().step > 0; };
     if (std::ranges::any_of(store.lanes(), hasLaterStep)) return timed(tr("First steps"));
@@ -152,7 +161,9 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
              {}});
     }
     if (const std::string slowed = slowdownLabel(scene_.store->spec()); !slowed.empty() && !scene_.predicted)
-        notes.push_back({{QString::fromStdString(slowed), tr("Real processes, slowed"), tr("Slowed")},
+        notes.push_back({{QString::fromStdString(slowed),
+                          tr("Real processes, %1").arg(tr(paceWord(scene_.store->spec()))),
+                          QString::fromStdString(capitalised(paceWord(scene_.store->spec())))},
                          theme.mutedText,
                          tr("%1. These times do not measure this PC.").arg(QString::fromStdString(slowed))});
     if (notes.empty()) {

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "engine/algorithms/pipeline/schedule_edits.h"
+#include "ui/kit/activation_scale.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/pass_words.h"
@@ -179,6 +180,8 @@ void TimelineStages::paintMemory(QPainter& painter) const {
         const StageMemory& memory = history_->memoryOf(row.rank);
         most = std::max({most, memory.share(memory.peak()), static_cast<double>(memory.peak().versions)});
     }
+    if (const StagesSpec* stages = stagesOf(scene_.store->spec()))
+        most = activationScale(most, stages->microBatches);
     for (const LaneRow& row : scene_.layout.rows)
         if (const SpanLane* lane = row.memory > 0 ? scene_.laneOf(row) : nullptr)
             paintMemoryOf(painter, row, *lane, most);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/preview/preview_amounts.h"
 #include "ui/kit/large_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
@@ -105,7 +106,8 @@ QString TransferLabels::name(int rank, const LaneSpan& transfer) {
 
 std::int64_t localStepsOfClient(const RunStore& store, int client) {
     const RunSpec& spec = store.spec();
-    // A preview gives all clients equally many samples.
+    // A preview does not describe its clients.
+    if (client >= store.clients().count() && hasUnknownShards(spec)) return 0;
     const std::int64_t samples =
         client < store.clients().count()
             ? store.clients().samples(client)

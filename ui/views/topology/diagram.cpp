@@ -32,4 +32,12 @@ std::optional<QPointF> Diagram::pointOn(LinkId link, double progress) const {
     return line->at(line->link == link ? progress : 1 - progress);
 }
 
+QPolygonF Diagram::trailOf(LinkId link, double progress) const {
+    constexpr int kPieces = 16;
+    QPolygonF trail;
+    for (int piece = 0; piece <= kPieces; ++piece)
+        if (const auto point = pointOn(link, progress * piece / kPieces)) trail << *point;
+    return trail;
+}
+
 }  // namespace rondo::ui

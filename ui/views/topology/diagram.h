@@ -65,6 +65,8 @@ class Diagram {
     virtual QString tipAt(QPointF) const { return {}; }
     /// Where a message is drawn. By default it follows its link in layout(), and is hidden without one.
     virtual std::optional<QPointF> pointOn(LinkId link, double progress) const;
+    /// The way that a message has come, which ends at its pointOn(). Empty if it has no place.
+    virtual QPolygonF trailOf(LinkId link, double progress) const;
     /// The messages to draw now, if the diagram chooses them itself. By default the view shows those in
     /// flight at the scene's moment.
     virtual std::optional<std::vector<TravellingMessage>> messages() const { return std::nullopt; }

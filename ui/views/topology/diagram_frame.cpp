@@ -111,12 +111,7 @@ DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, const Rows
     if (rows.key && tall && !theme.sparse)
         frame.legend = {inner.left(), frame.key.top() - line, inner.width(), line};
     const double top = frame.banner.bottom() + theme.space(1) + 2;
-    double bottom = frame.legend.top() - theme.space(1);
-    if (rows.formula && bottom - top >= 13 * line) {
-        const double height = (rows.banner ? 1 : 2) * line;
-        frame.formula = {inner.left(), bottom - height, inner.width(), height};
-        bottom -= height + theme.space(1);
-    }
+    const double bottom = frame.legend.top() - theme.space(1);
     frame.picture = {inner.left(), top, inner.width(), std::max(1.0, bottom - top)};
     return frame;
 }
@@ -155,24 +150,6 @@ void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const Diag
         if (needed.height() <= inside.height() && needed.width() <= inside.width())
             return drawCachedText(painter, inside, kFlags, wording);
     }
-}
-
-void DiagramFrame::paintFormula(QPainter& painter, const Theme& theme, const StepFormula& text) const {
-    if (formula.isEmpty()) return;
-    const QString equation = QString::fromStdString(text.equation),
-                  values = QString::fromStdString(text.values);
-    painter.setFont(captionFont(theme));
-    painter.setPen(theme.text);
-    if (!banner.isEmpty()) {
-        paintFittingText(painter, formula,
-                         {values.isEmpty() ? equation : tr("%1, with %2").arg(equation, values), equation},
-                         Qt::AlignCenter);
-        return;
-    }
-    const double line = formula.height() / 2;
-    if (paintFittingText(painter, formula.adjusted(0, 0, 0, -line), {equation}, Qt::AlignCenter) <= 0) return;
-    painter.setPen(theme.mutedText);
-    paintFittingText(painter, formula.adjusted(0, line, 0, 0), {values}, Qt::AlignCenter);
 }
 
 void DiagramFrame::paintFooter(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,

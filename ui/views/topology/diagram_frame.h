@@ -4,7 +4,6 @@
 #include <QRectF>
 #include <QStringList>
 
-#include "engine/results/step_formula.h"
 #include "ui/views/topology/diagram.h"
 #include "ui/views/topology/diagram_banner.h"
 
@@ -15,10 +14,9 @@ namespace rondo::ui {
 struct DiagramFrame {
     /// The rows that a view may leave out.
     struct Rows {
-        bool key = false, banner = true, formula = false;
+        bool key = false, banner = true;
     };
     QRectF heading, banner, picture, legend;
-    QRectF formula;  ///< below the picture; empty without one
     QRectF key;      ///< empty without a key; may be the same row as `legend`
     QRectF buttons;  ///< at the right end of the last row
 
@@ -28,7 +26,6 @@ struct DiagramFrame {
     /// The texts around the picture that may change with the moment.
     static QStringList captions(const DiagramScene& scene, const Diagram& diagram);
     void paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const;
-    void paintFormula(QPainter& painter, const Theme& theme, const StepFormula& text) const;
     /// The legend gives way to the latest fault. `hint` says what the user can do; it is left out first.
     void paintFooter(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
                      const QStringList& hint, bool hasButtons) const;

@@ -29,16 +29,21 @@ double distanceToSegment(QPointF point, QPointF from, QPointF to) {
     return distanceBetween(point, from + way * along);
 }
 
-QPointF pointAlong(const QPolygonF& path, double progress) {
+QPolygonF startOf(const QPolygonF& path, double progress) {
     double length = 0;
     for (qsizetype i = 1; i < path.size(); ++i) length += distanceBetween(path[i - 1], path[i]);
     double left = progress * length;
     for (qsizetype i = 1; i < path.size(); ++i) {
         const double piece = distanceBetween(path[i - 1], path[i]);
-        if (left < piece) return path[i - 1] + (path[i] - path[i - 1]) * (left / piece);
+        if (left < piece)
+            return QPolygonF(path.first(i)) << path[i - 1] + (path[i] - path[i - 1]) * (left / piece);
         left -= piece;
     }
-    return path.back();
+    return path;
+}
+
+QPointF pointAlong(const QPolygonF& path, double progress) {
+    return startOf(path, progress).back();
 }
 
 QRectF boxAround(QPointF centre, double width, double height) {

@@ -77,6 +77,8 @@ double distanceBetween(QPointF a, QPointF b);
 double distanceToSegment(QPointF point, QPointF from, QPointF to);
 /// The point at `progress` (0 to 1) of the length of `path`, which must not be empty.
 QPointF pointAlong(const QPolygonF& path, double progress);
+/// The part of `path` up to that point.
+QPolygonF startOf(const QPolygonF& path, double progress);
 QRectF boxAround(QPointF centre, double width, double height);
 
 }  // namespace rondo::ui

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "engine/algorithms/federated/client_devices.h"
@@ -18,6 +19,7 @@
 #include "ui/tr.h"
 #include "ui/views/topology/federated_devices.h"
 #include "ui/views/topology/federated_roster.h"
+#include "ui/views/topology/held_messages.h"
 
 namespace rondo::ui {
 
@@ -25,13 +27,23 @@ namespace {
 
 constexpr double kTrunkLength = 21;  // pixels: room for an arrowhead
 
+/// The way that a message has come along a wire that leads to the server.
+QPolygonF trailOn(const QPainterPath& wire, double progress, bool isUpload) {
+    QPolygonF way = wire.toSubpathPolygons().value(0);
+    if (way.isEmpty()) way << wire.currentPosition();
+    if (!isUpload) std::ranges::reverse(way);
+    return startOf(way, progress);
+}
+
 class FederatedDiagram final : public Diagram {
   public:
     explicit FederatedDiagram(const DiagramScene& scene)
         : Diagram(scene),
           settings_(*clientsOf(scene.spec())),
           clients_(static_cast<int>(settings_.clients)),
-          offline_(scene.run().spec()) {}
+          offline_(scene.run().spec()),
+          sites_(aggregatingSites(scene.spec())),
+          servers_(sites_.empty() ? std::vector<Rank>() : serversOfClients(scene.spec())) {}
 
     bool follow(const RunStore::Changes& changes) override {
         return changes.state || changes.has<ClientsDescribed, LiarsDescribed, FaultHappened>();
@@ -59,12 +71,14 @@ class FederatedDiagram final : public Diagram {
         const FederatedRound round = this->round();
         paintBottleneck(painter);
         paintWires(painter, round);
+        paintAggregators(painter, labels);
         paintClients(painter, round);
         paintFaultsOfClients(painter);
         paintServer(painter, server_, scene_.theme, scene_.bottleneck.kind == BottleneckKind::Server);
         paintServerLabels(painter, labels, round);
         paintNotes(painter, labels);
         paintClientKey(painter, labels, round);
+        if (scene_.showsMoment()) paintTransfers(painter, labels, round);
     }
 
     QStringList title() const override {
@@ -130,7 +144,7 @@ class FederatedDiagram final : public Diagram {
     }
 
     std::optional<std::vector<TravellingMessage>> messages() const override {
-        return std::vector<TravellingMessage>{};  // paintWires draws them along its own paths
+        return std::vector<TravellingMessage>{};  // paintTransfers draws them along its own paths
     }
 
   protected:
@@ -138,8 +152,9 @@ class FederatedDiagram final : public Diagram {
         const double unit = scene_.unit();
         QRectF area = whole.adjusted(0.2 * unit, 0.25 * unit, -0.35 * unit, 0);
         keyRow_ = scene_.hasRun() && !scene_.theme.sparse ? takeKeyRow(area, scene_) : QRectF();
-        const double serverHeight = 2.5 * unit,
-                     wires = std::clamp(0.21 * area.height(), 1.9 * unit, 6 * unit);
+        const double serverHeight = 2.5 * unit;
+        const double wires =
+            std::clamp(0.21 * area.height(), 1.9 * unit, 6 * unit) + (sites_.empty() ? 0 : 2.2 * unit);
         grid_ = DeviceGrid::within(area.adjusted(0, serverHeight + wires, 0, 0), clients_,
                                    scene_.theme.sparse ? 0.85 * unit : unit);
         if (showsNames()) {  // one row, spread out for the names below it
@@ -209,6 +224,9 @@ class FederatedDiagram final : public Diagram {
         const FederatedRound round = this->round();
         arrangedFor_ = keyOf(round);
         shown_ = clientsToShow(scene_, round, grid_.shown);
+        std::ranges::stable_sort(shown_, {}, [this](int client) { return siteOf(client); });
+        slots_.clear();
+        for (const int client : shown_) slots_.emplace(client, static_cast<int>(slots_.size()));
         offlineShown_.clear();
         for (const int client : shown_)
             if (offline_.wasOffline(scene_.run(), round, client)) offlineShown_.insert(client);
@@ -216,9 +234,32 @@ class FederatedDiagram final : public Diagram {
     }
     /// `grid_.shown` for a client in the group.
     int slotOf(int client) const {
-        const auto found = std::ranges::lower_bound(shown_, client);
-        return found != shown_.end() && *found == client ? static_cast<int>(found - shown_.begin())
-                                                         : grid_.shown;
+        const auto found = slots_.find(client);
+        return found == slots_.end() ? grid_.shown : found->second;
+    }
+    /// That of its aggregator; kNone if the server averages it.
+    int siteOf(int client) const {
+        return servers_.empty() ? kNone : servers_[static_cast<std::size_t>(client)].value - clients_ - 1;
+    }
+    QRectF aggregatorBox(int site) const {
+        const double pitch = grid_.bounds().width() / static_cast<double>(sites_.size());
+        const double height = std::min(1.4 * scene_.unit(), 0.6 * pitch);
+        const auto position = static_cast<double>(std::ranges::find(sites_, site) - sites_.begin());
+        return boxAround({grid_.bounds().left() + (position + 0.5) * pitch,
+                          std::lerp(junction().y(), grid_.boxOf(0).top(), 0.45)},
+                         1.25 * height, height);
+    }
+    /// From a slot of the grid to the server or aggregator that it sends to.
+    QPainterPath wireOf(int slot) const {
+        const int site = slot < std::ssize(shown_) ? siteOf(shown_[static_cast<std::size_t>(slot)]) : kNone;
+        if (site == kNone) return grid_.wire(slot, junction());
+        return grid_.wire(slot, {aggregatorBox(site).center().x(), aggregatorBox(site).bottom()});
+    }
+    QPainterPath uplinkOf(int site) const {
+        QPainterPath path({aggregatorBox(site).center().x(), aggregatorBox(site).top()});
+        const double middle = (path.currentPosition().y() + junction().y()) / 2;
+        path.cubicTo({path.currentPosition().x(), middle}, {junction().x(), middle}, junction());
+        return path;
     }
     QRectF boxOf(int client) const { return grid_.boxOf(slotOf(client)); }
 
@@ -258,33 +299,78 @@ class FederatedDiagram final : public Diagram {
         }
         const double width = honest.size() > 30 ? 1 : theme.lineWidth;
         const auto stroke = [&](const std::set<int>& wires, const QPen& pen) {
-            for (const int slot : wires) painter.strokePath(grid_.wire(slot, junction()), pen);
+            for (const int slot : wires) painter.strokePath(wireOf(slot), pen);
         };
         stroke(idle, QPen(theme.line, scene_.onStage && idle.size() <= 30 ? width : 1));
         stroke(rejected, QPen(theme.line, 1, Qt::DashLine));
         stroke(honest, QPen(theme.communication, width));
         stroke(byzantine, QPen(theme.fault, width + 0.5));
+        const QColor trunk = idle.empty() ? theme.communication : theme.line;
+        for (const int site : sites_) painter.strokePath(uplinkOf(site), QPen(trunk, 2.5));
+        // While the model is on its way to the clients, nothing travels towards the server.
+        const auto isDownloading = [this](const ClientReturned& result) {
+            return scene_.showsMoment() && scene_.moment() < secondsOf(result.received);
+        };
+        const bool sendsDown = !round.results.empty() && std::ranges::all_of(round.results, isDownloading);
         paintArrow(painter, {{}, junction(), {junction().x(), server_.bottom() + 2}},
-                   {.colour = idle.empty() ? theme.communication : theme.line, .width = 2.5});
-        if (!scene_.showsMoment()) return;
-        for (const ClientReturned& result : round.results) {
-            const UpdateFate fate = fateOf(result);
-            if (slotOf(result.client) < grid_.shown &&
-                (fate == UpdateFate::Aggregated || fate == UpdateFate::Rejected))
-                paintTransfer(painter, result);
+                   {.colour = trunk, .width = 2.5, .head = !sendsDown});
+    }
+
+    void paintAggregators(QPainter& painter, LabelPlacer& labels) const {
+        for (const int site : sites_) {
+            paintServer(painter, aggregatorBox(site), scene_.theme);
+            labels.reserve(aggregatorBox(site));
+        }
+        for (const int site : sites_) {
+            const QString name =
+                QString::fromStdString(scene_.spec().cluster.sites[static_cast<std::size_t>(site)].name);
+            labels.paint(painter, scene_.theme,
+                         {{tr("Aggregator of %1").arg(name), name},
+                          aggregatorBox(site),
+                          {LabelSide::Right},
+                          LabelTone::Plain});
         }
     }
 
-    /// The model on its way to the client, or the update on its way back.
-    void paintTransfer(QPainter& painter, const ClientReturned& result) const {
-        const auto progress = [this](Nanoseconds begin, Nanoseconds end) {
-            return end > begin ? (scene_.moment() - secondsOf(begin)) / secondsOf(end - begin) : -1;
-        };
-        for (const double along :
-             {1 - progress(result.begin, result.received), progress(result.trained, result.stamp.at)})
-            if (along > 0 && along < 0.999)
-                paintMessageDot(painter, grid_.wire(slotOf(result.client), junction()).pointAtPercent(along),
-                                scene_.theme.communication, scene_.theme);
+    /// The models on their way to the clients, and the updates on their way back.
+    void paintTransfers(QPainter& painter, LabelPlacer& labels, const FederatedRound& round) const {
+        std::vector<HeldMessage> moving, arrived;
+        for (const bool isUpload : {false, true}) {
+            std::vector<HeldMessage> complete;
+            const std::size_t before = moving.size();
+            for (const ClientReturned& result : round.results) {
+                const UpdateFate fate = fateOf(result);
+                if (slotOf(result.client) == grid_.shown ||
+                    (fate != UpdateFate::Aggregated && fate != UpdateFate::Rejected))
+                    continue;
+                const double begin = secondsOf(isUpload ? result.trained : result.begin),
+                             end = secondsOf(isUpload ? result.stamp.at : result.received);
+                if (end <= begin || scene_.moment() <= begin) continue;
+                const double progress = std::min(1.0, (scene_.moment() - begin) / (end - begin));
+                const auto bytes = static_cast<double>(isUpload ? result.bytesUp : result.bytesDown);
+                const bool hasTurned = !isUpload && scene_.moment() > secondsOf(result.trained);
+                if (hasTurned) continue;
+                (progress < 0.999 ? moving : complete)
+                    .push_back({trailOn(wireOf(slotOf(result.client)), progress, isUpload), bytes,
+                                progress < 0.999 ? progress : 1});
+            }
+            if (moving.size() > before) std::ranges::move(complete, std::back_inserter(arrived));
+        }
+        for (const auto& [message, progress, colour] : sites_.empty()
+                                                           ? std::vector<TravellingMessage>()
+                                                           : messagesInFlight(scene_.run(), scene_.moment()))
+            if (const auto [low, high] = std::minmax(message.from.value, message.to.value);
+                low == clients_ && high > low)
+                moving.push_back({trailOn(uplinkOf(high - low - 1), progress, message.to.value == low),
+                                  static_cast<double>(message.payloadBytes), progress});
+        if (scene_.focus.cursor() && moving.size() <= kMaxHeldMessages) {
+            std::ranges::move(arrived, std::back_inserter(moving));
+            return paintHeldMessages(painter, labels, scene_.theme, moving);
+        }
+        for (const HeldMessage& message : moving)
+            paintMessageDot(painter, message.trail.back(), scene_.theme.communication, scene_.theme);
+        if (scene_.focus.cursor())
+            paintHeldMessages(painter, labels, scene_.theme, std::span(moving).first(1));
     }
 
     void paintClients(QPainter& painter, const FederatedRound& round) const {
@@ -468,9 +554,12 @@ class FederatedDiagram final : public Diagram {
     const ClientsSpec settings_;
     const int clients_;
     const OfflineClients offline_;
+    const std::vector<int> sites_;     ///< that have an aggregator
+    const std::vector<Rank> servers_;  ///< by client; empty without aggregators
     DeviceGrid grid_;
     RoundKey arrangedFor_;
-    std::vector<int> shown_;  ///< the client in each slot of the grid, ascending
+    std::vector<int> shown_;    ///< the client in each slot of the grid, site by site
+    std::map<int, int> slots_;  ///< by client
     std::set<int> offlineShown_;
     QRectF server_, keyRow_;
     mutable std::set<UpdateFate> fatesSeen_;  ///< they stay in the key, so that it does not flicker

@@ -31,6 +31,10 @@ DiagramLayout MapDiagram::arrange(const QRectF& area) {
         !map_.boxes.empty() && (scene_.spec().runOn != RunOn::Lab || !scene_.run().steps().empty());
     map_ = MapLayout::of(model(), scene_, area.adjusted(1, 0, -1, -1), isSettled ? &map_ : nullptr);
     pairs_ = model().pairs();
+    std::vector<MapLanes::Connection> crossing;
+    for (const LinkId pair : pairs_)
+        if (portOf(pair.from) != portOf(pair.to)) crossing.push_back(connectionOf(pair));
+    lanes_ = MapLanes(map_, crossing, scene_.unit());
     labels_.clear();
     DiagramLayout layout;
     for (const auto& [seat, place] : map_.seats) layout.nodes.push_back(nodeOf(seat));
@@ -76,32 +80,72 @@ std::optional<int> MapDiagram::siteAt(QPointF point) const {
     return box ? std::optional(box->site) : std::nullopt;
 }
 
-QPolygonF MapDiagram::wayOf(int rank) const {
-    const MapSite* ofAggregator = model().siteOfAggregator(rank);
-    const int seat = ofAggregator ? rank : model().seatOf(rank);
-    QPolygonF way{nodeOf(seat).box.center()};
-    const bool isOnSwitch = model().isServer(seat) && !map_.serverBox.isEmpty();
-    const MapLayout::Box* box = map_.boxOf((ofAggregator ? *ofAggregator : model().siteOf(seat)).index);
-    if (box && !isOnSwitch) way += box->way;
-    return way << map_.switchBox.center();
+int MapDiagram::portOf(int seat) const {
+    if (const MapSite* site = model().siteOfAggregator(seat)) return site->index;
+    if (model().isServer(seat) && !map_.serverBox.isEmpty()) return MapLanes::kServerPort;
+    const int site = model().siteOf(seat).index;
+    return map_.boxOf(site) ? site : map_.boxes.front().site;  // a rank that has no seat yet
+}
+
+MapLanes::Connection MapDiagram::connectionOf(LinkId pair) const {
+    const auto endAt = [this](int seat) {
+        MapLanes::End end{portOf(seat), nodeOf(seat)};
+        const auto place = map_.seats.find(seat);
+        const MapLayout::Box* box = map_.boxOf(end.port);
+        end.isReachable = map_.lanesReachSeats && box && place != map_.seats.end();
+        if (end.isReachable && place->second.cell.top() > box->grid.top() + 1) end.cell = place->second.cell;
+        return end;
+    };
+    return {pair, endAt(pair.from), endAt(pair.to)};
+}
+
+/// Arrows within a row arch over the seats between their ends, and others pass beside the names.
+DiagramLink MapDiagram::arcOf(LinkId pair, bool twoWay) const {
+    const DiagramNode from = nodeOf(pair.from), to = nodeOf(pair.to);
+    const QPointF way = to.box.center() - from.box.center();
+    const double length = distanceBetween(way, {});
+    if (length < 1) return {pair, from.box.center(), to.box.center()};
+    QPointF side = QPointF(way.y(), -way.x()) / length;
+    if (side.y() > 0) side = -side;
+    const MapLayout::Box* box = map_.boxOf(portOf(pair.from));
+    const bool isLevel = std::abs(way.y()) < 1,
+               isNeighbour = isLevel && box && length < 1.05 * box->grid.width() / box->columns;
+    double bow = std::min(0.6 * map_.shape.disc + 0.04 * length, 2.4 * scene_.unit());
+    if (!isLevel) bow = from.round && to.round ? std::min(0.9 * map_.shape.disc, 0.5 * length) : 0;
+    return DiagramLink::between(pair, from, to, twoWay, (isNeighbour ? 0 : bow) * side);
+}
+
+QPolygonF MapDiagram::pathOf(LinkId link) const {
+    const auto seatOf = [this](int rank) {
+        return model().siteOfAggregator(rank) ? rank : model().seatOf(rank);
+    };
+    const LinkId pair{seatOf(link.from), seatOf(link.to)};
+    if (nodeOf(pair.from).box == nodeOf(pair.to).box) return {};
+    if (portOf(pair.from) == portOf(pair.to)) return arcOf(pair, false).polyline();
+    return lanes_.laneOf(connectionOf(pair)).path();
 }
 
 std::optional<QPointF> MapDiagram::pointOn(LinkId link, double progress) const {
-    QPolygonF path = wayOf(link.from);
-    const QPolygonF back = wayOf(link.to);
-    if (path.front() == back.front()) return std::nullopt;
-    // Within a site, a message does not go up to the switch.
-    const MapLayout::Box* onSwitch = map_.boxOf(kNone);
-    const bool staysInSite = path.size() > 2 && back.size() > 2 && path[1] == back[1] &&
-                             (!onSwitch || path[1] != onSwitch->way[0]);
-    if (staysInSite) return pointAlong(QPolygonF{path.front(), back.front()}, progress);
-    std::copy(back.rbegin() + 1, back.rend(), std::back_inserter(path));
-    return pointAlong(path, progress);
+    const QPolygonF path = pathOf(link);
+    if (path.isEmpty()) return std::nullopt;
+    const QPointF point = pointAlong(path, progress);
+    // Within a site, an arrow may have no way around a name.
+    const MapLayout::Box* box = map_.shape.lines > 0 ? map_.boxAt(point) : nullptr;
+    const auto hasNameThere = [&](const auto& entry) {
+        return textLine(map_.seats.at(entry.first), 0).adjusted(3, 0, -3, 0).contains(point);
+    };
+    return box && std::ranges::any_of(box->positions, hasNameThere) ? std::nullopt : std::optional(point);
+}
+
+QPolygonF MapDiagram::trailOf(LinkId link, double progress) const {
+    return startOf(pathOf(link), progress);
 }
 
 bool MapDiagram::showsAllPairs() const {
-    constexpr std::size_t kMaxPairs = 16;
-    return pairs_.size() <= kMaxPairs && map_.shape.style == SeatShape::Style::Tall;
+    constexpr std::ptrdiff_t kMaxArrows = 16;
+    const auto isInSite = [this](LinkId pair) { return portOf(pair.from) == portOf(pair.to); };
+    return map_.shape.style == SeatShape::Style::Tall &&
+           std::ranges::count_if(pairs_, isInSite) <= kMaxArrows;
 }
 
 bool MapDiagram::isLimiting(const MapSite& site) const {
@@ -157,9 +201,13 @@ QStringList MapDiagram::legend() const {
                     .arg(traitsOf(spec).siteRounds),
                 tr("A global average every %1 rounds").arg(traitsOf(spec).siteRounds)};
     if (pairs_.empty()) return {};
-    if (showsAllPairs())
-        return {tr("Thin arrows show who sends to whom. Between sites, messages take the uplinks"),
-                tr("Thin arrows: who sends to whom")};
+    if (std::ranges::any_of(lanes_.ports(), [](const auto& entry) { return entry.second.isBand(); }))
+        return {tr("A band shows its number of connections. Select a machine to see its own"),
+                tr("A band shows its number of connections")};
+    if (!lanes_.lanes().empty())
+        return {tr("Each lane is one connection, and the lanes on an uplink share its bandwidth"),
+                tr("Each lane is one connection")};
+    if (showsAllPairs()) return {tr("Thin arrows show who sends to whom")};
     return {tr("Select a machine to see to whom it sends"), tr("Select a machine for its arrows")};
 }
 
@@ -187,6 +235,10 @@ QString MapDiagram::describeSite(const MapSite& site) const {
         std::ranges::count_if(site.seats, [this](int seat) { return !model().isServer(seat); });
     QStringList lines{site.name, countedText(machines, tr("1 machine"), tr("%1 machines"))};
     if (site.uplink) lines << tr("Uplink of %1").arg(bandwidthText(*site.uplink));
+    if (const auto port = lanes_.ports().find(site.index);
+        site.index != kNone && port != lanes_.ports().end())
+        lines
+            << tr("Connections: %1 out, %2 in").arg(countText(port->second.out), countText(port->second.in));
     if (const auto busy = model().uplinkUtilisation(site))
         lines << (scene_.hasRun() ? tr("%1 utilisation in its busier direction")
                                   : tr("%1 utilisation in its busier direction (predicted)"))

@@ -28,6 +28,7 @@ class MapArranger {
     MapArranger(const MapModel& model, const DiagramScene& scene, MapLayout& layout)
         : model_(model),
           layout_(layout),
+          theme_(scene.theme),
           unit_(scene.unit()),
           line_(std::ceil(QFontMetricsF(captionFont(scene.theme)).height())),
           gap_(0.4 * unit_),
@@ -51,6 +52,7 @@ class MapArranger {
         // Even the counts are cramped.
         const double aspect = layout_.area.height() / std::max(1.0, layout_.area.width());
         layout_.shape = {};
+        layout_.lanesReachSeats = false;
         placeBoxes(std::clamp(static_cast<int>(std::ceil(std::sqrt(1.5 * count * aspect))), 1, count), {});
         for (std::size_t i = 0; i < sites_.size(); ++i) fill(layout_.boxes[i], *sites_[i]);
     }
@@ -86,8 +88,10 @@ class MapArranger {
         }
         if (kept + 1 < seated) return false;  // another cluster, which may have room for larger seats
         layout_.shape = before.shape;
-        layout_.switchBox = before.switchBox;
+        layout_.lanesReachSeats = before.lanesReachSeats;
         layout_.boxes = std::move(boxes);
+        layout_.switchBox = before.switchBox;
+        if (layout_.boxes.front().way.size() == 2) placeUplinksOfOneRow();
         return true;
     }
 
@@ -101,7 +105,7 @@ class MapArranger {
                                   box.grid.top() + row * shape.cell.height(), pitch, shape.cell.height());
                 layout_.seats.try_emplace(seat, MapLayout::Seat{cell, discIn(cell, shape)});
             }
-        if (model_.server() == kNone || model_.siteOf(model_.server()).index != kNone) return;
+        if (!hasServerOnSwitch()) return;
         const double height = 1.5 * unit_,
                      left = std::max(layout_.area.left(), layout_.switchBox.left() - 15 * unit_);
         layout_.serverBox =
@@ -109,6 +113,11 @@ class MapArranger {
     }
 
   private:
+    bool hasServerOnSwitch() const {
+        return model_.server() != kNone && model_.siteOf(model_.server()).index == kNone;
+    }
+    double turnHeight() const { return layout_.lanesReachSeats ? 0.9 * unit_ : 0; }
+
     /// From the largest to the smallest.
     std::vector<SeatShape> shapes() const {
         std::vector<SeatShape> all;
@@ -152,7 +161,7 @@ class MapArranger {
     double chipHeight() const { return std::max(line_, unit_); }
     /// The height that a box of this height has for the grid of `site`.
     double gridHeight(double boxHeight, const MapSite& site) const {
-        return boxHeight - line_ - 2 * padding_ - (apartIn(site).empty() ? 0 : chipHeight());
+        return boxHeight - line_ - turnHeight() - 2 * padding_ - (apartIn(site).empty() ? 0 : chipHeight());
     }
 
     /// Above the boxes, and between their rows.
@@ -172,6 +181,7 @@ class MapArranger {
 
     bool tryShape(const SeatShape& shape, int rows) {
         layout_.shape = shape;
+        layout_.lanesReachSeats = rows == 1 && shape.style == Style::Tall;
         const int perRow = roundedUpQuotient(static_cast<int>(sites_.size()), rows);
         const double room = layout_.area.width() - trunkWidth(rows) - (perRow - 1) * gap_;
         std::vector<double> widths;
@@ -238,25 +248,54 @@ class MapArranger {
             box.header = {x + padding_ + 2, top + padding_ / 2, width - 2 * padding_ - 4,
                           line_ + padding_ / 2};
             x += width + gap;
-            const QPointF port(box.box.center().x(), top);
-            if (rows == 1) {
-                const double spread = (port.x() - hub.x()) / area.width() * 2.4 * unit_;
-                box.way << port << hub + QPointF(spread, 0);
-                box.label = {box.box.left(), hub.y() + 2, width, top - hub.y() - 4};
-                continue;
-            }
+            box.laneRoom = std::min(8 * kLanePitch * unit_, 0.3 * width);
+            if (rows == 1) continue;
+            const QPointF port(box.box.right() - padding_ - box.laneRoom / 2, top);
             const double bus = top - rowGap(rows) + 2;
             box.way << port << QPointF(port.x(), bus);
             if (row > 0) box.way << QPointF(area.left(), bus) << QPointF(area.left(), firstBus);
             box.way << QPointF(hub.x(), firstBus) << hub;
             box.label = {box.box.left(), bus, width, top - bus};
         }
+        if (rows == 1) placeUplinksOfOneRow();
+    }
+
+    /// In the middle of a wide box. Otherwise it leaves room for the site's name, for its label beside
+    /// it, and for a server.
+    double portOf(const MapLayout::Box& box) const {
+        const MapSite& site = model_.sites()[static_cast<std::size_t>(box.site) + 1];
+        const double rightmost =
+            box.header.right() - (site.aggregates ? 0.5 * box.header.height() : box.laneRoom / 2);
+        if (site.aggregates || box.box.width() < 13 * unit_ || hasServerOnSwitch()) return rightmost;
+        const double afterName =
+            box.header.left() + 1.1 * cachedTextWidth(site.name, captionFont(theme_)) + 8 + box.laneRoom / 2;
+        return std::min(rightmost, std::max(box.box.center().x(), afterName));
+    }
+
+    /// The switch spans all uplinks, which lean only to leave room for a server.
+    void placeUplinksOfOneRow() {
+        const QRectF& area = layout_.area;
+        std::vector<MapLayout::Box>& boxes = layout_.boxes;
+        const double top = area.top() + 0.2 * unit_, foot = boxes.front().box.top();
+        const double bottom = top + std::clamp(0.33 * (foot - top), 1.3 * unit_, 2.2 * unit_);
+        const double margin = std::max(1.6 * unit_, boxes.front().laneRoom / 2 + 0.5 * unit_);
+        const double first = portOf(boxes.front()), last = portOf(boxes.back());
+        const double serverRoom = hasServerOnSwitch() ? std::min(10.5 * unit_, 0.42 * area.width()) : 0;
+        const double left = hasServerOnSwitch() ? std::max(first, area.left() + serverRoom + margin) : first;
+        const double right = std::max(last, left);
+        for (MapLayout::Box& box : boxes) {
+            const double port = portOf(box), along = last > first ? (port - first) / (last - first) : 0;
+            box.way = {QPointF(port, foot), QPointF(std::lerp(left, right, along), bottom)};
+            box.label = {box.box.left(), bottom + 2, box.box.width(), foot - bottom - 4};
+        }
+        layout_.switchBox =
+            QRectF(QPointF(left - margin, top), QPointF(std::min(area.right(), right + margin), bottom));
     }
 
     void fill(MapLayout::Box& box, const MapSite& site) {
         const SeatShape& shape = layout_.shape;
-        box.grid = {box.box.left() + padding_, box.header.bottom(), box.box.width() - 2 * padding_,
-                    gridHeight(box.box.height(), site)};
+        box.grid = {box.box.left() + padding_, box.header.bottom() + turnHeight(),
+                    box.box.width() - 2 * padding_, gridHeight(box.box.height(), site)};
         placeApart(box, apartIn(site));
         if (shape.style == Style::Count) return;
         const int count = std::max(2, static_cast<int>(site.seats.size()));
@@ -294,6 +333,7 @@ class MapArranger {
 
     const MapModel& model_;
     MapLayout& layout_;
+    const Theme& theme_;
     const double unit_, line_, gap_, padding_;
     const std::vector<int> outliers_;
     bool hasNames_ = false;
@@ -323,7 +363,7 @@ const MapLayout::Box* MapLayout::boxAt(QPointF point) const {
         std::ranges::find_if(boxes, [point](const Box& one) { return one.box.contains(point); });
     if (inside != boxes.end()) return &*inside;
     const auto distance = [point](const Box& one) {
-        return distanceToSegment(point, one.way[0], one.way[1]);
+        return distanceToSegment(point, one.way[0], one.way[1]) - one.laneRoom / 4;
     };
     const auto nearest = std::ranges::min_element(boxes, {}, distance);
     return nearest != boxes.end() && distance(*nearest) <= kReach ? &*nearest : nullptr;

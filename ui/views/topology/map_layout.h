@@ -23,6 +23,9 @@ struct SeatShape {
     QSizeF cell = {};
 };
 
+/// The distance between two lanes, in lines of text.
+inline constexpr double kLanePitch = 0.45;
+
 /// The places of the switch, the sites and the seats in an area.
 struct MapLayout {
     struct Seat {
@@ -34,7 +37,8 @@ struct MapLayout {
         QRectF box = {}, header = {}, grid = {};
         /// From the top of the box to the switch. Only its first piece is the uplink; sites share the others.
         QPolygonF way = {};
-        QRectF label = {};  ///< the room for the uplink's bandwidth
+        double laneRoom = 0;  ///< the width that the lanes of its uplink may take
+        QRectF label = {};    ///< the room for the uplink's bandwidth
         int columns = 1, rows = 0;
         std::map<int, int> positions = {};  ///< in the grid, by seat
     };
@@ -42,7 +46,8 @@ struct MapLayout {
     QRectF area, switchBox;
     QRectF serverBox;  ///< of a server on the switch
     SeatShape shape;
-    double nameWidth = 0;  ///< that the longest name asked for
+    bool lanesReachSeats = false;  ///< they then pass through the header, and turn above the grid
+    double nameWidth = 0;          ///< that the longest name asked for
     std::vector<Box> boxes;
     std::map<int, Seat> seats;
 

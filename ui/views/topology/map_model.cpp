@@ -157,8 +157,19 @@ std::vector<LinkId> MapModel::pairs() const {
 
 QString MapModel::ownName(int seat) const {
     const RunSpec& spec = scene_.spec();
-    if (seatsAreClients())
-        if (QString name = clientName(scene_.run(), seat); !name.isEmpty()) return name;
+    if (const std::vector<std::string>& names = scene_.resolved().data().clientNames;
+        knowsClients_ && std::holds_alternative<ColumnSplit>(spec.split) && seat < clients_) {
+        constexpr int kMaxNamed = 3;
+        QStringList own;
+        for (int client = seat; client < clients_ && own.size() <= kMaxNamed;
+             client += static_cast<int>(spec.workers)) {
+            const QString ofRun = clientName(scene_.run(), client);
+            own << (ofRun.isEmpty() && client < std::ssize(names)
+                        ? QString::fromStdString(names[static_cast<std::size_t>(client)])
+                        : ofRun);
+        }
+        if (own.size() <= kMaxNamed && !own.contains(QString())) return own.join(QStringLiteral(", "));
+    }
     if (spec.runOn == RunOn::Lab) {
         RankNames names = scene_.names();
         names.moment = scene_.moment();
@@ -174,7 +185,9 @@ QString MapModel::name(int seat) const {
         return scene_.servers() > 1 ? tr("%1 servers").arg(scene_.servers()) : tr("Server");
     }
     if (QString own = ownName(seat); !own.isEmpty()) return own;
-    return tr("Worker %1").arg(ranksAreClients_ ? QString::number(seat) : rankNumber(seat, scene_.names()));
+    if (knowsClients_ && clients_ == std::ssize(machines_)) return tr("Client %1").arg(seat);
+    const QString number = ranksAreClients_ ? QString::number(seat) : rankNumber(seat, scene_.names());
+    return (hasClients() ? tr("Machine %1") : tr("Worker %1")).arg(number);
 }
 
 QString MapModel::whyAbsent(int seat) const {
@@ -236,7 +249,7 @@ std::vector<SeatState> MapModel::states() const {
     for (std::size_t i = 0; i < states.size(); ++i) {
         const int seat = machines_[i];
         SeatState& state = states[i];
-        if (knowsClients_ && seat < std::min(workers, clients_))
+        if (knowsClients_ && seat < std::min(workers, clients_) && clients_ > std::ssize(machines_))
             state.clients = (clients_ - seat + workers - 1) / workers;
         state.isPresent = ranksAreClients_ || scene_.rankAt(seat) != kNone;
         if (state.isPresent)

@@ -25,19 +25,6 @@ void paintElidedName(QPainter& painter, const QRectF& row, const QString& name, 
                      alignment);
 }
 
-QStringList rateWordings(const QString& rate, std::optional<double> utilisation) {
-    const QString narrow = QString(rate).replace(u' ', u'\n').replace(QChar::Nbsp, u'\n');
-    if (!utilisation) return {rate, narrow};
-    const QString percent = shortPercentText(*utilisation);
-    return {tr("%1 · %2 used").arg(rate, percent),
-            tr("%1 · %2").arg(rate, percent),
-            tr("%1\n%2").arg(rate, percent),
-            tr("%1\n%2").arg(narrow, percent),
-            rate,
-            narrow,
-            percent};
-}
-
 }  // namespace
 
 void MapDiagram::paintStatic(QPainter& painter, LabelPlacer&) const {
@@ -70,6 +57,14 @@ void MapDiagram::paintHeader(QPainter& painter, const MapLayout::Box& box) const
         paintServer(painter, aggregatorBox(box), theme);
         row.setRight(aggregatorBox(box).left() - 4);
     }
+    // The name stands left of the lanes that pass through the header, and the details on their wider side.
+    QRectF besideLanes;
+    if (const MapLanes::Port& port = lanes_.ports().at(box.site);
+        map_.lanesReachSeats && port.connections() > 0 && !site.aggregates) {
+        besideLanes = row;
+        besideLanes.setLeft(port.middle.x1() + port.width / 2 + 4);
+        row.setRight(port.middle.x1() - port.width / 2 - 2);
+    }
     QFont font = captionFont(theme);
     font.setWeight(QFont::DemiBold);
     painter.setFont(font);
@@ -93,113 +88,13 @@ void MapDiagram::paintHeader(QPainter& painter, const MapLayout::Box& box) const
         details << count << countText(machines);
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
-    paintFittingText(painter, row.adjusted(used + 8, 0, 0, 0), details, Qt::AlignRight | Qt::AlignVCenter);
+    row.setLeft(row.left() + used + 8);
+    paintFittingText(painter, besideLanes.width() > row.width() ? besideLanes : row, details,
+                     Qt::AlignRight | Qt::AlignVCenter);
     if (map_.shape.style == SeatStyle::Count && hasRoomForCount)
         paintFittingText(painter, box.grid.adjusted(0, -2, 0, 4), {count, tr("×%1").arg(machines)});
     else if (site.seats.empty() && scene_.editable)
         paintFittingText(painter, box.grid, {tr("Drag machines here"), tr("Drag\nmachines\nhere")});
-}
-
-void MapDiagram::paintPairs(QPainter& painter, std::optional<int> ofSeat) const {
-    const Theme& theme = scene_.theme;
-    const QColor colour = ofSeat ? theme.accent : mixed(theme.communication, theme.raised, 0.35);
-    constexpr int kMaxArrows = 64;
-    int painted = 0;
-    for (const LinkId pair : pairs_) {
-        const bool twoWay = std::ranges::binary_search(pairs_, LinkId{pair.to, pair.from});
-        if ((ofSeat && pair.from != ofSeat && pair.to != ofSeat) || (twoWay && pair.from > pair.to)) continue;
-        if (++painted > kMaxArrows) return;
-        const DiagramNode from = nodeOf(pair.from), to = nodeOf(pair.to);
-        const QPointF way = to.box.center() - from.box.center();
-        const double length = distanceBetween(way, {});
-        if (length < 1) continue;
-        // Arrows within a row arch over the seats between their ends, and others pass beside the names.
-        QPointF side = QPointF(way.y(), -way.x()) / length;
-        if (side.y() > 0) side = -side;
-        const bool isLevel = std::abs(way.y()) < 1,
-                   isNeighbour = isLevel && length < 1.05 * map_.area.width() / 8;
-        double bow = std::min(0.6 * map_.shape.disc + 0.04 * length, 2.4 * scene_.unit());
-        if (!isLevel) bow = from.round && to.round ? std::min(0.9 * map_.shape.disc, 0.5 * length) : 0;
-        if (isNeighbour) bow *= 0.6;
-        paintArrow(painter, DiagramLink::between(pair, from, to, twoWay, bow * side),
-                   {colour, ofSeat ? 1.4 : 1.0});
-    }
-}
-
-void MapDiagram::paintUplinks(QPainter& painter, LabelPlacer& labels) const {
-    const Theme& theme = scene_.theme;
-    const RunSpec& spec = scene_.spec();
-    for (const MapLayout::Box& box : map_.boxes) {
-        const MapSite& site = siteOf(box);
-        ArrowStyle style = arrowStyleFor(theme, model().uplinkUtilisation(site), isLimiting(site));
-        style.head = false;
-        style.halo = style.halo && map_.boxes.size() <= 12;
-        paintArrow(painter, {{}, box.way[0], box.way[1]}, style);
-    }
-    paintSwitch(painter, map_.switchBox, theme);
-    for (const MapLayout::Box& box : map_.boxes) {
-        const MapSite& site = siteOf(box);
-        QStringList wordings;
-        if (site.uplink) {
-            const QString rate =
-                site.download ? tr("↑%1 ↓%2").arg(bandwidthText(*site.uplink), bandwidthText(*site.download))
-                              : bandwidthText(*site.uplink);
-            const bool isShared = spec.cluster.link.sharing == LinkSharing::Fair || spec.runOn == RunOn::Lab;
-            wordings =
-                rateWordings(isShared ? rate : tr("%1 each").arg(rate), model().uplinkUtilisation(site));
-        } else if (site.index == kNone && !site.seats.empty() && hasKnownBandwidth(spec)) {
-            wordings << tr("%1 each").arg(gigabitsText(spec.cluster.link.gbitPerS));
-        }
-        const LabelTone tone = isLimiting(site) ? LabelTone::Alert : LabelTone::Pill;
-        // The label sits on its line, near the box, where the lines are farthest apart.
-        for (const QString& text : wordings) {
-            const QSizeF size = LabelPlacer::sizeOf(theme, text, tone);
-            if (size.width() > box.label.width() + 2 || size.height() > box.label.height() + 4) continue;
-            const double rise = box.way[0].y() - box.way[1].y();
-            const double along =
-                std::min(0.5, (size.height() / 2 + std::clamp(0.25 * rise - 6, 1.0, 14.0)) / rise);
-            QPointF centre = box.way[0] + along * (box.way[1] - box.way[0]);
-            const double slack = std::max(0.0, (box.label.width() - size.width()) / 2);
-            centre.setX(
-                std::clamp(centre.x(), box.label.center().x() - slack, box.label.center().x() + slack));
-            const auto painted =
-                labels.paint(painter, theme, {{text}, boxAround(centre, 0, 0), {LabelSide::Centre}, tone});
-            if (!painted) continue;
-            labels_[site.index] = *painted;
-            break;
-        }
-    }
-}
-
-void MapDiagram::paintServerOnSwitch(QPainter& painter, LabelPlacer& labels) const {
-    const Theme& theme = scene_.theme;
-    const RunSpec& spec = scene_.spec();
-    const int server = model().server();
-    const bool limits = scene_.bottleneck.kind == BottleneckKind::Server;
-    const double y = map_.switchBox.center().y();
-    const DiagramLink link{{server, server}, {map_.serverBox.right(), y}, {map_.switchBox.left(), y}};
-    std::optional<double> busy =
-        model().knowsLoad() ? scene_.load.utilisation({.index = server}) : std::nullopt;
-    QStringList wordings;
-    if (const MeasuredMachine* host = scene_.machineOf(server); host && host->mbitPerS()) {
-        if (host->atLeast) busy.reset();
-        wordings = rateWordings(QString::fromStdString(host->bandwidthText()), busy);
-    } else if (hasModelledLinks(spec) && !spec.cluster.times.messageMs) {
-        wordings = rateWordings(
-            bandwidthText(ClusterLinks::of(spec).nic(static_cast<int>(spec.workers)).bytesPerSecond), busy);
-    }
-    ArrowStyle style = arrowStyleFor(theme, busy, limits);
-    style.head = false;
-    paintArrow(painter, link, style);
-    paintServer(painter, map_.serverBox, theme, limits);
-    labels.paint(painter, theme,
-                 {{model().name(server)}, map_.serverBox, {LabelSide::Left}, LabelTone::Plain});
-    labels.paint(painter, theme,
-                 {wordings,
-                  boxAround(link.at(0.5), 0, 0),
-                  {LabelSide::Centre},
-                  limits ? LabelTone::Alert : LabelTone::Pill,
-                  link.to.x() - link.from.x() - 8});
 }
 
 QRectF MapDiagram::textLine(const MapLayout::Seat& place, int line) const {
@@ -276,8 +171,7 @@ void MapDiagram::paintSeat(QPainter& painter, int seat, const MapLayout::Seat& p
 }
 
 void MapDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
-    if (!map_.serverBox.isEmpty()) paintServerOnSwitch(painter, labels);
-    paintUplinks(painter, labels);
+    paintLinks(painter, labels);
     if (const auto rank = scene_.focus.rank()) paintPairs(painter, model().seatOf(*rank));
     const std::vector<SeatState> states = model().states();
     for (std::size_t i = 0; i < states.size(); ++i) {

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <set>
 
+#include "engine/spec/split_learning.h"
+#include "ui/kit/activation_scale.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_key.h"
@@ -32,6 +34,7 @@ class PipelineDiagram final : public Diagram {
     void paintLive(QPainter& painter, LabelPlacer& labels) const override {
         double tallest = 1;
         for (const StageCard& card : cards_) tallest = std::max(tallest, card.stored().peak);
+        tallest = activationScale(tallest, settings_.microBatches);
         for (const StageCard& card : cards_) card.paintLive(painter, tallest);
         for (const DiagramLink& link : layout().links) paintStageLink(painter, link);
         if (formsV()) paintTurn(painter);
@@ -53,6 +56,7 @@ class PipelineDiagram final : public Diagram {
     }
 
     QStringList title() const override {
+        if (isSplitLearning(scene_.spec())) return {tr("Split learning")};
         const QString schedule = scheduleTitle(settings_.schedule);
         QStringList titles{tr("Pipeline parallelism · %1").arg(schedule), tr("Pipeline · %1").arg(schedule),
                            schedule};
@@ -251,7 +255,8 @@ class PipelineDiagram final : public Diagram {
 
     void paintStageKey(QPainter& painter, LabelPlacer& labels) const {
         const Theme& theme = scene_.theme;
-        const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble;
+        const bool bubble =
+            scene_.bottleneck.kind == BottleneckKind::Bubble && !isSplitLearning(scene_.spec());
         const auto slab = [&](QPainter& on, const QRectF& box) {
             paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.line);
         };

@@ -6,6 +6,7 @@
 #include "ui/kit/strokes.h"
 #include "ui/views/topology/diagram_key.h"
 #include "ui/views/topology/diagram_painting.h"
+#include "ui/views/topology/held_messages.h"
 #include "ui/views/topology/map_editor.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -14,6 +15,24 @@ namespace rondo::ui {
 namespace {
 
 constexpr int kMaxPaintedMessages = 256;
+
+/// Of too many messages, one stands for all.
+std::vector<HeldMessage> heldMessagesOf(const Diagram& diagram, const DiagramScene& scene,
+                                        std::span<const TravellingMessage> travelling) {
+    std::vector<HeldMessage> held;
+    const auto add = [&](const Message& message, double progress, const QColor& colour) {
+        QPolygonF trail = diagram.trailOf({message.from.value, message.to.value}, progress);
+        if (!trail.isEmpty())
+            held.push_back({std::move(trail), static_cast<double>(message.payloadBytes), progress, colour});
+    };
+    const bool areMany = travelling.size() > kMaxHeldMessages;
+    for (const TravellingMessage& one : travelling)
+        if (!areMany || held.empty()) add(one.message, one.progress, one.colour);
+    if (areMany || diagram.messages()) return held;
+    for (const Message& message : arrivedBeside(travelling, scene.run(), scene.moment()))
+        if (held.size() < 2 * kMaxHeldMessages) add(message, 1, {});
+    return held;
+}
 
 }  // namespace
 
@@ -64,7 +83,6 @@ void TopologyView::paintCaptions(QPainter& painter, const QRect& dirty) {
     if (pictureRows().contains(dirty)) return;
     frame_.paintHeading(painter, scene(), *diagram_, !title_);
     frame_.paintBanner(painter, theme, verdict);
-    if (formula_) frame_.paintFormula(painter, theme, *formula_);
     DiagramFrame rest = frame_;
     if (!note().isEmpty()) {
         paintNote(painter);
@@ -129,12 +147,16 @@ void TopologyView::paintSelection(QPainter& painter) const {
 void TopologyView::paintMessages(QPainter& painter, LabelPlacer& labels) {
     const Theme& theme = scene().theme;
     std::optional<QPointF> selected;
+    const std::vector<TravellingMessage> travelling = diagram_->travellingMessages();
+    const bool hasTrails = focus_.cursor() && travelling.size() <= kMaxHeldMessages;
+    if (focus_.cursor())
+        paintHeldMessages(painter, labels, theme, heldMessagesOf(*diagram_, scene(), travelling));
     int painted = 0;
-    for (const TravellingMessage& one : diagram_->travellingMessages()) {
+    for (const TravellingMessage& one : travelling) {
         const auto point = diagram_->pointOn({one.message.from.value, one.message.to.value}, one.progress);
         if (!point) continue;
         if (one.message == selectedMessage_) selected = point;
-        if (!labels.hasLabelAt(*point) && ++painted <= kMaxPaintedMessages)
+        if (!hasTrails && !labels.hasLabelAt(*point) && ++painted <= kMaxPaintedMessages)
             paintMessageDot(painter, *point, one.colour.isValid() ? one.colour : theme.communication, theme);
     }
     if (!selected) return selectedMessage_.reset();  // it has arrived, or a later step has replaced it

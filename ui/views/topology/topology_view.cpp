@@ -179,7 +179,6 @@ void TopologyView::mirror(const TopologyView& shown) {
     feed_.mirror(shown.feed_);
     rebuild();
     selectedMessage_ = shown.selectedMessage_;
-    setShowsFormula(shown.showsFormula_);
 }
 
 bool TopologyView::drawable() const {
@@ -243,7 +242,6 @@ void TopologyView::resizeEvent(QResizeEvent*) {
 void TopologyView::rebuild() {
     selectedMessage_.reset();
     replaceDiagram();
-    deriveFormula();
     relayout();
     Q_EMIT sectionChanged();
 }
@@ -262,9 +260,7 @@ void TopologyView::relayout() {
     laidOutFor_ = layoutInputs();
     feed_.scene().editable = laidOutFor_.editable;
     if (!drawable()) newEdge_.reset();
-    frame_ = DiagramFrame::of(rect(), scene().theme,
-                              {diagram_->showsTimeSplit(), !compact_,
-                               showsFormula_ && !map() && mayHaveStepFormula(scene().spec())});
+    frame_ = DiagramFrame::of(rect(), scene().theme, {diagram_->showsTimeSplit(), !compact_});
     placeTitle();
     diagram_->layOut(frame_.picture);
     mapEditor_->setDiagram(map());
@@ -313,28 +309,15 @@ void TopologyView::setCompact(bool on) {
     if (std::exchange(compact_, on) != on) relayout();
 }
 
-void TopologyView::setShowsFormula(bool on) {
-    if (showsFormula_ == on) return;
-    showsFormula_ = on;
-    deriveFormula();
-    relayout();
-}
-
-void TopologyView::deriveFormula() {
-    const bool shown = showsFormula_ && !map() && scene().showsPredictions && scene().events().hasRun();
-    // The predicted step of earlier settings stays in the scene until the next one arrives.
-    formula_ = shown && !feed_.isPredicting()
-                   ? stepFormulaOf(scene().resolved(), scene().events().prediction())
-                   : std::nullopt;
-}
-
 void TopologyView::placeButtons() {
     const QRect place = frame_.buttons.toRect();
     const int side = place.height();
     removeWorker_->setGeometry(place.left(), place.top(), side, side);
     addWorker_->setGeometry(place.right() + 1 - side, place.top(), side, side);
     addWorker_->setEnabled(canAddWorker_ || runCanGrow_);
-    const bool edits = !runCanGrow_ && scene().editable && (canAddWorker_ || removeWorker_->isEnabled());
+    // Only a projector hides the form, whose slider does the same.
+    const bool edits =
+        theme().sparse && !runCanGrow_ && scene().editable && (canAddWorker_ || removeWorker_->isEnabled());
     for (QToolButton* button : {removeWorker_, addWorker_}) button->setIconSize(QSize(side, side) * 0.6);
     removeWorker_->setVisible(!compact_ && edits);
     addWorker_->setVisible(!compact_ && (edits || runCanGrow_));
@@ -342,8 +325,6 @@ void TopologyView::placeButtons() {
 
 void TopologyView::describeForScreenReaders() {
     QStringList lines{diagram_->title().value(0), bannerText()};
-    if (formula_)
-        lines << QString::fromStdString(formula_->equation) << QString::fromStdString(formula_->values);
     if (const QStringList said = note(); !said.isEmpty()) lines << said.first();
     if (const DiagramHandle* handle = heldHandle())
         lines << handle->name;

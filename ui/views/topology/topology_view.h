@@ -47,8 +47,6 @@ class TopologyView final : public Themed<QWidget> {
     void setRunCanGrow(bool can);
     /// Leaves out the banner, which the caller shows, and the buttons for the number of workers.
     void setCompact(bool on);
-    /// Shows the formula of a step below the picture, for runs that have one.
-    void setShowsFormula(bool on);
     /// Shows "map" or "network" from now on, and ignores other names. Until then it shows the Map for sites
     /// and for a large class, unless the user has begun to work in the other picture.
     void showSection(const QString& name);
@@ -77,7 +75,6 @@ class TopologyView final : public Themed<QWidget> {
     DiagramBanner banner() const;
     bool isPredicting() const { return feed_.isPredicting(); }
     QString bannerText() const;
-    const std::optional<StepFormula>& formula() const { return formula_; }
     std::optional<int> rankAt(QPointF point) const;
     /// Where a click selects it; empty if it isn't drawn.
     std::optional<QPoint> pointOf(int rank) const;
@@ -148,7 +145,6 @@ class TopologyView final : public Themed<QWidget> {
     void placeButtons();
     void placeSiteButton();
     void placeTitle();
-    void deriveFormula();
     void describeForScreenReaders();
     void onChanged(const RunStore::Changes& changes);
     void onInstant();
@@ -195,8 +191,7 @@ class TopologyView final : public Themed<QWidget> {
     QToolButton *removeWorker_, *addWorker_;
     QPushButton* addSite_;
     QWidget* title_ = nullptr;
-    bool invites_ = true, paused_ = false, compact_ = false, showsFormula_ = false;
-    std::optional<StepFormula> formula_;
+    bool invites_ = true, paused_ = false, compact_ = false;
 
     std::optional<NewEdge> newEdge_;
     std::optional<HeldBoundary> heldBoundary_;

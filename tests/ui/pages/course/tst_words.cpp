@@ -18,7 +18,7 @@
 #include "ui/pages/course/player/lesson_list.h"
 #include "ui/pages/course/word_finder.h"
 #include "ui/pages/course/word_picture.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/run/settings/topologies.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/client_panel.h"

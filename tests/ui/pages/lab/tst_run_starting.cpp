@@ -19,7 +19,7 @@
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/run_status.h"
 #include "ui/pages/lab/training_place.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace tst_run_starting {

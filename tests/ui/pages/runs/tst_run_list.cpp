@@ -25,7 +25,7 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/pages/runs/run_copy.h"
 #include "ui/pages/runs/run_list.h"
-#include "ui/run/settings/setup_form.h"
+#include "ui/run/form/setup_form.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace tst_run_list {

@@ -23,7 +23,7 @@
 #include "ui/pages/shared_cluster/job_list.h"
 #include "ui/pages/shared_cluster/trace_dialog.h"
 #include "ui/pages/shared_cluster/views/machines_view.h"
-#include "ui/run/settings/setting_editor.h"
+#include "ui/run/form/setting_editor.h"
 #include "ui/views/panels/metrics_row.h"
 
 namespace tst_cluster_page {

@@ -1,5 +1,7 @@
 // The Map: what it shows of any cluster, and what its edits do to the settings.
+#include <QRegularExpression>
 #include <boost/json/serialize.hpp>
+#include <set>
 
 #include "engine/base/random.h"
 #include "engine/data/sources/data_files.h"
@@ -182,6 +184,35 @@ class TestMap : public QObject {
         };
         QVERIFY(highest({0, 1}) <= map.map().switchBox.bottom() &&
                 highest({0, 3}) > map.map().boxOf(0)->box.top());
+    }
+
+    void eachConnectionBetweenSites_hasALaneOnBothUplinks_data() {
+        QTest::addColumn<int>("workers");
+        QTest::addColumn<int>("sites");
+        for (const auto& [workers, sites] : {std::pair(8, 2), {6, 3}, {24, 12}, {30, 2}, {30, 3}})
+            QTest::addRow("%d workers in %d sites", workers, sites) << workers << sites;
+    }
+    void eachConnectionBetweenSites_hasALaneOnBothUplinks() {
+        QFETCH(int, workers);
+        QFETCH(int, sites);
+        open(withSites(InspectedWindow::cluster(AllReduceAlgorithm{}), workers, sites));
+        const MapLanes& lanes = lab_->picture.map()->lanes();
+        // The ring changes its site after every worker.
+        const int each = workers / sites;
+        for (int site = 0; site < sites; ++site) {
+            const MapLanes::Port& port = lanes.ports().at(site);
+            QCOMPARE(std::pair(port.out, port.in), std::pair(each, each));
+            std::set<int> places;
+            for (const auto& [link, lane] : lanes.lanes())
+                for (const MapLanes::Leg& leg : {lane.from, lane.to})
+                    if (leg.port == site) places.insert(qRound(leg.onPort.center().x()));
+            if (2 * each <= 8) QCOMPARE(std::ssize(places), 2 * each);
+        }
+        if (2 * each > 8)
+            QVERIFY2(textsOf(lab_->picture)
+                         .join(u'|')
+                         .contains(QRegularExpression(QString("↑%1|\\|%2\\|").arg(each).arg(2 * each))),
+                     "the band's number");
     }
 
     void lostMachines_keepTheirSeats_andLeaveTheStacks() {

@@ -22,10 +22,10 @@ QString roundedWithUnit(double value, const QString& unit) {
 }  // namespace
 
 QColor jobColour(int job) {
-    constexpr std::array kLabels{0, 2, 1, 3, 4, 8, 6, 9};
-    const int label = kLabels[static_cast<std::size_t>(job) % kLabels.size()];
-    // The green is darkened, so that white text can be read on it.
-    return label == 2 ? classColour(label).darker(122) : classColour(label);
+    // By Okabe and Ito, and by Tol. The green is darkened, so that white text can be read on it.
+    constexpr std::array<QRgb, 8> kColours{0x0072b2, 0x00825e, 0xe69f00, 0xcc79a7,
+                                           0x56b4e9, 0x882255, 0xf0e442, 0x44aa99};
+    return QColor::fromRgb(kColours[static_cast<std::size_t>(job) % kColours.size()]);
 }
 
 QColor paleJobColour(int job, const Theme& theme) {

@@ -1,0 +1,53 @@
+#include "engine/preview/predicted_measures.h"
+
+#include <algorithm>
+#include <array>
+
+#include "engine/preview/step_preview.h"
+#include "engine/preview/step_work.h"
+#include "engine/spec/sites.h"
+
+namespace rondo {
+
+std::optional<double> predictedMeasure(const ResolvedRun& run, Metric metric) try {
+    const Prediction prediction = previewPrediction(run);
+    if (metric == Metric::StepSeconds) return meanStepSeconds(prediction);
+    if (metric == Metric::Bubble) return previewVerdict(run).shares.bubble;
+    if (metric != Metric::ComputeSeconds && metric != Metric::CommunicationSeconds)
+        return MetricValues::predictedBy(prediction)[metric];
+    const auto work = predictedWork(run, prediction);
+    if (!work) return std::nullopt;
+    return metric == Metric::ComputeSeconds ? work->parts.compute : work->parts.communication;
+} catch (const std::runtime_error&) {  // the model does not fit its data
+    return std::nullopt;
+}
+
+std::optional<RunOutcome> exactOutcome(const ResolvedRun& run, std::span<const Metric> measures) try {
+    const RunSpec& spec = run.spec();
+    const AlgorithmTraits traits = traitsOf(spec);
+    const bool isSteady = traits.trains && !traits.represented && traits.lockStep() && traits.flushes &&
+                          traits.servers == 0 && !traits.hasClients() && !traits.taskFailure &&
+                          traits.stepsPerRound == 1 && !workersOwnSamples(spec);
+    const bool isUndisturbed = spec.faults.empty() && !spec.stop.accuracy && !spec.stop.seconds &&
+                               spec.cluster.link.jitterUs == 0 && spec.batchSplit != BatchSplit::Speed &&
+                               !std::holds_alternative<DgcCompression>(spec.compression);
+    constexpr std::int64_t kMaxWorkers = 32;  // the rings of larger clusters are estimated
+    constexpr std::array kExact{Metric::StepSeconds, Metric::Seconds, Metric::SamplesPerSecond};
+    const auto isExact = [&](Metric metric) { return std::ranges::count(kExact, metric) > 0; };
+    if (!isSteady || !isUndisturbed || spec.runOn != RunOn::Virtual || spec.workers > kMaxWorkers ||
+        spec.cluster.memoryGb || measures.empty() || !std::ranges::all_of(measures, isExact))
+        return std::nullopt;
+    const Prediction prediction = predict(run);
+    const MetricValues predicted = MetricValues::predictedBy(prediction);
+    RunOutcome outcome{spec, {}};
+    for (const Metric metric : kExact) outcome.metrics[metric] = predicted[metric];
+    outcome.metrics[Metric::StepSeconds] = meanStepSeconds(prediction);
+    if (!prediction.seconds ||
+        !std::ranges::all_of(measures, [&](Metric one) { return predicted[one].has_value(); }))
+        return std::nullopt;
+    return outcome;
+} catch (const std::runtime_error&) {  // the run will report it
+    return std::nullopt;
+}
+
+}  // namespace rondo

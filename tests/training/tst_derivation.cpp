@@ -1,0 +1,172 @@
+// The printed arithmetic of a derivation is recomputed from its text, as a student would do it.
+#include <QRegularExpression>
+#include <QTest>
+
+#include "engine/data/sources/data_files.h"
+#include "engine/preview/derivation.h"
+#include "engine/preview/predicted_measures.h"
+#include "engine/preview/step_preview.h"
+#include "tests/support/exhaustive.h"
+#include "tests/support/runs/chosen_seed.h"
+#include "tests/support/runs/random_runs.h"
+#include "tests/support/test_main.h"
+
+namespace tst_derivation {
+
+using namespace rondo;
+using namespace rondo::test;
+
+constexpr int kStrategies = RandomRuns::kAlgorithms + 5;
+
+RunSpec candidate(RandomRuns& random, int strategy) {
+    RunSpec spec = random.run(strategy < RandomRuns::kAlgorithms ? strategy : 0);
+    const std::array<AlgorithmSpec, 5> others{
+        ZeroAlgorithm{.stage = 1 + random.below(3)}, LocalSgdAlgorithm{.period = 4},
+        ParameterServerAlgorithm{.mode = ServerMode::Async},
+        ParameterServerAlgorithm{.mode = ServerMode::Stale}, SingleAlgorithm{}};
+    if (strategy >= RandomRuns::kAlgorithms)
+        spec.algorithm = others.at(static_cast<std::size_t>(strategy - RandomRuns::kAlgorithms));
+    if (strategy == kStrategies - 1) spec.workers = 1;
+    spec.quantitySkew = 0;
+    spec.cluster.deviceGflops = random.logUniform(0.005, 5);
+    spec.cluster.link.gbitPerS = random.logUniform(0.001, 10);
+    spec.cluster.link.latencyUs = random.logUniform(1, 20'000);
+    if (random.chance(0.3))
+        spec.cluster.overrides = {{.worker = random.below(spec.workers), .speed = random.logUniform(0.1, 1)}};
+    if (random.chance(0.15)) spec.cluster.mediumGbitPerS = random.logUniform(0.001, 1);
+    if (random.chance(0.4) && spec.cluster.groups.size == 0) {
+        spec.cluster.sites.resize(2);
+        for (char name = 'A'; SiteSpec & site : spec.cluster.sites) {
+            site.name = {name++};
+            site.gbitPerS = random.logUniform(0.001, 1);
+        }
+        for (int worker = 0; worker < spec.workers; ++worker)
+            spec.cluster.sites[static_cast<std::size_t>(random.below(2))].workers.push_back(worker);
+    }
+    return spec;
+}
+
+RunSpec drawnRun(int index) {
+    RandomRuns random(1000 * chosenSeed().value_or(1) + index);
+    for (;;)
+        if (RunSpec spec = candidate(random, index % kStrategies); validate(resolveRun(spec)).empty())
+            return spec;
+}
+
+/// "4.7 MB" is 4.7e6, and "100 Mbit/s" is 12.5e6. Any other word counts things.
+double quantityIn(const QString& text) {
+    static const QRegularExpression kQuantity(QStringLiteral("^([0-9.,]+)\\s*(\\S*)$"),
+                                              QRegularExpression::UseUnicodePropertiesOption);
+    static const QHash<QString, double> kUnits{
+        {"kB", 1e3},      {"MB", 1e6},       {"GB", 1e9},       {"ns", 1e-9},
+        {"µs", 1e-6},     {"ms", 1e-3},      {"min", 60},       {"kFLOP", 1e3},
+        {"MFLOP", 1e6},   {"GFLOP", 1e9},    {"kFLOP/s", 1e3},  {"MFLOP/s", 1e6},
+        {"GFLOP/s", 1e9}, {"kbit/s", 125.0}, {"Mbit/s", 125e3}, {"Gbit/s", 125e6}};
+    const QRegularExpressionMatch match = kQuantity.match(text.trimmed());
+    return match.hasMatch() ? match.captured(1).remove(u',').toDouble() * kUnits.value(match.captured(2), 1)
+                            : NAN;
+}
+
+struct Sum {
+    double value = 0, magnitude = 0;  ///< the second bounds the error of the rounded terms
+};
+
+Sum sumOf(QString terms) {
+    Sum sum;
+    terms.remove(QStringLiteral(" of transfers")).replace(QStringLiteral(" − "), QStringLiteral(" + -"));
+    for (QString term : terms.split(QStringLiteral(" + "))) {
+        double product = term.startsWith(u'-') ? -1 : 1;
+        if (product < 0) term.remove(0, 1);
+        const QStringList quotient = term.split(u'÷');
+        for (const QString& factor : quotient.first().split(u'×')) product *= quantityIn(factor);
+        if (quotient.size() > 1) product /= quantityIn(quotient[1]);
+        sum = {sum.value + product, sum.magnitude + std::abs(product)};
+    }
+    return sum;
+}
+
+/// Empty if all is right.
+QString faultIn(const std::vector<DerivationLine>& lines, double step) {
+    constexpr double kRounding = 0.02;  // four numbers of three digits
+    if (lines.size() > 4) return "There are too many lines.";
+    double seconds = 0;
+    for (const DerivationLine& line : lines) {
+        const QString text = QString::fromStdString(line.text());
+        const QStringList sides = QString::fromStdString(line.arithmetic).split(QStringLiteral(" = "));
+        if (!(line.value > 0) || !(std::abs(quantityIn(sides.last()) - line.value) <= 0.006 * line.value))
+            return "Its value is another: " + text;
+        if (line.unit == "s" && line.value > 1.000001 * step) return "It exceeds the step: " + text;
+        if (line.unit == "s" && !line.isSymbolic) seconds += line.value;
+        if (sides.size() < (line.isSymbolic ? 4 : 2)) continue;
+        const Sum sum = sumOf(sides[sides.size() - 2]);
+        if (!(std::abs(sum.value - line.value) <= kRounding * sum.magnitude)) return "It is wrong: " + text;
+    }
+    const bool addsUp = lines.empty() || (seconds <= 1.00001 * step && seconds >= 0.8 * step);
+    return addsUp ? QString() : QStringLiteral("%1 s of %2 s are explained.").arg(seconds).arg(step);
+}
+
+class TestDerivation : public QObject {
+    Q_OBJECT
+    static void addDraws(int each) {
+        QTest::addColumn<int>("index");
+        for (int i = 0; i < kStrategies * each; ++i) QTest::addRow("%d", i) << i;
+    }
+
+  private Q_SLOTS:
+    void eachLine_isRightAndWithinTheStep_data() { addDraws(exhaustive() ? 40 : 6); }
+    void eachLine_isRightAndWithinTheStep() {
+        QFETCH(int, index);
+        const ResolvedRun run = resolveRun(drawnRun(index));
+        const Prediction prediction = predict(run);
+        const auto work = predictedWork(run, prediction);
+        if (!work) QFAIL(toText(run.spec()).c_str());
+        const StepParts& parts = work->parts;
+        QVERIFY(parts.compute > 0 && parts.waiting() >= 0 && parts.hidden() >= 0);
+        QVERIFY(parts.compute <= 1.000001 * parts.step && parts.communication <= 1.000001 * parts.step);
+        std::vector<DerivationSubject> subjects{{}, {.site = 0}, {.site = 1}};
+        for (const auto& [rank, worker] : work->workers) subjects.push_back({.rank = rank});
+        for (const auto& [ends, traffic] : work->connections) subjects.push_back({.connection = ends});
+        QVERIFY(!deriveStep(run, prediction, *work).empty());
+        for (const DerivationSubject& subject : subjects) {
+            const QString fault = faultIn(deriveStep(run, prediction, *work, subject), parts.step);
+            QVERIFY2(fault.isEmpty(), qPrintable(fault + QString::fromStdString(toText(run.spec()))));
+        }
+    }
+
+    void exactPrediction_isTheResultOfTheRun_data() { addDraws(exhaustive() ? 20 : 3); }
+    void exactPrediction_isTheResultOfTheRun() {
+        QFETCH(int, index);
+        RunSpec spec = drawnRun(index);
+        constexpr std::array kMeasures{Metric::StepSeconds, Metric::Seconds, Metric::SamplesPerSecond};
+        const auto predicted = exactOutcome(resolveRun(spec), kMeasures);
+        QVERIFY(!exactOutcome(resolveRun(spec), std::array{Metric::Seconds, Metric::TestAccuracy}));
+        if (index % kStrategies == 0) QVERIFY(predicted);  // a plain all-reduce
+        if (!predicted) return;
+        const RunOutcome measured = RunOutcome::of(train(spec).report);
+        for (const Metric metric : kMeasures) {
+            const double ratio = (*predicted)[metric].value_or(0) / measured[metric].value_or(0);
+            QVERIFY2(std::abs(ratio - 1) < 1e-3, qPrintable(QStringLiteral("%1 is off by %2: %3")
+                                                                .arg(infoOf(metric).column)
+                                                                .arg(ratio)
+                                                                .arg(toText(spec).c_str())));
+        }
+    }
+
+    void previewOfUnequalClients_hasTheRoundOfTheRun() {
+        RunSpec spec = smallSpec(RunOn::Virtual, 2, 8);
+        spec.algorithm = FederatedAlgorithm{.clients = {.clients = 6, .fraction = 0.5}};
+        spec.split = DirichletSplit{};
+        spec.cluster.deviceGflops = 0.05;
+        spec.stop = {.rounds = 20};
+        const double round = train(spec).report.seconds / 20;
+        const ResolvedRun run = resolveRun(spec);
+        for (const auto predicted : {meanStepSeconds(previewPrediction(run)), previewStepSeconds(run)})
+            QVERIFY(std::abs(predicted.value_or(0) / round - 1) < 1e-3);
+    }
+};
+
+RONDO_TEST(TestDerivation)
+
+}  // namespace tst_derivation
+
+#include "tst_derivation.moc"
