@@ -97,6 +97,7 @@ class StepDeriver {
 
     std::vector<DerivationLine> of(const DerivationSubject& subject) {
         if (subject.rank && work_.workers.contains(*subject.rank)) {
+            if (!fits(work_.workers.at(*subject.rank).seconds())) return {};
             addWorker(*subject.rank);
             addRest("It communicates or waits for the rest of the " + stepNoun());
             return finish();
@@ -105,6 +106,7 @@ class StepDeriver {
             subject.connection ? pathOf(*subject.connection) : std::vector<LinkDirection>();
         const LinkWork* link = busiest([&](const LinkWork& one) {
             const NetworkLink& own = one.direction.link;
+            if (!fits(one.seconds())) return false;
             if (own.kind == NetworkLink::Kind::Machine && own.index == subject.rank) return true;
             if (own.kind == NetworkLink::Kind::Uplink && siteOfUplink(own) == subject.site) return true;
             return std::ranges::count(path, one.direction) > 0;

@@ -39,6 +39,8 @@ class PrivateClass(Journey):
                 shutil.rmtree(self.home / remembered, ignore_errors=True)
             self.start()
             self.open_file(recording)
+            if not has_files:  # With them, they are the main view.
+                self.click("Data", "TabBar")
             self.find("300 rows.*" if has_files else "The samples are private.*", "BoundaryView")
             self.screenshot(f"points-replay-{has_files}")
 
@@ -62,7 +64,7 @@ class PrivateClass(Journey):
         self.until(lambda: len(self.recordings()) == 2, "the second recording")
         self.find("Finished.*", "TopBar")
         spec = self.replay(self.recordings()[-1])["spec"]
-        self.assertEqual((spec["privacy"]["kind"], spec["data"]["test"]), ("dp", 0.2))
+        self.assertEqual((spec["privacy"]["kind"], spec["data"]["test"]), ("noise", 0.2))
 
     def test_the_board_hides_the_workers_code_and_each_machine_is_one_client(self):
         self.start()

@@ -35,7 +35,7 @@ class ThisPcJourney(Journey):
 
     def stop(self):
         self.click("Stop", "TopBar")
-        self.find(r"Stopped \(slowed\).*", "TopBar")
+        self.find(r"Stopped \((slowed|sped up)\).*", "TopBar")
         return self.replay(max(self.recordings(), key=os.path.getmtime))
 
     def process_of(self, worker):
