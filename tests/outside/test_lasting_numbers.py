@@ -42,7 +42,8 @@ class LastingNumbers(CommandLineTest):
             self.cli("run", self.file(algorithm={"kind": kind}, cluster=cluster), "--record=parent.rondo")
             for first, second in (0, 3), (3, 2), (2, 1):
                 with self.subTest(kind=kind, killed=(first, second)):
-                    self.assert_sites_follow_links(self.json("branch", "parent.rondo", "--at=4", "--kill", first, "--record=b.rondo"), servers)
+                    branch = self.json("branch", "parent.rondo", "--at=4", "--kill", first, "--record=b.rondo")
+                    self.assert_sites_follow_links(branch, servers)
                     self.assert_sites_follow_links(self.json("branch", "b.rondo", "--at=8", "--kill", second), servers)
 
     def test_the_original_file_resumes_with_its_survivors(self):

@@ -80,6 +80,7 @@ class SiteSearch {
         const double other = site.uplink.rates[1 - side];
         // Among all workers, the host's link may have held them up, so that is only a lower bound.
         const double rate = round ? sumIn(*round) : std::max(other, sumIn(rounds_[0]));
+        if (site.uplink.isCertain && !round) site.uplink.isLimit[side] = false;  // the time is up
         if (std::max(rate, other) < kAsymmetric * std::min(rate, other)) return;
         site.uplink.rates[side] = rate;
         const double ownLinks = static_cast<double>(members.size()) * bestLink_;

@@ -127,7 +127,7 @@ void DerivationCard::predict() {
             store_.resolved(), store_.prediction(), {}, namedCause(found, store_.prediction())};
         return predictor_.start(
             [known, amounts = clientAmountsIn(store_)](const std::stop_token&) {
-                const auto predicted = std::make_shared<Predicted>(known);
+                auto predicted = std::make_shared<Predicted>(known);
                 predicted->work = predictedWork(known.run, known.prediction, amounts);
                 return predicted;
             },
