@@ -11,6 +11,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/comm/slow_start.h"
 #include "engine/model/cost_model.h"
 #include "engine/preview/preview_amounts.h"
 #include "engine/preview/step_preview.h"
@@ -167,7 +168,13 @@ std::optional<StepWork> workOfStep(const ResolvedRun& run, const Prediction& pre
             worker.samples = worker.passSeconds * worker.flopsPerSecond / (1e9 * gflopPerSample(run.model()));
         work.workers[rank++] = worker;
         const double exchange = own.besideCompute > 0 ? own.besideCompute : own.blocked;
-        all.push_back({worker.seconds(), own.transfer / steps, exchange / steps});
+        // The first steps have TCP's slow start, which a later one has left behind.
+        const double startUp =
+            hasLongPaths(spec.cluster)
+                ? std::max(0.0, (trace->seconds - (1 - fraction) * passes) / steps - seconds)
+                : 0;
+        all.push_back({worker.seconds(), std::max(0.0, own.transfer / steps - startUp),
+                       std::max(0.0, exchange / steps - startUp)});
     }
     work.parts = stepPartsOf(spec, seconds, all);
     return work;

@@ -152,6 +152,28 @@ class TestDerivation : public QObject {
         }
     }
 
+    void partsOnALongPath_areThoseOfTheRunAfterItsSlowStart() {
+        for (const AlgorithmSpec& algorithm :
+             {AlgorithmSpec(AllReduceAlgorithm{.overlap = false}), pipeline(ScheduleChoice::GPipe)}) {
+            RunSpec spec = smallSpec(RunOn::Virtual, 2, 200);
+            spec.algorithm = algorithm;
+            spec.data = DigitsData{400, 10};
+            spec.model = MlpModel{{200}};
+            spec.weights.modelled = true;
+            spec.cluster.deviceGflops = 5;
+            spec.cluster.link = {.latencyUs = 10'000, .gbitPerS = 0.1};
+            spec.stop = {.steps = 200};
+            const ResolvedRun run = resolveRun(spec);
+            const StepParts predicted = predictedWork(run, predict(run)).value_or(StepWork()).parts,
+                            measured = stepPartsOf(train(spec).report).value_or(StepParts());
+            QVERIFY(measured.communication > 0);
+            QVERIFY2(std::abs(predicted.communication - measured.communication) < 0.05 * measured.step,
+                     qPrintable(QStringLiteral("%1 s instead of %2 s")
+                                    .arg(predicted.communication)
+                                    .arg(measured.communication)));
+        }
+    }
+
     void previewOfUnequalClients_hasTheRoundOfTheRun() {
         RunSpec spec = smallSpec(RunOn::Virtual, 2, 8);
         spec.algorithm = FederatedAlgorithm{.clients = {.clients = 6, .fraction = 0.5}};

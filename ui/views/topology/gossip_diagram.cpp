@@ -17,7 +17,7 @@ namespace {
 /// `position` runs from −1 to 1, and 0 is the mean of the workers.
 QColor consensusColour(const Theme& theme, double position) {
     const QColor mean = mixed(theme.line, theme.panel, 0.25);
-    return mixed(mean, position < 0 ? theme.forward : theme.backwardInput, std::min(1.0, std::abs(position)));
+    return mixed(mean, classColour(position < 0 ? 0 : 1), std::min(1.0, std::abs(position)));
 }
 
 class GossipDiagram final : public Diagram {

@@ -315,8 +315,8 @@ class TestStrategyDiagrams final : public QObject {
                                          WeightsProjected{{.at = at(2)}, 2, {-1e-4f, 1e-4f, 0, 0}}});
         QCOMPARE(colourOf(0, 0.2, 0.5), colourOf(1, 0.2, 0.5));
         focus_->setCursor(1.5);
-        QCOMPARE(colourOf(0, 0.2, 0.5), Theme::light().forward);
-        QCOMPARE(colourOf(1, 0.2, 0.5), Theme::light().backwardInput);
+        QCOMPARE(colourOf(0, 0.2, 0.5), classColour(0));
+        QCOMPARE(colourOf(1, 0.2, 0.5), classColour(1));
     }
 
     void survivors_keepTheirPlaces_andAreLinkedAnew() {
