@@ -1,8 +1,10 @@
 #include "engine/data/images/picture.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstddef>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -75,22 +77,31 @@ std::vector<Overlap> overlapsOf(std::uint64_t size, std::uint64_t scaled) {
     return all;
 }
 
-/// Converts a line of pixels to the channels of the samples, over white.
-void convertLine(const DecodedImage& picture, std::size_t y, std::size_t channels,
-                 std::vector<std::uint32_t>& line) {
-    const std::size_t width = picture.width, given = picture.channels;
-    const std::uint8_t* pixel = picture.row(y);
-    for (std::size_t x = 0; x < width; ++x, pixel += given) {
-        const bool colours = given >= 3;
-        std::uint32_t rgb[3] = {pixel[0], pixel[colours ? 1 : 0], pixel[colours ? 2 : 0]};
-        if (given % 2 == 0) {
-            const std::uint32_t opacity = pixel[given - 1];
+/// Converts a line of pixels with `Given` channels to the `Channels` of the samples, over white.
+template <std::size_t Given, std::size_t Channels>
+void convertLine(const std::uint8_t* pixel, std::span<std::uint8_t> line) {
+    constexpr std::size_t kStep = Given >= 3 ? 1 : 0;
+    for (std::size_t x = 0; x < line.size(); x += Channels, pixel += Given) {
+        std::array<std::uint32_t, 3> rgb{pixel[0], pixel[kStep], pixel[2 * kStep]};
+        if constexpr (Given % 2 == 0) {
+            const std::uint32_t opacity = pixel[Given - 1];
             for (std::uint32_t& value : rgb) value = (value * opacity + 255 * (255 - opacity) + 127) / 255;
         }
         // As in BT.601: a grey pixel keeps its value.
-        if (channels == 1) rgb[0] = (rgb[0] * 77 + rgb[1] * 150 + rgb[2] * 29) / 256;
-        std::copy_n(rgb, channels, &line[x * channels]);
+        if constexpr (Channels == 1) rgb[0] = (rgb[0] * 77 + rgb[1] * 150 + rgb[2] * 29) / 256;
+        for (std::size_t c = 0; c < Channels; ++c) line[x + c] = static_cast<std::uint8_t>(rgb[c]);
     }
+}
+
+/// A line in the channels of the samples. It lies in `buffer`, unless the picture has these channels already.
+std::span<const std::uint8_t> lineOf(const DecodedImage& picture, std::size_t y, std::size_t channels,
+                                     std::span<std::uint8_t> buffer) {
+    constexpr std::array kToGrey{convertLine<1, 1>, convertLine<2, 1>, convertLine<3, 1>, convertLine<4, 1>};
+    constexpr std::array kToColour{convertLine<1, 3>, convertLine<2, 3>, convertLine<3, 3>,
+                                   convertLine<4, 3>};
+    if (picture.channels == channels) return {picture.row(y), buffer.size()};
+    (channels == 1 ? kToGrey : kToColour).at(picture.channels - 1)(picture.row(y), buffer);
+    return buffer;
 }
 
 /// Pixels with their channels beside each other.
@@ -107,24 +118,27 @@ ScaledPicture scalePicture(const DecodedImage& picture, std::size_t side, std::s
     };
     ScaledPicture out{scaled(width), scaled(height), {}};
     const std::vector<Overlap> across = overlapsOf(width, out.width), down = overlapsOf(height, out.height);
-    const std::size_t row = out.width * channels;
-    std::vector<std::uint32_t> line(width * channels);
-    std::vector<std::uint64_t> narrow(row), sums(row * out.height);
-    std::size_t converted = height;
-    for (const Overlap& part : down) {
-        if (part.from != converted) {
-            convertLine(picture, converted = part.from, channels, line);
-            std::fill(narrow.begin(), narrow.end(), 0);
-            for (const Overlap& piece : across)
-                for (std::size_t c = 0; c < channels; ++c)
-                    narrow[piece.to * channels + c] += piece.length * line[piece.from * channels + c];
-        }
-        for (std::size_t i = 0; i < row; ++i) sums[part.to * row + i] += part.length * narrow[i];
-    }
     const std::uint64_t area = std::uint64_t{width} * height;
-    out.pixels.reserve(sums.size());
-    for (const std::uint64_t sum : sums)
-        out.pixels.push_back(static_cast<std::uint8_t>((sum + area / 2) / area));
+    std::vector<std::uint8_t> buffer(width * channels);
+    std::vector<std::uint64_t> columns(buffer.size()), sums(out.width * channels);
+    out.pixels.reserve(sums.size() * out.height);
+    // The lines of a scaled row are added first, because that loop can be vectorised.
+    for (const auto parts :
+         down | std::views::chunk_by([](const Overlap&a, const Overlap&b) { return a.to == b.to; })) {
+        std::ranges::fill(columns, 0);
+        for (const Overlap& part : parts) {
+            const std::span<const std::uint8_t> line = lineOf(picture, part.from, channels, buffer);
+            const auto length = static_cast<std::uint32_t>(part.length);  // at most `side`
+            for (std::size_t i = 0; i < line.size(); ++i)
+                columns[i] += static_cast<std::uint64_t>(length * line[i]);
+        }
+        std::ranges::fill(sums, 0);
+        for (const Overlap& piece : across)
+            for (std::size_t c = 0; c < channels; ++c)
+                sums[piece.to * channels + c] += piece.length * columns[piece.from * channels + c];
+        for (const std::uint64_t sum : sums)
+            out.pixels.push_back(static_cast<std::uint8_t>((sum + area / 2) / area));
+    }
     return out;
 }
 
