@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(rondo VERSION 0.9.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
 
 option(RONDO_UI "Build the desktop (needs Qt Widgets and QCustomPlot)" ON)
@@ -6,7 +6,12 @@ option(RONDO_TESTS "Build the tests" ON)
 option(RONDO_GLOO "Support `run_on: gloo` if LibTorch comes with Gloo's headers and library" ON)
 set(RONDO_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them: address,undefined or thread")
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "Rondo needs GCC 16 or newer, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
+        "Delete ${PROJECT_BINARY_DIR}, and run app/prepare.")
+endif()
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and the scan would preprocess every source a second time.
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -14,8 +19,7 @@ if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
 endif()
 include(app/setup/ccache.cmake)
-# GCC 12 is wrong about std::string in both (bugs 105651 and 105329).
-add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers -Wno-restrict -Wno-stringop-overflow)
+add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers)
 # Each test links the engine, most LibTorch as well: binutils' other linker takes a seventh of the time.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=gold RONDO_GOLD)
@@ -31,6 +35,8 @@ endif()
 # For code outside the inner loops of training and simulation: -O1 compiles a third faster than -O2.
 # At -O1, GCC takes guarded uses of std::optional for uninitialised; the dev preset keeps -O2 and that warning.
 set(RONDO_COLD_CODE $<$<CONFIG:Release>:-O1> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
+# The part of that code that is in rondo-cli, and so in the wheel. -Os makes it a third smaller.
+set(RONDO_SMALL_CODE ${RONDO_COLD_CODE} $<$<CONFIG:Release>:-Os>)
 if(CMAKE_UNITY_BUILD)
     # Every unit instantiates and compiles the same common templates again, so few large units build fastest. Their size is limited
     # by the memory that app/prepare allows for one compiler.
@@ -52,6 +58,7 @@ endif()
 # the empty entries that CMake otherwise reserves for it, which the loader would read as the current folder.
 set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
 set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
+include(app/setup/runtime.cmake)
 
 find_package(Threads REQUIRED)
 # Unless the system has a recent Boost, app/prepare unpacks one into build/deps. Linking that one statically keeps the programs

@@ -1,20 +1,21 @@
 # One block a program or library: all sources of its folder. rondo-cli needs no LibTorch, so it answers at once. For commands
 # that train, rondo-trainer takes its place; for benchmarks rondo-bench, which app/run doesn't build. These three share
 # main.cpp, and carry out different commands.
+set(CMAKE_INSTALL_RPATH $ORIGIN/../lib/rondo)
 file(GLOB sources CONFIGURE_DEPENDS ssh/*.cpp)
 add_library(rondo_ssh STATIC ${sources})
 target_link_libraries(rondo_ssh PUBLIC rondo_engine rondo_net)
-target_compile_options(rondo_ssh PRIVATE ${RONDO_COLD_CODE})
+target_compile_options(rondo_ssh PRIVATE ${RONDO_SMALL_CODE})
 
 file(GLOB sources CONFIGURE_DEPENDS command_line/*.cpp)
 add_library(rondo_command_line STATIC ${sources})
 target_link_libraries(rondo_command_line PUBLIC rondo_engine rondo_net rondo_ssh CLI11::CLI11)
-target_compile_options(rondo_command_line PRIVATE ${RONDO_COLD_CODE})
+target_compile_options(rondo_command_line PRIVATE ${RONDO_SMALL_CODE})
 
 file(GLOB sources CONFIGURE_DEPENDS cli/*.cpp)
 add_executable(rondo-cli main.cpp ${sources})
 target_link_libraries(rondo-cli PRIVATE rondo_command_line)
-target_compile_options(rondo-cli PRIVATE ${RONDO_COLD_CODE})
+target_compile_options(rondo-cli PRIVATE ${RONDO_SMALL_CODE})
 if(RONDO_GOLD)
     target_link_options(rondo-cli PRIVATE LINKER:--gc-sections,--icf=safe)  # it is half of the wheel's size
 endif()
@@ -44,5 +45,6 @@ if(RONDO_UI)
     target_link_libraries(rondo PRIVATE rondo_ui CLI11::CLI11)
     target_compile_options(rondo PRIVATE ${RONDO_COLD_CODE})
 endif()
+set_property(TARGET rondo-trainer rondo-bench APPEND PROPERTY INSTALL_RPATH $ORIGIN/../../lib/rondo)  # from libexec/rondo
 rondo_use_stand_ins(rondo-trainer stand_ins)
 rondo_use_stand_ins(rondo-bench stand_ins)

@@ -25,6 +25,7 @@ endfunction()
 
 rondo_install(rondo-cli worker rondo-worker)
 install(TARGETS rondo-trainer rondo-bench DESTINATION libexec/rondo COMPONENT worker)
+install(FILES ${RONDO_RUNTIME} DESTINATION lib/rondo COMPONENT worker)
 set(RONDO_CLI_RESOURCES runs manual jobs python scripts exercises homework)
 list(TRANSFORM RONDO_CLI_RESOURCES PREPEND ${PROJECT_SOURCE_DIR}/resources/)
 # The ring's script solves an exercise, so no edition for students has it.
@@ -35,6 +36,7 @@ install(DIRECTORY ${RONDO_CLI_RESOURCES} ${PROJECT_SOURCE_DIR}/resources/bench $
 
 # The wheel's package rondo_lab, which is installed only on request (setup/make_wheel.py).
 install(TARGETS rondo-cli DESTINATION bin COMPONENT wheel EXCLUDE_FROM_ALL)
+install(FILES ${RONDO_RUNTIME} DESTINATION lib/rondo COMPONENT wheel EXCLUDE_FROM_ALL)
 install(DIRECTORY ${RONDO_CLI_RESOURCES} ${PROJECT_SOURCE_DIR}/resources/traces DESTINATION share/rondo COMPONENT wheel EXCLUDE_FROM_ALL
         ${RONDO_NOT_INSTALLED} PATTERN images EXCLUDE)
 install(DIRECTORY ${RONDO_INSTALLED}/rondo_lab/ DESTINATION . COMPONENT wheel EXCLUDE_FROM_ALL PATTERN __pycache__ EXCLUDE)
@@ -67,6 +69,7 @@ set(CPACK_PACKAGE_CONTACT "Maintainers of Rondo <maintainers@rondo.invalid>")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "")  # otherwise the project's would stand above those of both packages
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS ${RONDO_RUNTIME_FOLDER})
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_WORKER_PACKAGE_NAME rondo-worker)
 set(CPACK_DEBIAN_WORKER_PACKAGE_DEPENDS libopenblas0-pthread)

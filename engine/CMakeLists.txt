@@ -46,7 +46,7 @@ foreach(target rondo_engine rondo_engine_cold)
     target_compile_options(${target} PRIVATE -ffunction-sections)
     target_precompile_headers(${target} PRIVATE <boost/json.hpp> <engine/events/event.h>)
 endforeach()
-target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE})
+target_compile_options(rondo_engine_cold PRIVATE ${RONDO_SMALL_CODE})
 # A new version recompiles only this source.
 set_source_files_properties(base/version.cpp PROPERTIES COMPILE_DEFINITIONS RONDO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
 # These options let the compiler vectorise the pen's loops. They change no result.

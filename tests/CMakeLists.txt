@@ -2,6 +2,7 @@
 # subfolders are one program, <folder>_tests, which ctest starts once for each of them: `engine_tests tst_dataset`. HEADERS are compiled once
 # for all of them; HEADERS_OF shares another target's.
 set(RONDO_TEST_DEFINITIONS QT_NO_KEYWORDS)
+set(CMAKE_INSTALL_RPATH ${RONDO_RUNTIME_FOLDER})
 # Absolute paths in a command keep ccache from reusing its result in another checkout. Qt Test adds two for QFINDTESTDATA.
 get_target_property(definitions Qt6::Test INTERFACE_COMPILE_DEFINITIONS)
 list(FILTER definitions EXCLUDE REGEX QT_TESTCASE_)
@@ -76,6 +77,12 @@ rondo_tests(room LIBRARIES rondo_net $<LINK_ONLY:rondo_room> HEADERS_OF rondo_ne
 rondo_tests(app LIBRARIES rondo_engine $<LINK_ONLY:rondo_room> ZLIB::ZLIB HEADERS_OF engine_tests SOURCES
     support/programs/forked_trainer.cpp $<TARGET_OBJECTS:rondo_trainer>)
 target_link_libraries(app_tests PRIVATE $<LINK_ONLY:rondo_command_line> ${ONNX_LIBRARY} $<LINK_ONLY:protobuf::libprotobuf>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+    foreach(folder tensors net room)
+        # -O2 implies these, and GCC ignores a precompiled header that differs in them.
+        target_compile_options(${folder}_tests PRIVATE "$<$<CONFIG:Release>:-munroll-only-small-loops;-mvzeroupper>")
+    endforeach()
+endif()
 foreach(folder tensors training room app)
     rondo_use_stand_ins(${folder}_tests ../app/stand_ins)
 endforeach()

@@ -22,6 +22,9 @@ jobs:
         with:
           fetch-depth: 0  # the style check goes back to the previous version
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2  # for GCC 16 and CMake 4.4
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache/restore@v4
         with:

@@ -16,6 +16,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2  # for GCC 16 and CMake 4.4
+        with:
+          init-shell: none
       - run: app/package
       - run: gh release upload "$TAG" build/packages/* --clobber --repo "$GITHUB_REPOSITORY"
         env:

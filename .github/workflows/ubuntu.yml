@@ -26,6 +26,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2  # for GCC 16 and CMake 4.4
+        with:
+          init-shell: none
       - name: Train in the terminal
         run: |
           app/run 2>&1 | tee "$RUNNER_TEMP/run.log"

@@ -8,7 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 
 # These belong to the system's glibc and must match its loader.
@@ -16,7 +16,8 @@ GLIBC = re.compile(r"ld-linux|lib(c|m|mvec|dl|rt|pthread|resolv|util|anl)\.so")
 # Debian 12 links LibTorch against OpenCV and FFmpeg for Caffe2's image and video operators, which Rondo never calls. They would
 # bring in more than 200 other libraries, so the archive has stand-ins instead.
 UNUSED = re.compile(r"lib(opencv_\w+|avcodec|avformat|avutil|swscale|swresample)\.so")
-# Debian 12's libstdc++ and libexpat need glibc 2.36 only for these. The archive brings its own, and so runs on Ubuntu 22.04.
+# Libraries that are built on Debian 12, such as libexpat, need glibc 2.36 only for these. The archive brings its own, and so runs
+# on Ubuntu 22.04.
 BACKPORTED = {"arc4random@GLIBC_2.36", "arc4random_buf@GLIBC_2.36"}
 QT_PLUGINS = [
     "platforms/libqxcb.so", "platforms/libqwayland-generic.so", "platforms/libqoffscreen.so",
@@ -110,9 +111,8 @@ def backport(library: Path) -> None:
 class Bundle:
     """An installed tree that gains the libraries of its binaries."""
 
-    def __init__(self, tree: Path, from_system: Collection[str] = ()) -> None:
+    def __init__(self, tree: Path) -> None:
         self.tree = tree
-        self.from_system = from_system  # the libraries that are not bundled, besides glibc's
         self.libraries = tree / "lib/rondo"
         self.originals: set[Path] = set()  # the system's files that were copied
 
@@ -125,15 +125,17 @@ class Bundle:
     def add_libraries(self, binaries: list[Path]) -> None:
         """Copies what the binaries load, and makes all of them look in the tree first, wherever it is unpacked."""
         files = {name: file for binary in binaries for name, file in resolved(binary).items()}
-        waiting, imported, unused = list(binaries), set[str](), set[str]()
+        waiting, imported, unused, seen = list(binaries), set[str](), set[str](), set[str]()
         while waiting:
             binary = waiting.pop()
             for name in needed(binary):
                 if UNUSED.match(name):
                     unused.add(name)
-                elif not GLIBC.match(name) and name not in self.from_system and not (self.libraries / name).exists():
-                    waiting.append(self.copy(files[name], self.libraries / name))
-                    backport(self.libraries / name)
+                elif not GLIBC.match(name) and name not in seen:
+                    seen.add(name)
+                    if not (self.libraries / name).exists():
+                        waiting.append(self.copy(files[name], self.libraries / name))
+                    backport(self.libraries / name)  # The compiler's own libraries are there already.
             if any(map(UNUSED.match, needed(binary))):
                 imported.update(symbols(binary, "--undefined-only"))
             # Unlike DT_RUNPATH, DT_RPATH also takes precedence over a user's LD_LIBRARY_PATH.

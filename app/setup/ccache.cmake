@@ -1,9 +1,13 @@
 # Compiles through ccache, if it is installed, so that checkouts in different folders share their objects.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+    # ccache guesses the kind of compiler from its file's name, which tells nothing if that is a script called c++.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+        set(compiler_type CCACHE_COMPILERTYPE=gcc)
+    endif()
     # These settings let ccache reuse objects that were compiled with a precompiled header.
     set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros
-        CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+        CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${compiler_type}
         sh ${CMAKE_CURRENT_LIST_DIR}/without_old_header.sh ${CCACHE})
 endif()
 if(CCACHE)

@@ -12,8 +12,6 @@ from pathlib import Path
 from bundle import Bundle, run, version_of
 
 ROOT = Path(__file__).resolve().parents[2]
-# Every manylinux system has these.
-FROM_SYSTEM = ("libstdc++.so.6", "libgcc_s.so.1")
 # PyTorch is an extra, because most commands work without it and pip's default build brings gigabytes of CUDA.
 METADATA = """Metadata-Version: 2.1
 Name: rondo-lab
@@ -41,7 +39,7 @@ def main() -> None:
     build, folder = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve()
     version = version_of(build)
     with tempfile.TemporaryDirectory() as top, tempfile.TemporaryDirectory() as packed:
-        bundle = Bundle(Path(top, "rondo_lab"), FROM_SYSTEM)
+        bundle = Bundle(Path(top, "rondo_lab"))
         run("cmake", "--install", build, "--strip", "--component", "wheel", "--prefix", bundle.tree)
         bundle.add_libraries([bundle.tree / "bin/rondo-cli"])
         bundle.add_licences(build)

@@ -65,7 +65,7 @@ json::value withDefaults(const json::value& settings) {
     return toStandardJson(spec);
 }
 
-/// With another number of workers, all of them are numbered anew.
+/// With another number of workers, all of them are renumbered.
 bool keepsWorkers(json::value settings, const std::vector<std::string>& assignments,
                   const WorkerNumbers& numbers) {
     for (const std::string& assignment : assignments)

@@ -66,7 +66,8 @@ void Gossip::aggregateRobustly(Communicator& comm, DataParallelWorker& worker) c
     std::vector<float> mean(own.size());
     if (std::holds_alternative<NoDefence>(defence_)) {
         std::vector<double> weights = mixing_[rank].neighbours;
-        weights.insert(weights.begin() + (place - neighbours.begin()), mixing_[rank].own);
+        weights.push_back(mixing_[rank].own);
+        std::rotate(weights.begin() + (place - neighbours.begin()), weights.end() - 1, weights.end());
         for (std::size_t k = 0; k < all.size(); ++k) {
             const auto factor = static_cast<float>(weights[k]);
             for (std::size_t i = 0; i < own.size(); ++i) mean[i] += factor * all[k][i];

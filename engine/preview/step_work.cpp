@@ -256,8 +256,8 @@ std::optional<StepWork> workOfRound(const ResolvedRun& run, std::span<const std:
     work.chainMessages = 2;
     for (const SiteTransfer& transfer : period.transfers) {
         const int site = aggregatorOf(transfer.site, clients);
-        addMessage(transfer.upload ? site : clients, transfer.upload ? clients : site,
-                   4 * static_cast<double>(run.model().trainedParameters()));
+        const auto [from, to] = transfer.upload ? std::pair(site, clients) : std::pair(clients, site);
+        addMessage(from, to, 4 * static_cast<double>(run.model().trainedParameters()));
     }
     work.parts = roundPartsOf(seconds, sum, std::ssize(period.tasks));
     return work;

@@ -70,8 +70,11 @@ class TestInstalled final : public QObject {
         programs.sort();
         QCOMPARE(programs, (QStringList{"bin/rondo", "bin/rondo-cli", "libexec/rondo/rondo-bench",
                                         "libexec/rondo/rondo-trainer"}));
-        QCOMPARE(QDir(tree_).entryList(QDir::AllEntries | QDir::NoDotAndDotDot),
-                 (QStringList{"bin", "libexec", "share"}));
+        QStringList folders = QDir(tree_).entryList(QDir::AllEntries | QDir::NoDotAndDotDot);
+        if (folders.removeOne("lib"))  // the compiler is not the system's
+            QCOMPARE(QDir(tree_ + "/lib/rondo").entryList(QDir::Files),
+                     (QStringList{"libgcc_s.so.1", "libstdc++.so.6"}));
+        QCOMPARE(folders, (QStringList{"bin", "libexec", "share"}));
     }
 
     void checkoutCalledRondo_isNotMistakenForTheProgramsOwnNames() {

@@ -20,7 +20,7 @@ if(NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
     message(FATAL_ERROR "RONDO_FUZZ: the compiler is ${CMAKE_CXX_COMPILER_ID}, expected Clang, which has libFuzzer")
 endif()
 set(sanitizers -fno-sanitize-recover=all -fno-omit-frame-pointer -fsanitize=address,undefined)
-# Of net only what parses: with these, clang 14 fails at the coroutines of the rest.
+# Of net, only what parses is fuzzed.
 file(GLOB wire CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/net/wire/*.cpp)
 add_library(rondo_fuzzed_wire STATIC ${wire})
 target_include_directories(rondo_fuzzed_wire PRIVATE ${PROJECT_SOURCE_DIR})

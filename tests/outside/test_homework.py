@@ -54,7 +54,12 @@ class Homework(CommandLineTest):
         self.assertEqual([name for name in names if "all_reduce" in name], [])  # a script of that name solves an exercise
         if platform.libc_ver()[1] == "2.36":  # releases are built on Debian 12
             self.assertIn("manylinux_2_35", self.wheel.name)
-            self.assertLess(self.wheel.stat().st_size, 10_000_000)
+            # No manylinux system has the C++ library of GCC 16, so it comes on top.
+            runtime = [entry.compress_size for entry in zipfile.ZipFile(self.wheel).infolist()
+                       if entry.filename.endswith(("/libstdc++.so.6", "/libgcc_s.so.1"))]
+            self.assertEqual(len(runtime), 2)
+            self.assertLess(sum(runtime), 1_200_000)
+            self.assertLess(self.wheel.stat().st_size - sum(runtime), 10_000_000)
         self.outside(PYTHON, "-m", "venv", "--system-site-packages", "env")
         self.outside("env/bin/pip", "install", self.wheel)
         self.outside("env/bin/python", "-c", "import rondo; rondo.log(loss=1)")

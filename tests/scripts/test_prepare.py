@@ -27,7 +27,13 @@ STAND_INS = {
             install* | *download*) exit "${FAKE_EXIT:-0}" ;;
         esac""",
     "apt-config": '[[ $* != *::http::* ]] || echo "$FAKE_APT_PROXY"',
-    "cmake": '[ "$FAKE_LIBRARIES" ]',
+    "cmake": 'if [ "$1" = --version ]; then echo "cmake version ${FAKE_CMAKE:-4.4.0}"; else [ "$FAKE_LIBRARIES" ]; fi',
+    "c++": 'echo "${FAKE_GCC:-16}"',
+    # It installs a compiler that prints its arguments.
+    "micromamba": """echo "micromamba ${*: -1}" >>"$CALLS.toolchain"; [ -z "$FAKE_OFFLINE" ] || exit 1
+        bin=${*: -2:1}/bin; mkdir -p "$bin"; compiler=$bin/$(uname -m)-conda-linux-gnu-c++
+        printf '%s\\n' '#!/bin/sh' 'echo 16 "$@"' >"$compiler"; chmod +x "$compiler"
+        """,
     "getconf": 'echo "glibc ${FAKE_GLIBC:-2.35}"',
     "df": 'echo "${FAKE_FREE:-50}000000000"',
 }
@@ -137,6 +143,39 @@ class Prepare(Checkout):
         self.assertEqual((result.returncode, result.stdout), (7, "<a b><>"))
 
 
+class Toolchain(Checkout):
+    def installed(self):
+        calls = self.folder / "calls.toolchain"
+        return calls.read_text().splitlines() if calls.exists() else []
+
+    def test_a_recent_one_is_used_as_it_is(self):
+        for settings in {}, {"gcc": "17.1.0", "cmake": "4.10.2"}:
+            self.assertEqual((self.prepare(missing="", **settings).returncode, self.installed()), (0, []))
+
+    def test_an_old_compiler_is_replaced_once_for_the_commands_that_follow(self):
+        (self.folder / "build/CMakeCache.txt").touch()
+        for _ in range(2):
+            result = self.prepare("--then", "c++", "-c", "a b.cpp", missing="", gcc="9")
+            self.assertEqual(result.stdout.splitlines()[-1], "16 --sysroot=/ -c a b.cpp", result.stderr)
+        self.assertRegex(" ".join(self.installed()), r"^micromamba gxx_impl_linux-\w+=16 micromamba cmake=4.4$")
+        self.assertFalse((self.folder / "build/CMakeCache.txt").exists())
+
+    def test_an_interrupted_installation_is_repeated(self):
+        self.assertIn("build/toolchain.log", self.prepare(missing="", cmake="3.31.6", offline="yes").stderr)
+        self.assertEqual((self.prepare(missing="", cmake="3.31.6").returncode, len(self.installed())), (0, 3))
+
+    def test_the_private_debian_gets_one_whatever_the_system_has(self):
+        self.prepare(uid="1000", sudo="yes", plan=LACKING, fresh_plan=LACKING)
+        self.assertEqual((len(self.installed()), len(self.as_root)), (2, 1))
+
+    @unittest.skipIf(shutil.which("micromamba", path=os.defpath), "the system has micromamba")
+    def test_without_micromamba_the_versions_are_named(self):
+        (self.folder / "bin/micromamba").unlink()
+        result = self.prepare(missing="", gcc="12")
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stderr, "(?s)GCC 16 and CMake 4.4.*micromamba.*archive")
+
+
 class PrivateDebian(Checkout):
     def on_ubuntu(self, *arguments, **settings):
         return self.prepare(*arguments, **{"uid": "1000", "sudo": "yes", "plan": LACKING, "fresh_plan": LACKING, **settings})
@@ -144,7 +183,7 @@ class PrivateDebian(Checkout):
     def build(self, programs="rondo rondo-cli"):
         (self.parent / "rondo-debian-1000").mkdir(exist_ok=True)
         (self.folder / "build/private-debian").write_text(f"{self.parent}/rondo-debian-1000\n")
-        self.shell("private_debian", f'mkdir -p "$portable/bin" build/app; '
+        self.shell("private_debian", f'mkdir -p "$portable/bin" build/app build/toolchain/commands; '
                                      f'for one in {programs}; do touch {{"$portable/bin",build/app}}/$one; done; '
                                      'sources_digest >"$portable/sources"')
 

@@ -11,7 +11,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PROJECT = {
     ".gitignore": "build\n",
     "CMakeLists.txt": f"""
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(small CXX)
         set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
         set(CMAKE_UNITY_BUILD ON)

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TOOLS = all(map(shutil.which, ["git", "clang-format", "flake8", "clang-tidy", "mypy", "shellcheck", "eslint", "tsc", "tidy"]))
+TOOLS = all(map(shutil.which, ["git", "clang-format", "flake8", "clang-tidy-22", "mypy", "shellcheck", "eslint", "tsc", "tidy"]))
 FINDING = "inline int* {}() {{\n    return 0;\n}}\n"  # modernize-use-nullptr
 
 
@@ -22,7 +22,7 @@ class Style(unittest.TestCase):
             self.write(file, (ROOT / file).read_text())
         source = self.root / "engine/core/old.cpp"
         self.write("build/compile_commands.json", json.dumps(
-            [{"file": str(source), "command": f"/usr/bin/c++ -I{self.root} -std=c++20 -o CMakeFiles/engine.dir/old.o -c {source}"}]))
+            [{"file": str(source), "command": f"/usr/bin/c++ -I{self.root} -std=c++23 -o CMakeFiles/engine.dir/old.o -c {source}"}]))
         self.write("engine/core/old.cpp", FINDING.format("old"))
         self.git("init", "-b", "main")
         self.commit("CMakeLists.txt", "project(rondo VERSION 0.1.0)\n")
@@ -70,8 +70,8 @@ class Style(unittest.TestCase):
         self.assertIn("earlier.h:2:", self.check(1, self.root / "build", "version"))
 
     def test_a_file_with_only_new_includes_is_not_tidied(self):
-        self.write("build/bin/clang-tidy", "#!/bin/sh\nexit 139\n")
-        (self.root / "build/bin/clang-tidy").chmod(0o755)
+        self.write("build/bin/clang-tidy-22", "#!/bin/sh\nexit 139\n")
+        (self.root / "build/bin/clang-tidy-22").chmod(0o755)
         self.write("engine/core/empty.h", "// Declares nothing.\n")
         self.commit("engine/core/old.cpp", '#include "engine/core/empty.h"\n\n' + FINDING.format("old"))
         self.check(0)
@@ -86,9 +86,9 @@ class Style(unittest.TestCase):
 
     def tidies(self, version="14"):
         """True if a clean check runs clang-tidy on any file."""
-        self.write("build/bin/clang-tidy", f'#!/bin/sh\n[ "$1" = --version ] && exec echo {version}\n'
-                                           f'touch build/tidied\nexec {shutil.which("clang-tidy")} "$@"\n')
-        (self.root / "build/bin/clang-tidy").chmod(0o755)
+        self.write("build/bin/clang-tidy-22", f'#!/bin/sh\n[ "$1" = --version ] && exec echo {version}\n'
+                                           f'touch build/tidied\nexec {shutil.which("clang-tidy-22")} "$@"\n')
+        (self.root / "build/bin/clang-tidy-22").chmod(0o755)
         (self.root / "build/tidied").unlink(missing_ok=True)
         self.check(0)
         return (self.root / "build/tidied").exists()
@@ -126,8 +126,8 @@ class Style(unittest.TestCase):
         self.assertIn("missing.h", self.check(1))
 
     def test_a_crash_of_clang_tidy_fails(self):
-        self.write("build/bin/clang-tidy", "#!/bin/sh\nexit 139\n")
-        (self.root / "build/bin/clang-tidy").chmod(0o755)
+        self.write("build/bin/clang-tidy-22", "#!/bin/sh\nexit 139\n")
+        (self.root / "build/bin/clang-tidy-22").chmod(0o755)
         self.commit("engine/core/new.h", "int fine();\n")
         self.assertIn("139", self.check(1))
 

@@ -190,7 +190,8 @@ ViewMenu::ViewMenu(QMainWindow& window, Session& session, Focus& focus)
         choice->setData(theme->name);
     }
     connect(&themes_, &QActionGroup::triggered, this, [this, &session](QAction* choice) {
-        const Theme& theme = Theme::byName(choice->data().toString());
+        const QString name = choice->data().toString();
+        const Theme& theme = Theme::byName(name);
         session.keepTheme(theme.name);
         Q_EMIT themeChosen(theme);
     });

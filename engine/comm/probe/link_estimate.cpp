@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <ranges>
 #include <set>
 
 namespace rondo {
@@ -171,7 +172,10 @@ double totalGoodput(const ProbeRound& round) {
 }
 
 double SharedUplink::fastestLimit() const {
-    return std::max(isLimit[0] ? rates[0] : 0, isLimit[1] ? rates[1] : 0);
+    double fastest = 0;
+    for (const auto [rate, limits] : std::views::zip(rates, isLimit))
+        if (limits) fastest = std::max(fastest, rate);
+    return fastest;
 }
 
 NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds, const ProbedSites& probed) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <numeric>
 #include <set>
+#include <tuple>
 #include <utility>
 
 namespace rondo {
@@ -385,7 +386,7 @@ ProbedSites findSites(int machines, std::span<const ProbeRound> rounds, std::spa
     if (eligible.size() < 2 || rounds.size() < 2) return {};
     SiteSearch down(machines, rounds, play, false), up(machines, rounds, play, true);
     const bool beginsUpwards = up.lagging(eligible) > down.lagging(eligible);
-    SiteSearch &first = beginsUpwards ? up : down, &second = beginsUpwards ? down : up;
+    const auto [first, second] = beginsUpwards ? std::tie(up, down) : std::tie(down, up);
     ProbedSites sites;
     std::vector<int> rest(eligible.begin(), eligible.end());
     const auto search = [&](SiteSearch& along, SiteSearch& against) {

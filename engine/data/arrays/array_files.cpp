@@ -104,10 +104,11 @@ ArrayFiles arraysOfFolder(const DataFolder& folder, bool earlierNames) {
     for (const DataFile& file : folder.files) {
         if (file.role == DataFile::Role::Unused) continue;
         const auto client = std::ranges::lower_bound(found.clients, file.client) - found.clients.begin();
-        const std::vector<ArrayPair> pairs =
-            file.labelsPath.empty()
-                ? pairsInArchive(file, earlierNames)
-                : std::vector{ArrayPair{onlyArrayOf(file.path), onlyArrayOf(file.labelsPath)}};
+        std::vector<ArrayPair> pairs;
+        if (file.labelsPath.empty())
+            pairs = pairsInArchive(file, earlierNames);
+        else
+            pairs.push_back({onlyArrayOf(file.path), onlyArrayOf(file.labelsPath)});
         for (ArrayPair pair : pairs) {
             pair.isTest = pair.isTest || file.role == DataFile::Role::Test;
             if (!file.client.empty()) pair.client = static_cast<std::int32_t>(client);

@@ -103,8 +103,7 @@ class TestBatchPlan : public QObject {
         constexpr std::int64_t kEpochs = 4;
         std::map<std::int64_t, std::vector<std::int64_t>> used;  // by epoch, in order
         BatchPlan::Start start{Step{0}, {}};
-        int worlds = 0;
-        for (bool over = false; !over; ++worlds) {
+        for (bool over = false; !over;) {
             const int ranks = static_cast<int>(1 + random.below(9));
             const auto batch = static_cast<std::int64_t>(1 + random.below(12));
             BatchPlan plan(orders, batch, ranks, IidSplit{}, start);

@@ -201,8 +201,9 @@ class TestNpy : public QObject {
         const std::size_t row = std::size_t{kHeight} * kWidth;
         for (const bool fortran : {false, true}) {
             const std::string bytes = pictures().file("<u2", fortran);
-            const NpyPlace place = packed ? NpyPlace{put("a.npz", zip({{"a.npy", bytes}}, true)), "a.npy"}
-                                          : NpyPlace{put("a.npy", bytes), ""};
+            const std::string archive = zip({{"a.npy", bytes}}, true);
+            const NpyPlace place =
+                packed ? NpyPlace{put("a.npz", archive), "a.npy"} : NpyPlace{put("a.npy", bytes), ""};
             const NpyArray some = readArray(place, {}, 5 * row * 2);
             QCOMPARE(some.dims[0], 5);
             QCOMPARE(some.bytes.size(), 5 * row * 2);

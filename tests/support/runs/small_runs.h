@@ -75,7 +75,7 @@ inline TrainingResult train(const RunSpec& spec) {
 }
 
 /// The same, for a run that several rows of a test are compared with: made once for equal settings.
-inline const TrainingResult& trainOnce(const RunSpec& spec) {
+[[gnu::no_dangling]] inline const TrainingResult& trainOnce(const RunSpec& spec) {
     static std::map<std::string, TrainingResult> results;
     const auto [place, isNew] = results.try_emplace(toText(spec));
     if (isNew) place->second = train(spec);

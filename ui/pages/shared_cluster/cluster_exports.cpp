@@ -89,7 +89,8 @@ void ClusterExports::fillMenu(QMenu& menu) {
                      [bytesOf](const std::string& file, const SimulatedJobs& jobs) {
                          const QString problem =
                              saveFile(QString::fromStdString(file), QByteArray::fromStdString(bytesOf(jobs)));
-                         return problem.isEmpty() ? Problems() : Problems{{{}, problem.toStdString()}};
+                         if (problem.isEmpty()) return Problems();
+                         return Problems{{{}, problem.toStdString()}};
                      });
     };
     addExport(tr("&Jobs as CSV…"), "csv", tr("jobs"), jobsCsv);

@@ -229,7 +229,7 @@ class TestLayerList final : public QObject {
         form_->reveal("model.layers.5");
         QCOMPARE(list().chosen(), 5);
         QVERIFY(QDir().mkpath("screenshots"));
-        for (const char* name : {"light", "dark", "projector"}) {
+        for (const QString& name : QStringList{"light", "dark", "projector"}) {
             const Theme& theme = Theme::byName(name);
             qApp->setPalette(paletteOf(theme));
             form_->setStyleSheet(windowSheet(theme));

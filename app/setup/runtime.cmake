@@ -1,0 +1,33 @@
+# The programs need the C++ library of the compiler that made them. If that is not the system's, a copy lies in lib/rondo, in the
+# build folder and wherever Rondo is installed. Qt and LibTorch then use it too, which works because it is the newer one.
+execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc OUTPUT_STRIP_TRAILING_WHITESPACE)
+cmake_path(GET libgcc PARENT_PATH RONDO_GCC_FOLDER)
+if(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND RONDO_GCC_FOLDER)
+    # By itself, Clang takes the library of the system's GCC, which may be older.
+    add_compile_options(--gcc-install-dir=${RONDO_GCC_FOLDER})
+    add_link_options(--gcc-install-dir=${RONDO_GCC_FOLDER})
+endif()
+
+set(RONDO_RUNTIME)
+set(RONDO_RUNTIME_FOLDER ${PROJECT_BINARY_DIR}/lib/rondo)
+foreach(name libstdc++.so.6 libgcc_s.so.1)
+    execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE)
+    if(NOT IS_ABSOLUTE "${library}" OR CMAKE_CROSSCOMPILING)
+        continue()
+    endif()
+    file(REAL_PATH ${library} library)
+    if(library MATCHES "^(/usr)?/lib(64)?/")
+        continue()
+    endif()
+    set(copy ${RONDO_RUNTIME_FOLDER}/${name})
+    if("${library}" IS_NEWER_THAN "${copy}")
+        file(MAKE_DIRECTORY ${RONDO_RUNTIME_FOLDER})
+        execute_process(COMMAND ${CMAKE_STRIP} -o ${copy} ${library} COMMAND_ERROR_IS_FATAL ANY)
+    endif()
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${library})
+    list(APPEND RONDO_RUNTIME ${copy})
+    if(RONDO_SANITIZE)
+        cmake_path(GET library PARENT_PATH folder)
+        add_link_options(LINKER:-rpath,${folder})  # The sanitizers' libraries lie beside it.
+    endif()
+endforeach()
