@@ -10,6 +10,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LES
     message(FATAL_ERROR "Rondo needs GCC 16 or newer, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
         "Delete ${PROJECT_BINARY_DIR}, and run app/prepare.")
 endif()
+if(NOT CMAKE_LIBRARY_ARCHITECTURE)
+    # CMake does not find Debian's folder of libraries if the compiler's path has a space, as build/toolchain may.
+    execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-multiarch OUTPUT_VARIABLE CMAKE_LIBRARY_ARCHITECTURE
+        OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+endif()
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and the scan would preprocess every source a second time.
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

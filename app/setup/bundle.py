@@ -54,8 +54,9 @@ def needed(binary: Path) -> list[str]:
 
 
 def resolved(binary: Path) -> dict[str, Path]:
-    """The file of every library that a binary loads. BLAS is OpenBLAS, whichever one this machine has selected."""
-    listing = run("ldd", binary, env={"LD_LIBRARY_PATH": str(system_libraries() / "openblas-pthread")})
+    """Debian's file of every library that a binary loads, also where a compiler has brought its own. BLAS is OpenBLAS, whichever
+    one this machine has selected."""
+    listing = run("ldd", binary, env={"LD_LIBRARY_PATH": f"{system_libraries() / 'openblas-pthread'}:{system_libraries()}"})
     return {name: Path(file).resolve() for name, file in re.findall(r"(\S+) => (/.*) \(0x", listing)}
 
 

@@ -25,7 +25,7 @@ make_toolchain() {
 Install micromamba (https://mamba.readthedocs.io), with which app/prepare puts both into $toolchain, and try again.
 $ready_made"
     [ "$(uname -m)" = x86_64 ] || platform=$(uname -m)
-    echo "Installing GCC $min_gcc and CMake $min_cmake from conda-forge into $toolchain (1.1 GB) …"
+    echo "Installing GCC $min_gcc and CMake $min_cmake from conda-forge into $toolchain (1.3 GB) …"
     rm -rf "$toolchain"
     # CMake has a prefix of its own, so that the linker does not find its libraries.
     { "${create[@]}" "$toolchain/gcc" "gxx_impl_linux-$platform=$min_gcc" && "${create[@]}" "$toolchain/cmake" "cmake=$min_cmake"; } \

@@ -31,7 +31,7 @@ bool hasOnlyFewFiles(const std::string& folder) {
 }
 
 std::optional<DataSpec> dataAt(const std::string& path, bool earlierNames) {
-    const CsvData table{.path = path, .earlierNames = earlierNames};
+    CsvData table{.path = path, .earlierNames = earlierNames};
     const NpyData arrays{.path = path, .earlierNames = earlierNames};
     const ImagesData images{.path = path, .side = 32, .colour = true, .earlierNames = earlierNames};
     if (std::error_code unknown; std::filesystem::is_directory(path, unknown)) {

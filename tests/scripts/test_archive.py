@@ -26,6 +26,7 @@ class Archive(unittest.TestCase):
         bundle = Bundle(tree)
         bundle.add_worker()
         bundle.add_desktop()
+        bundle.add_licences(BUILD)  # It fails for a library that is in no package.
         programs = [*tree.glob("bin/rondo*"), *tree.glob("libexec/rondo/*")]
         binaries = [*programs, *tree.glob("lib/**/*.so*")]
         self.assertLessEqual({"libstdc++.so.6", "libexpat.so.1", "libqxcb.so"}, {file.name for file in binaries})

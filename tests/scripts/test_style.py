@@ -87,7 +87,7 @@ class Style(unittest.TestCase):
     def tidies(self, version="14"):
         """True if a clean check runs clang-tidy on any file."""
         self.write("build/bin/clang-tidy-22", f'#!/bin/sh\n[ "$1" = --version ] && exec echo {version}\n'
-                                           f'touch build/tidied\nexec {shutil.which("clang-tidy-22")} "$@"\n')
+                                              f'touch build/tidied\nexec {shutil.which("clang-tidy-22")} "$@"\n')
         (self.root / "build/bin/clang-tidy-22").chmod(0o755)
         (self.root / "build/tidied").unlink(missing_ok=True)
         self.check(0)
