@@ -9,6 +9,11 @@
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
+
+/// That check moves frames to a stack of ASan's own, which Boost's frames at the bottom of a fiber outlive.
+extern "C" const char* __asan_default_options() {  // NOLINT(bugprone-reserved-identifier): ASan's name
+    return "detect_stack_use_after_return=0";
+}
 #endif
 #if defined(__SANITIZE_THREAD__)
 #include <sanitizer/tsan_interface.h>
