@@ -17,11 +17,11 @@ has_toolchain() {
         is_at_least "$min_cmake" "$(cmake --version 2>/dev/null | sed -n 's/^cmake version //p')"
 }
 
-make_toolchain() {
+make_toolchain() {  # make_toolchain SYSTEM, as an error calls it
     [ ! -d "$toolchain/commands" ] || return 0
     local log=$build/toolchain.log commands=$toolchain/commands.new platform=64 name
     local create=(micromamba create --yes --override-channels --channel conda-forge --prefix)
-    command -v micromamba >/dev/null || fail "Rondo needs GCC $min_gcc and CMake $min_cmake where it is built${1:+, which is $1}.
+    command -v micromamba >/dev/null || fail "Rondo needs GCC $min_gcc and CMake $min_cmake, which $1 does not have.
 Install micromamba (https://mamba.readthedocs.io), with which app/prepare puts both into $toolchain, and try again.
 $ready_made"
     [ "$(uname -m)" = x86_64 ] || platform=$(uname -m)

@@ -10,7 +10,7 @@
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
 
-/// That check moves frames to a stack of ASan's own, which Boost's frames at the bottom of a fiber outlive.
+/// ASan's check for use after return crashes in Boost's frames at the bottom of a fiber.
 extern "C" const char* __asan_default_options() {  // NOLINT(bugprone-reserved-identifier): ASan's name
     return "detect_stack_use_after_return=0";
 }
