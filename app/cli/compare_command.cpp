@@ -8,6 +8,7 @@
 #include "engine/base/text_columns.h"
 #include "engine/results/run_comparison.h"
 #include "engine/results/run_names.h"
+#include "engine/results/study.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -265,11 +266,36 @@ RecordedRun readRun(const std::string& file) {
     return std::move(run).value();
 }
 
+/// Empty unless one of the files is the report of a sweep. The others then join it as single runs.
+std::optional<Study> sweepAmong(const std::vector<std::string>& files) {
+    std::vector<Study> studies;
+    studies.reserve(files.size());
+    for (const std::string& file : files) studies.push_back(readStudy(file).value_or(Study{}));
+    if (std::ranges::none_of(studies, &Study::isSweep)) return std::nullopt;
+    if (files.size() == 1) return std::move(studies.front());
+    for (std::size_t i = 0; i < files.size(); ++i)
+        if (studies[i].runs.empty()) studies[i].runs.push_back({{}, readRun(files[i]).report});
+    return joinedStudies(files, studies);
+}
+
+int printSweep(const Study& sweep, bool asJson) {
+    const SweepTable table = sweep.table();
+    if (asJson)
+        print(prettyPrint(json::object{{"table", table.json()}, {"groups", table.groupsJson()}}) + "\n");
+    else
+        print(withoutCommands(table.summaryText() + (sweep.answer.empty() ? "" : '\n' + sweep.answer + '\n'),
+                              '\n'));
+    return kDone;
+}
+
 }  // namespace
 
 int compareCommand(const CompareOptions& options) {
-    std::vector<std::string> files{options.a, options.b};
-    files.insert(files.end(), options.more.begin(), options.more.end());
+    const std::vector<std::string>& files = options.files;
+    if (const auto sweep = sweepAmong(files)) return printSweep(*sweep, options.json);
+    if (files.size() < 2)
+        throw BadInput(Problem{files.front(),
+                               "this is not the report of a sweep, so give another run to compare it with"});
     Comparisons all;
     std::vector<RunHead> heads;
     json::array notes;

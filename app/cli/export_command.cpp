@@ -12,10 +12,12 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
+#include "engine/events/limited_messages.h"
 #include "engine/events/recording.h"
 #include "engine/events/recording_ends.h"
 #include "engine/exports/jobs_export.h"
 #include "engine/exports/run_export.h"
+#include "engine/exports/study_export.h"
 #include "engine/results/numbered_events.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
@@ -158,13 +160,14 @@ ExportFile exportFileFor(const ExportOptions& options, ExportFormat format, std:
 }
 
 int printExported(const ExportOptions& options, ExportFormat format, const ExportFile& file,
-                  std::uint64_t events, const std::optional<Problem>& cut) {
+                  std::uint64_t events, const std::optional<Problem>& cut,
+                  const std::string& noun = "event") {
     if (options.json) {
         const boost::json::object outcome{
             {"to", std::string(nameOf(format))},
             {"file", file.name()},
             {"bytes", file.bytes()},
-            {"events", events},
+            {noun + 's', events},
             {"cut", cut ? boost::json::value(cut->text()) : boost::json::value()}};
         print(prettyPrint(outcome) + "\n");
         return kDone;
@@ -173,7 +176,7 @@ int printExported(const ExportOptions& options, ExportFormat format, const Expor
     std::string hint(kOpenedBy[static_cast<std::size_t>(format)]);
     if (format == ExportFormat::Tensorboard)
         hint += " " + (options.out.empty() ? "tensorboard" : options.out);
-    print(file.name() + ": " + counted(events, "event") + "; " + hint + "\n");
+    print(file.name() + ": " + counted(events, noun) + "; " + hint + "\n");
     return kDone;
 }
 
@@ -213,10 +216,32 @@ int exportJobs(const ExportOptions& options) {
     return printExported(options, format, file, history.segments.size() + history.activities.size(), cut);
 }
 
+int exportStudy(const Study& study, const ExportOptions& options) {
+    if (!sameName(options.to, "csv") && !sameName(options.to, "svg"))
+        throw BadInput(Problem{"--to", options.to + ", expected csv or svg for a report"});
+    if (!options.steps.empty())
+        throw BadInput(Problem{"--steps", "this option needs the recording of a single run"});
+    const auto format = choiceOf<ExportFormat>("--to", options.to);
+    const auto table = options.table.empty()
+                           ? StudyTable::Curve
+                           : choiceOf<StudyTable>("--table", options.table, " for a report");
+    if (format == ExportFormat::Svg && table == StudyTable::Summary)
+        throw BadInput(Problem{"--table", "the summary is a table, so it needs --to csv"});
+    ExportFile file = exportFileFor(options, format, table == StudyTable::Curve ? "" : nameOf(table));
+    file.write(format == ExportFormat::Svg ? studySvg(study) : studyCsv(study, table));
+    file.finish();
+    const auto hasCurve = [](const Study::Run& run) { return run.report.history.size() > 1; };
+    if (table != StudyTable::Summary && std::ranges::none_of(study.runs, hasCurve))
+        std::fputs("note: the runs were evaluated only at their end; set evaluate_every for curves\n",
+                   stderr);
+    return printExported(options, format, file, study.runs.size(), std::nullopt, "run");
+}
+
 }  // namespace
 
 int exportCommand(const ExportOptions& options) {
     if (isJobsRecording(options.file)) return exportJobs(options);
+    if (const auto study = readStudy(options.file)) return exportStudy(*study, options);
     const ExportMaker maker(options);
     if (fs::path(options.file).extension() == ".safetensors")
         throw BadInput(Problem{options.file, "this file contains weights, but --to " +
@@ -228,6 +253,7 @@ int exportCommand(const ExportOptions& options) {
 
     std::unique_ptr<RunExport> run = maker.make();
     std::uint64_t events = 0, runs = 0;
+    int ranksWithMessages = 0;  // set if the export rests on messages that only these ranks have
     StoredEpsilonCheck epsilon;
     const auto ends = readEnds(options.file);
     EventNumbering numbering(ends ? ends->ended : std::nullopt);
@@ -238,7 +264,11 @@ int exportCommand(const ExportOptions& options) {
                 run = maker.make();
                 file.restart();
                 events = 0;
+                ranksWithMessages = 0;
             }
+            if (const auto* limit = std::get_if<MessagesLimited>(&event)) ranksWithMessages = limit->ranks;
+            if (std::holds_alternative<RunEnded>(event) && maker.format != ExportFormat::Perfetto)
+                ranksWithMessages = 0;
             if (numbering.translate(event)) run->take(event);
             ++events;
         }
@@ -255,6 +285,8 @@ int exportCommand(const ExportOptions& options) {
     if (end->cut)
         std::fprintf(stderr, "note: %s; the events up to there were exported\n", end->cut->text().c_str());
     if (!epsilon.warning().empty()) std::fprintf(stderr, "warning: %s\n", epsilon.warning().c_str());
+    if (ranksWithMessages > 0 && (maker.format == ExportFormat::Perfetto || maker.table == CsvTable::Links))
+        std::fprintf(stderr, "note: %s\n", limitedMessagesText(ranksWithMessages).c_str());
     if (runs > 1)
         std::fprintf(stderr, "note: only the last of %s was exported\n", counted(runs, "run").c_str());
     return printExported(options, maker.format, file, events, end->cut);

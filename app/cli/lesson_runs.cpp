@@ -7,7 +7,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <ranges>
 #include <stdexcept>
 
 #include "app/cli/other_program.h"
@@ -16,13 +18,11 @@
 #include "engine/base/platform/process.h"
 #include "engine/base/resources.h"
 #include "engine/base/scratch_folder.h"
-#include "engine/base/shared_work.h"
 #include "engine/base/text_file.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/probe.h"
 #include "engine/lessons/stored_run.h"
-#include "engine/results/runs_at_once.h"
-#include "engine/settings/run_spec_json.h"
+#include "engine/training/messages/runner_messages.h"
 
 namespace rondo::cli {
 
@@ -36,38 +36,83 @@ void writeLessonFile(const std::string& file, const std::string& text) {
     if (const Problems problems = out.finish(); !problems.empty()) throw std::runtime_error(textOf(problems));
 }
 
-/// Runs rondo-cli and returns the JSON that it prints. A run that fails on purpose still prints its report.
-boost::json::value outputOf(std::vector<std::string> arguments, const std::string& scratch) {
-    const std::string file = scratch + "/output.json", command = arguments.front();
-    const std::unique_ptr<FILE, int (*)(FILE*)> output(std::fopen(file.c_str(), "w"), std::fclose);
-    if (!output) throw std::runtime_error(file + " cannot be written");
+/// Runs rondo-cli with this input, and returns what it prints, even if it crashes.
+std::string outputOf(std::vector<std::string> arguments, const std::string& input,
+                     const std::string& scratch) {
+    using File = std::unique_ptr<FILE, int (*)(FILE*)>;
+    const std::string inputFile = scratch + "/input", outputFile = scratch + "/output";
+    writeLessonFile(inputFile, input);
+    const File in(std::fopen(inputFile.c_str(), "re"), std::fclose),
+        out(std::fopen(outputFile.c_str(), "we"), std::fclose);
+    if (!in || !out) throw std::runtime_error(scratch + " cannot be written");
     arguments.insert(arguments.begin(), platform::executablePath());
-    const int code = runProgram(arguments, ::fileno(output.get()));
-    const auto text = readBytes(file, 1'000'000'000, "a report");
-    JsonText json = readJson(text ? *text : "");
-    if (code < 0 || code > 1 || !json.value.is_object())
-        throw std::runtime_error("rondo-cli " + command + " failed; see its messages above");
-    return std::move(json.value);
+    runProgram(arguments, ::fileno(out.get()), ::fileno(in.get()));
+    return valueOrThrow(readBytes(outputFile, 2'000'000'000, "reports"));
 }
 
-boost::json::value makeRun(const LessonRun& run, const RunSpec& spec, const std::string& folder,
-                           const std::string& scratch) {
-    const std::string settings = scratch + "/settings.json", weights = scratch + "/weights.safetensors";
-    writeLessonFile(settings, toText(spec));
-    std::vector<std::string> arguments{"run", settings, "--quiet", "--json"};
-    if (!folder.empty()) arguments.insert(arguments.end(), {"--record", recordingFileOf(folder, run.name)});
-    if (probeNeedsWeights(run.probe)) arguments.insert(arguments.end(), {"--weights", weights});
-    boost::json::value report = outputOf(arguments, scratch);
-    if (report.as_object()["status"] == "stopped")
-        throw std::runtime_error("the run \"" + run.name + "\" was stopped");
-    if (!run.probe.empty()) {
-        auto result =
-            probeResultOf(run.probe, outputOf(probeArguments(run.probe, settings, weights), scratch));
+/// The runs of a lesson, which one process makes together.
+class LessonOrders {
+  public:
+    explicit LessonOrders(std::string scratch) : scratch_(std::move(scratch)) {}
+
+    /// `folder` gets its recording, unless it is empty.
+    void add(std::size_t index, const LessonRun& run, const RunSpec& spec, const std::string& folder) {
+        RunOrder order{spec};
+        if (!folder.empty()) order.recording = recordingFileOf(folder, run.name);
+        if (probeNeedsWeights(run.probe)) order.model = weightsFileOf(index);
+        requests_ += RunnerRequest{RunnerRequest::Kind::Start, idOf(index, false), order}.line();
+        if (!run.probe.empty() && !probeNeedsWeights(run.probe))
+            requests_ +=
+                RunnerRequest{RunnerRequest::Kind::Start, idOf(index, true), {spec, RunPurpose::Inversion}}
+                    .line();
+    }
+
+    void make() {
+        if (requests_.empty()) return;
+        const std::string output = outputOf({"runner"}, requests_ + RunnerRequest{}.line(), scratch_);
+        for (const auto line : std::views::split(output, '\n'))
+            if (auto reply = RunnerReply::read(std::string_view(line));
+                reply && reply->kind != RunnerReply::Kind::Began)
+                replies_[reply->id] = *std::move(reply);
+    }
+
+    /// A run that fails on purpose still has its report. Throws if it has none.
+    boost::json::value reportOf(std::size_t index, const LessonRun& run) const {
+        boost::json::value report = resultOf(idOf(index, false), run);
+        if (report.as_object()["status"] == "stopped")
+            throw std::runtime_error("the run \"" + run.name + "\" was stopped");
+        if (run.probe.empty()) return report;
+        const boost::json::value measured =
+            probeNeedsWeights(run.probe)
+                ? readJson(outputOf(probeArguments(run.probe, {}, weightsFileOf(index)), {}, scratch_)).value
+                : resultOf(idOf(index, true), run);
+        auto result = probeResultOf(run.probe, measured);
         if (!result) throw std::runtime_error(result.error());
         report.as_object()[run.probe] = *std::move(result);
+        return report;
     }
-    return report;
-}
+
+  private:
+    static std::int64_t idOf(std::size_t index, bool isProbe) {
+        return 2 * static_cast<std::int64_t>(index) + (isProbe ? 1 : 0);
+    }
+    std::string weightsFileOf(std::size_t index) const {
+        return scratch_ + '/' + std::to_string(index) + ".safetensors";
+    }
+
+    boost::json::value resultOf(std::int64_t id, const LessonRun& run) const {
+        const auto reply = replies_.find(id);
+        JsonText json = readJson(reply == replies_.end() ? "" : reply->second.result);
+        if (json.value.is_object()) return std::move(json.value);
+        throw std::runtime_error(
+            "the run \"" + run.name + "\" failed" +
+            (reply == replies_.end() ? "; see the messages above" : ": " + reply->second.reason()));
+    }
+
+    const std::string scratch_;
+    std::string requests_;
+    std::map<std::int64_t, RunnerReply> replies_;
+};
 
 }  // namespace
 
@@ -87,7 +132,7 @@ RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, cons
     std::vector<Experiment> experiments;
     std::vector<std::optional<boost::json::value>> made;
     std::vector<std::size_t> missing;
-    std::vector<RunSpec> trained;
+    LessonOrders orders(scratch.path());
     for (LessonRun run : lesson.runs) {
         if (options.seed) run.changes.push_back("seed=" + std::to_string(*options.seed));
         const Experiment& settings = experiments.emplace_back(valueOrThrow(experimentOf(run, presets)));
@@ -96,19 +141,17 @@ RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, cons
             made.emplace_back(options.keep.empty() ? std::nullopt : storedReport(options.keep, run.name));
         if (run.page == kNone || (report && settings.made(*report, run.probe))) continue;
         missing.push_back(made.size() - 1);
-        if (!settings.cluster()) trained.push_back(settings.run().spec());
+        if (!settings.cluster()) orders.add(missing.back(), run, settings.run().spec(), options.keep);
     }
-    shareWork(missing.size(), runsAtOnce(trained), [&](std::size_t task) {
-        const std::size_t index = missing[task];
+    orders.make();
+    for (const std::size_t index : missing) {
         const LessonRun& run = lesson.runs[index];
         const Experiment& settings = experiments[index];
-        const std::string own = scratch.path() + '/' + std::to_string(index);
-        fs::create_directory(own);
-        const boost::json::value& report = made[index].emplace(
-            settings.cluster() ? settings.metrics() : makeRun(run, settings.run().spec(), options.keep, own));
+        const boost::json::value& report =
+            made[index].emplace(settings.cluster() ? settings.metrics() : orders.reportOf(index, run));
         if (!options.keep.empty())
             writeLessonFile(reportFileOf(options.keep, run.name), boost::json::serialize(report));
-    });
+    }
     RunReports reports;
     for (std::size_t index = 0; index < made.size(); ++index)
         reports.set(lesson.runs[index].name,

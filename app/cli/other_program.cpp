@@ -18,10 +18,11 @@ void execute(const std::string& program, std::vector<std::string> arguments) {
     ::execvp(program.c_str(), pointers.data());
 }
 
-int runProgram(const std::vector<std::string>& arguments, int output) {
+int runProgram(const std::vector<std::string>& arguments, int output, int input) {
     const pid_t process = ::fork();
     if (process < 0) throw std::system_error(errno, std::generic_category(), "fork");
     if (process == 0) {
+        ::dup2(input, STDIN_FILENO);
         ::dup2(output, STDOUT_FILENO);
         execute(arguments.front(), arguments);
         std::fprintf(stderr, "%s: %s\n", arguments.front().c_str(), std::strerror(errno));

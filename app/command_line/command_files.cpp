@@ -8,12 +8,12 @@
 
 #include "app/command_line/jobs_command.h"
 #include "app/command_line/program.h"
+#include "app/command_line/swept_runs.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/outside/live/record_sources.h"
 #include "engine/outside/profiler/trace_files.h"
 #include "engine/outside/script/script_file.h"
-#include "engine/results/sweep.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/shared_cluster/planned_run.h"
 #include "engine/training/checkpoint/weights_file.h"
@@ -48,12 +48,8 @@ CommandFiles filesOfTraining(const auto& options) {
 }
 
 std::vector<InputFile> inputsOfSweep(const RunOptions& options) {
-    const auto sweep = Sweep::parse(options.sweep);
-    if (!sweep) throw BadInput(sweep.problems());
-    const auto specs = sweep->specsFrom(loadUnchecked(options.settings));
-    if (!specs) throw BadInput(specs.problems());
     std::vector<InputFile> inputs{{"the preset", settingsFile(options.settings.file)}};
-    for (const RunSpec& spec : *specs)
+    for (const RunSpec& spec : SweptRuns::of(options).specs)
         for (InputFile& input : inputsOf(spec))
             if (std::ranges::none_of(inputs, [&](const InputFile& known) {
                     return known.path == input.path && known.reads == input.reads;
@@ -65,7 +61,7 @@ std::vector<InputFile> inputsOfSweep(const RunOptions& options) {
 CommandFiles filesOf(const RunOptions& options) {
     CommandFiles files = filesOfTraining(options);
     files.outputs.push_back({"--csv", options.csv});
-    if (!options.sweep.empty()) files.indirectInputs = [&options] { return inputsOfSweep(options); };
+    if (isSweep(options)) files.indirectInputs = [&options] { return inputsOfSweep(options); };
     return files;
 }
 

@@ -88,7 +88,8 @@ class Grammar {
 
 void addSettings(Grammar& cli, SettingsOptions& settings) {
     cli.option(std::string("settings ") + kPresetOrFile, settings.file,
-               "The run's settings: a preset such as welcome, a JSON file, or a dataset such as data.csv");
+               "The run's settings: a preset such as welcome, a JSON file, a dataset such as data.csv, or a "
+               "report or recording to repeat");
     cli.option("--set PATH=VALUE", settings.assignments,
                "Override a setting, as in --set optimizer.learning_rate=0.05. Can be repeated");
 }
@@ -127,17 +128,16 @@ void addRun(Grammar& cli) {
              "Answer the question of an example or demo: run each alternative of its first control, and "
              "compare them");
     cli.option("--seeds N", run.seeds,
-               "With --answer, run each alternative with N consecutive seeds, and report the range of its "
-               "results")
+               "With --answer or --fair, run each alternative with N consecutive seeds, and report the range "
+               "of its results")
         ->check(CLI::Range(1, 100));
     cli.flag("--fair", run.fair,
-             "Like --answer, but run each alternative at its best learning rate, with three seeds unless "
-             "--seeds is given");
+             "Like --answer, but run each alternative at its best learning rate, with 4 to 10 seeds unless "
+             "--seeds is given. With --sweep, the alternatives are the values of its first setting");
     cli.flag("--explain", run.explain,
              "Explain the test accuracy: compare the run with one worker, and simulate what closes the gap");
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
-    cli.current().add_option("--kept-weights", run.keptWeights)->group("");
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");
     cli.option("--rank", run.gloo.rank,
                "This process's rank; rank 0 coordinates the run and writes the report. Default: $RANK");
@@ -519,17 +519,20 @@ Command exportCommandOf(const ExportOptions& recording, ExportModelOptions model
 }
 
 void addExport(Grammar& cli) {
-    auto& options = cli.command<ExportOptions>("export",
-                                               "Export a model to ONNX, TorchScript, C or safetensors, or a "
-                                               "recording to Perfetto, TensorBoard, CSV or SVG");
+    auto& options = cli.command<ExportOptions>(
+        "export",
+        "Export a model to ONNX, TorchScript, C or safetensors, a "
+        "recording to Perfetto, TensorBoard, CSV or SVG, or a sweep to CSV or SVG");
     auto& model = cli.store<ExportModelOptions>();
     cli.option(
         "file FILE", options.file,
-        "Weights, a checkpoint or a .rondo recording. A damaged recording is exported up to the damage");
+        "Weights, a checkpoint, a .rondo recording, or the report of a sweep or run. A damaged recording is "
+        "exported up to the damage");
     cli.option(
            "--to FORMAT", options.to,
            "For a model: onnx, torch (TorchScript), c (a quantised model as one C file) or safetensors. For "
-           "a recording: perfetto (a trace of all ranks), tensorboard, csv or svg (curves and timeline)")
+           "a recording: perfetto (a trace of all ranks), tensorboard, csv or svg (curves and timeline). "
+           "For a report: csv or svg (curves with bands)")
         ->required();
     cli.option("--out PATH", options.out,
                "The output file, or folder for tensorboard. For c and for recordings, - means standard "
@@ -550,7 +553,8 @@ void addExport(Grammar& cli) {
     cli.current().option_defaults()->group("Options for recordings");
     cli.option("--table NAME", options.table,
                "For csv: curve (metrics by step; the default), spans (each rank's timeline) or links "
-               "(traffic between ranks). For a shared cluster: jobs (the default) or spans");
+               "(traffic between ranks). For a shared cluster: jobs (the default) or spans. For a "
+               "sweep: curve (each run; the default), bands (their mean and standard deviation) or summary");
     cli.option("--steps RANGE", options.steps,
                "For svg: the steps to draw in the timeline, such as 3..5. Default: three early steps");
     cli.current().callback([&] { cli.chosen = exportCommandOf(options, model); });
@@ -587,12 +591,12 @@ void addModelsAndRecordings(Grammar& cli) {
     cli.option("recording FILE", replay.file, "A .rondo file, as written by run --record or jobs --record");
     cli.flag("--json", replay.json, "Print the run's final report as JSON");
 
-    auto& compare = cli.command<CompareOptions>("compare",
-                                                "Compare the settings and metrics of two or more runs, and "
-                                                "find the first step at which they diverge");
-    cli.option("a FILE", compare.a, "The first run: a .rondo recording or a JSON report");
-    cli.option("b FILE", compare.b, "The second run");
-    cli.option("more FILE", compare.more, "Further runs")->required(false)->allow_extra_args();
+    auto& compare =
+        cli.command<CompareOptions>("compare",
+                                    "Compare the settings and metrics of two or more runs, and "
+                                    "find the first step at which they diverge, or summarise sweeps");
+    cli.option("files FILE", compare.files, "Recordings (.rondo) and JSON reports, or the reports of sweeps")
+        ->allow_extra_args();
     cli.json(compare.json);
 }
 
@@ -755,6 +759,8 @@ void addTools(Grammar& cli) {
     cli.option("--join URL", launcher.addresses, "An address of the host. Can be repeated")->required();
     cli.command<ForkServerOptions>("fork-server", "Fork a worker for each name on standard input");
     cli.command<EngineOptions>("engine", "Train for the desktop: reads commands and writes events");
+    cli.command<RunnerOptions>("runner",
+                               "Make sets of runs for the desktop: reads orders and writes reports");
 }
 
 }  // namespace

@@ -50,7 +50,6 @@ struct RunOptions {
     std::optional<int> seeds;        ///< with `answer`: how many seeds each alternative runs with
     bool fair = false;               ///< the same, with each alternative at its best learning rate
     bool explain = false;            ///< then trains variants of the run, to find what costs it accuracy
-    std::string keptWeights;         ///< for the window: as StartRun::weightsFile
 };
 /// Continues a run from one of its steps with other settings.
 struct BranchOptions {
@@ -159,8 +158,7 @@ struct ReplayOptions {
     bool json = false;
 };
 struct CompareOptions {
-    std::string a, b;  ///< recordings or reports
-    std::vector<std::string> more;
+    std::vector<std::string> files;  ///< recordings, or reports of runs or sweeps
     bool json = false;
 };
 /// Writes a recording for other programs.
@@ -246,12 +244,15 @@ struct BenchOptions {
 };
 /// Trains for a window.
 struct EngineOptions {};
+/// Makes sets of runs for another process (engine/training/messages/runner_messages.h).
+struct RunnerOptions {};
 
-using Command = std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions,
-                             ForkServerOptions, WatchOptions, AnswerOptions, ReplayOptions, CompareOptions,
-                             ExportOptions, ExportModelOptions, QuantizeOptions, InferOptions,
-                             ReconstructOptions, LessonOptions, PredictOptions, PlanOptions, ScheduleOptions,
-                             ProfileOptions, BenchOptions, EngineOptions, LaunchOptions, ExerciseOptions,
-                             ProfilerTraceOptions, LessonGradeOptions, FollowOptions, StartWorkersOptions>;
+using Command =
+    std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions, ForkServerOptions,
+                 WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
+                 ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
+                 PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions,
+                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions, LessonGradeOptions, FollowOptions,
+                 StartWorkersOptions, RunnerOptions>;
 
 }  // namespace rondo::cli

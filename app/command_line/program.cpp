@@ -19,6 +19,7 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/results/memory_need.h"
+#include "engine/results/run_again.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_json.h"
@@ -67,7 +68,21 @@ std::string settingsFile(const std::string& written) {
         written, "no such file or preset; give a settings file, a dataset, or a preset such as welcome"});
 }
 
+const Study* runsToRepeat(const SettingsOptions& options) {
+    static std::map<std::string, std::optional<Study>> read;
+    if (!read.contains(options.file)) read.emplace(options.file, runsToRepeatIn(options.file));
+    const std::optional<Study>& study = read.at(options.file);
+    return study ? &*study : nullptr;
+}
+
 boost::json::value loadUnchecked(const SettingsOptions& options) {
+    if (const Study* stored = runsToRepeat(options)) {
+        if (stored->isSweep())
+            throw BadInput(
+                Problem{options.file,
+                        "this is the report of a sweep, which only rondo-cli run can repeat, as a whole"});
+        return valueOrThrow(withAssignments(stored->runs.front().settings, options.assignments));
+    }
     // A pipe can be read only once.
     static std::map<std::string, Result<boost::json::value>> read;
     if (!read.contains(options.file)) {

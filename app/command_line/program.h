@@ -10,7 +10,8 @@
 
 namespace rondo {
 struct SavedModel;
-}
+struct Study;
+}  // namespace rondo
 
 namespace rondo::cli {
 
@@ -42,6 +43,10 @@ RunSpec load(const SettingsOptions& options);
 SavedModel modelIn(const std::string& file, const std::string& settings, const std::string& data = {});
 /// The same before it is validated, for a sweep that changes it further. Throws BadInput.
 boost::json::value loadUnchecked(const SettingsOptions& options);
+
+/// The stored runs if the settings are to come from a report or a recording; otherwise null. Throws BadInput
+/// if they cannot be repeated.
+const Study* runsToRepeat(const SettingsOptions& options);
 
 /// The settings file that the user means: as it is written, or the preset with this name. Throws BadInput.
 std::string settingsFile(const std::string& written);

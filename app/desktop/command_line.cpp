@@ -15,6 +15,7 @@
 #include "engine/base/version.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/lessons/lesson.h"
+#include "engine/results/study.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_examples.h"
@@ -63,6 +64,7 @@ std::string problemOf(const QString& file) {
     if (!info.exists()) return file.toStdString() + ": no such file";
     if (!info.isReadable()) return file.toStdString() + ": the file cannot be read";
     if (ui::isScriptOrTrace(file)) return {};
+    if (looksLikeReport(file.toStdString())) return {};
     if (ui::isClusterFile(file)) return problemOfCluster(file.toStdString());
     if (const auto forData = settingsForData(file.toStdString())) {
         const auto spec = runSpecFrom(*forData);
@@ -219,7 +221,8 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     };
     add("file", kPresetOrFile, arguments.file,
         "What to open: an example such as welcome or busy-cluster, settings or jobs (.json), a job trace, a "
-        "recording (.rondo), a comparison (.rondocmp), a lesson (.md), a dataset, a PyTorch or mpi4py script "
+        "recording (.rondo), a comparison (.rondocmp), a sweep's report, a lesson (.md), a dataset, a "
+        "PyTorch or mpi4py script "
         "(.py, .ipynb), "
         "or a profiler trace or a folder of them");
     app.add_option("--lesson", arguments.lessons, "Open a built-in lesson such as ring, or your own file")

@@ -4,6 +4,7 @@
 
 #include "app/command_line/command_files.h"
 #include "app/command_line/program.h"
+#include "app/command_line/swept_runs.h"
 #include "app/room/fork_server.h"
 #include "app/trainer/gloo_ranks.h"
 #include "engine/base/functions.h"
@@ -15,7 +16,7 @@ namespace {
 /// A launcher gives all ranks the same command line, but only rank 0 writes the files.
 bool isLaunchedWorker(const Command& command) {
     const auto* run = std::get_if<RunOptions>(&command);
-    if (!run || !run->sweep.empty() || (!run->gloo.given() && !std::getenv("RANK"))) return false;
+    if (!run || isSweep(*run) || (!run->gloo.given() && !std::getenv("RANK"))) return false;
     const auto rank = glooRankOf(run->gloo, load(run->settings));
     return rank && rank->rank > 0;
 }
@@ -39,6 +40,7 @@ int rondo::cli::carryOut(const Command& command) {
             [](const InferOptions& options) { return inferCommand(options); },
             [](const ReconstructOptions& options) { return reconstructCommand(options); },
             [](const EngineOptions&) { return engineCommand(); },
+            [](const RunnerOptions&) { return runnerCommand(); },
             [](const auto&) -> int {
                 throw BadInput(
                     Problem{"rondo-trainer", "this is an internal program; use rondo-cli for this command"});

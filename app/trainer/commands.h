@@ -6,7 +6,7 @@ namespace rondo::cli {
 
 // The commands that train. Each returns an exit code.
 int runCommand(const RunOptions& options);
-int sweepCommand(const RunOptions& options);       ///< run with --sweep
+int sweepCommand(const RunOptions& options);       ///< run with --sweep, or with a sweep's report
 int questionCommand(const RunOptions& options);    ///< run with --answer
 int trainJobsCommand(const JobsOptions& options);  ///< jobs, if some of them train
 int branchCommand(const BranchOptions& options);
@@ -18,5 +18,6 @@ int exportModelCommand(const ExportModelOptions& options);
 int inferCommand(const InferOptions& options);
 int reconstructCommand(const ReconstructOptions& options);
 int engineCommand();
+int runnerCommand();
 
 }  // namespace rondo::cli

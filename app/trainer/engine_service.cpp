@@ -18,6 +18,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/platform/priority.h"
 #include "engine/comm/control/world_settings.h"
+#include "engine/comm/uniform_ring.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_inputs.h"
@@ -283,8 +284,8 @@ void EngineService::begin(const StartRun& start) {
     }
     if (recorder && !start.phones) recorder->attachDemo(demoTextIn(readJson(start.spec).value));
     running_ = *spec;
-    // A large model trains nothing and is run for its timeline, which comes in one burst.
-    events_.setLossless(traitsOf(running_).represented.has_value());
+    // A large model or ring trains nothing and is run for its timeline, which comes in one burst.
+    events_.setLossless(traitsOf(running_).represented || limitsMessages(running_));
     control_ = std::make_shared<RunControl>(static_cast<int>(spec->workers), ranksAreFibers(*spec));
     control_->setSpeed(speed_);
     auto events = std::make_unique<RunEvents>(events_, viewers_, std::move(recorder));

@@ -1,10 +1,9 @@
 #include "app/trainer/explain_run.h"
 
-#include <algorithm>
 #include <cstdio>
 #include <utility>
 
-#include "app/trainer/sweep_runs.h"
+#include "app/trainer/terminal_runs.h"
 #include "engine/base/quantity.h"
 #include "engine/base/result.h"
 #include "engine/base/terminal.h"
@@ -16,21 +15,19 @@ namespace rondo::cli {
 namespace {
 
 /// False after Ctrl-C.
-bool trainVariants(Ablation& ablation, const std::vector<Trial>& runs, bool quiet) {
-    std::vector<RunSpec> specs(runs.size());
-    std::ranges::transform(runs, specs.begin(), &Trial::spec);
-    std::size_t ended = 0;
-    runSweep(
-        specs, {},
-        [&](std::size_t run) { return runs[run].label + ", seed " + std::to_string(specs[run].seed); }, quiet,
-        [&](std::size_t run, const Report& report) {
-            if (report.status == RunState::Stopped) return;
-            RunOutcome outcome = RunOutcome::of(report);
-            outcome.spec = specs[run];
-            ablation.add(outcome);
-            ++ended;
+bool trainVariants(Ablation& ablation, const std::vector<Trial>& trials, TerminalRuns& runs) {
+    std::vector<RunOrder> orders;
+    orders.reserve(trials.size());
+    for (const Trial& trial : trials) orders.push_back({trial.spec, trial.purpose});
+    return runs.make(
+        orders,
+        [&](std::size_t run) {
+            return trials[run].label + ", seed " + std::to_string(trials[run].spec.seed);
+        },
+        [&](std::size_t run, const OrderResult& result) {
+            if (result.report.status != RunState::Stopped)
+                ablation.add(trials[run].purpose, result.outcome());
         });
-    return ended == runs.size();
 }
 
 std::optional<Explanation> explainByAblation(const Report& report, bool quiet) {
@@ -43,10 +40,11 @@ std::optional<Explanation> explainByAblation(const Report& report, bool quiet) {
                      quantityText(seconds, Quantity::Time).c_str());
     }
     std::string told;
+    TerminalRuns runs(quiet);
     for (bool goesOn = true; goesOn && !progress.next.empty(); progress = ablation.progress()) {
         const std::string news = progress.explanation && !quiet ? progress.explanation->headline() : "";
         if (news != std::exchange(told, news)) std::fprintf(stderr, "%s\n", withoutCommands(news).c_str());
-        goesOn = trainVariants(ablation, progress.next, quiet);
+        goesOn = trainVariants(ablation, progress.next, runs);
     }
     return progress.explanation;
 }

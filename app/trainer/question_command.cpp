@@ -1,10 +1,9 @@
 // rondo-cli run EXAMPLE --answer
 #include <algorithm>
 
-#include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
-#include "app/trainer/sweep_runs.h"
+#include "app/trainer/terminal_runs.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text_columns.h"
 #include "engine/data/sources/data_files.h"
@@ -15,83 +14,71 @@
 #include "engine/results/fair_check.h"
 #include "engine/results/learning_curves.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/training/gradient_inversion/invert_update.h"
-#include "engine/training/tensors/machine.h"
 
 namespace rondo::cli {
 
 namespace {
 
-/// Attacks the first client's update on the initial weights, until Ctrl-C.
-std::vector<RunOutcome> attackEach(const std::vector<RunSpec>& specs) {
-    useOneTorchThread();
-    std::stop_source stop;
-    const Interrupt interrupt([&] { stop.request_stop(); });
-    std::vector<RunOutcome> outcomes;
-    for (const RunSpec& spec : specs) {
-        RunOutcome outcome{spec, {}};
-        invertUpdate(0, initialSnapshot(spec, stop.get_token()), stop.get_token(),
-                     [&](const PictureGuessed& guess) {
-                         outcome.metrics[Metric::ReconstructionError] = guess.distance;
-                     });
-        if (stop.stop_requested()) break;
-        outcomes.push_back(outcome);
+/// Runs the alternatives of a question.
+class QuestionRuns {
+  public:
+    QuestionRuns(const ExampleQuestion& question, const std::vector<RunSpec>& alternatives,
+                 const RunOptions& options)
+        : question_(question), alternatives_(alternatives), options_(options), runs_(options.output.quiet) {
+        runs_.warnOfUnusedSettings(alternatives, {&question.controls.front().path, 1});
     }
-    return outcomes;
-}
 
-/// Fewer than `specs` after Ctrl-C.
-std::vector<RunOutcome> runEach(const std::vector<RunSpec>& specs, const ExampleQuestion& question,
-                                const RunOptions& options) {
-    if (question.measures(Metric::ReconstructionError)) return attackEach(specs);
-    const ExampleControl& control = question.controls.front();
-    const auto nameOf = [&](std::size_t run) {
-        const RunSpec& spec = specs[run];
-        std::string name = withoutCommands(control.label + ": " + control.nameOf(control.valueIn(spec)));
-        if (options.fair) name += ", learning rate " + plainNumber(configuredRate(spec));
-        return options.fair || options.seeds > 1 ? name + ", seed " + std::to_string(spec.seed) : name;
-    };
-    std::vector<RunOutcome> outcomes;
-    runSweep(specs, {&control.path, 1}, nameOf, options.output.quiet,
-             [&](std::size_t run, const Report& report) {
-                 if (report.status == RunState::Stopped || run != outcomes.size()) return;
-                 outcomes.push_back(RunOutcome::of(report));
-                 outcomes.back().spec = specs[run];
-             });
-    return outcomes;
-}
-
-/// One outcome for each alternative, with its repeats; fewer after Ctrl-C.
-std::vector<RunOutcome> runWithSeeds(const std::vector<RunSpec>& alternatives,
-                                     const ExampleQuestion& question, const RunOptions& options) {
-    const int seeds = options.seeds.value_or(1);
-    std::vector<RunSpec> specs;
-    for (const RunSpec& spec : alternatives)
-        for (int repeat = 0; repeat < seeds; ++repeat) specs.push_back(repeatOf(spec, repeat));
-    const std::vector<RunOutcome> all = runEach(specs, question, options);
-    std::vector<RunOutcome> outcomes;
-    for (auto first = all.begin(); all.end() - first >= seeds; first += seeds)
-        outcomes.emplace_back(*first).repeats.assign(first + 1, first + seeds);
-    return outcomes;
-}
-
-/// The same at the best learning rates; none after Ctrl-C.
-std::vector<RunOutcome> runFairly(const std::vector<RunSpec>& alternatives, const ExampleQuestion& question,
-                                  const RunOptions& options) {
-    std::vector<RunOutcome> results;
-    const auto known = [&](const RunSpec& spec) {
-        const auto found = std::ranges::find(results, spec, &RunOutcome::spec);
-        return found == results.end() ? nullptr : &*found;
-    };
-    for (;;) {
-        FairCheck check =
-            checkFairly(alternatives, question.measure, known, options.seeds.value_or(kFairSeeds));
-        if (check.missing.empty()) return std::move(check.outcomes);
-        const std::vector<RunOutcome> outcomes = runEach(check.missing, question, options);
-        if (outcomes.size() < check.missing.size()) return {};
-        results.insert(results.end(), outcomes.begin(), outcomes.end());
+    /// One outcome for each alternative, with its repeats; fewer after Ctrl-C.
+    std::vector<RunOutcome> withSeeds() {
+        const int seeds = options_.seeds.value_or(1);
+        std::vector<RunOrder> orders;
+        for (const RunSpec& spec : alternatives_)
+            for (int repeat = 0; repeat < seeds; ++repeat)
+                orders.push_back({repeatOf(spec, repeat), purposeFor(question_.measure)});
+        const std::vector<RunOutcome> all = make(orders);
+        std::vector<RunOutcome> outcomes;
+        for (auto first = all.begin(); all.end() - first >= seeds; first += seeds)
+            outcomes.emplace_back(*first).repeats.assign(first + 1, first + seeds);
+        return outcomes;
     }
-}
+
+    /// The same at the best learning rates; none after Ctrl-C.
+    std::vector<RunOutcome> fairly() {
+        for (KnownRuns known;;) {
+            FairCheck check = checkFairly(alternatives_, {question_.measure, options_.seeds}, known);
+            if (check.missing.empty()) return std::move(check.outcomes);
+            const std::vector<RunOutcome> outcomes = make(check.missing);
+            if (outcomes.size() < check.missing.size()) return {};
+            for (std::size_t i = 0; i < outcomes.size(); ++i)
+                known.add(check.missing[i].purpose, outcomes[i]);
+        }
+    }
+
+  private:
+    /// Fewer than `orders` after Ctrl-C.
+    std::vector<RunOutcome> make(const std::vector<RunOrder>& orders) {
+        const ExampleControl& control = question_.controls.front();
+        const auto nameOf = [&](std::size_t run) {
+            const RunSpec& spec = orders[run].spec;
+            std::string name = withoutCommands(control.label + ": " + control.nameOf(control.valueIn(spec)));
+            if (options_.fair) name += ", learning rate " + plainNumber(configuredRate(spec));
+            return options_.fair || options_.seeds > 1 ? name + ", seed " + std::to_string(spec.seed) : name;
+        };
+        std::vector<RunOutcome> outcomes;
+        runs_.make(orders, nameOf, [&](std::size_t run, const OrderResult& result) {
+            if (result.isRefused && orders[run].purpose == RunPurpose::Inversion)
+                throw BadInput(Problem{"", result.report.error});
+            if (result.report.status != RunState::Stopped && run == outcomes.size())
+                outcomes.push_back(result.outcome());
+        });
+        return outcomes;
+    }
+
+    const ExampleQuestion& question_;
+    const std::vector<RunSpec>& alternatives_;
+    const RunOptions& options_;
+    TerminalRuns runs_;
+};
 
 bool haveOwnRates(const ExampleControl& control, const std::vector<NamedOutcome>& runs) {
     return !control.learningRates.empty() || (!runs.empty() && runs.front().outcome.tunedFrom);
@@ -173,8 +160,9 @@ int questionCommand(const RunOptions& options) {
         requireFiles(specs.back().data);
     }
 
-    const std::vector<RunOutcome> outcomes =
-        options.fair ? runFairly(specs, question, options) : runWithSeeds(specs, question, options);
+    const std::vector<RunOutcome> outcomes = options.fair
+                                                 ? QuestionRuns(question, specs, options).fairly()
+                                                 : QuestionRuns(question, specs, options).withSeeds();
     if (!outcomes.empty() && outcomes.front().judgedScore() == Metric::Auc && !question.measures(Metric::Auc))
         std::ranges::replace(question.measure, Metric::TestAccuracy, Metric::Auc);
     std::vector<NamedOutcome> runs;

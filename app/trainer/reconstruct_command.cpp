@@ -1,12 +1,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/json/array.hpp>
 #include <cstdio>
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
+#include "app/trainer/ordered_run.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
@@ -43,22 +43,6 @@ std::string asciiArt(const PictureGuessed& result) {
     return lines;
 }
 
-std::string asJson(const PictureGuessed& result) {
-    const auto list = [](const std::vector<std::uint8_t>& pixels) {
-        return boost::json::array(pixels.begin(), pixels.end());
-    };
-    return prettyPrint({{"client", result.client},
-                        {"distance", result.distance},
-                        {"label", result.label},
-                        {"guessed_label", result.guessedLabel},
-                        {"server_sees", result.text},
-                        {"width", result.width},
-                        {"height", result.height},
-                        {"original", list(result.original)},
-                        {"guessed", list(result.guessed)}}) +
-           "\n";
-}
-
 }  // namespace
 
 int reconstructCommand(const ReconstructOptions& options) {
@@ -78,7 +62,7 @@ int reconstructCommand(const ReconstructOptions& options) {
     if (terminal) showStatusLine("");
     if (last.guessed.empty()) return kDone;  // interrupted before the first result
     if (options.json) {
-        print(asJson(last));
+        print(prettyPrint(inversionJson(last)) + "\n");
         return kDone;
     }
     char line[200];

@@ -3,14 +3,15 @@
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
+#include "app/command_line/swept_runs.h"
 #include "app/command_line/table_choices.h"
 #include "app/command_line/terminal_progress.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
-#include "app/trainer/trained_model.h"
 #include "engine/explanation/ablation.h"
+#include "engine/results/run_again.h"
 #include "engine/training/coordinator/training_run.h"
 
 namespace rondo::cli {
@@ -38,12 +39,12 @@ int runCommand(const RunOptions& options) {
     if (options.seeds && !answers)
         throw BadInput(
             Problem{"--seeds", "this option needs --answer; to repeat one run, use --sweep seed=1..3"});
-    if (options.explain && (answers || !options.sweep.empty()))
+    if (options.explain && (answers || isSweep(options)))
         throw BadInput(
             Problem{"--explain", "this option explains a single run; omit --sweep, --answer and --fair"});
-    if (!options.sweep.empty()) {
-        if (answers)
-            throw BadInput(Problem{answerOption, "this option chooses the runs itself; omit --sweep"});
+    if (isSweep(options)) {
+        if (options.answer)
+            throw BadInput(Problem{"--answer", "this option chooses the runs itself; omit --sweep"});
         refuseOptionsOfOneRun(options, "--sweep");
         return sweepCommand(options);
     }
@@ -63,7 +64,6 @@ int runCommand(const RunOptions& options) {
         std::fputs(tableChoicesText(options.settings, spec).c_str(), stderr);
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
-    keepLastWeights(training, options.keptWeights);
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
@@ -74,8 +74,14 @@ int runCommand(const RunOptions& options) {
     RunOutputs outputs(output, recorded(spec));
     outputs.attachDemoOf(settingsFile(options.settings.file));
     const TrainingOptions watched = outputs.watching(training);
-    const TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
-                                       : trainAsSet(spec, control, outputs.events(), watched);
+    TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
+                                 : trainAsSet(spec, control, outputs.events(), watched);
+    if (const Study* stored = runsToRepeat(options.settings))
+        if (std::string warning = changedDataWarning(stored->runs.front().report, result.report);
+            !warning.empty()) {
+            std::fprintf(stderr, "warning: %s\n", warning.c_str());
+            result.report.notices.push_back(std::move(warning));
+        }
     if (options.explain) interrupt.reset();  // the variants handle Ctrl-C themselves
     return outputs.finish(result, options.explain);
 }

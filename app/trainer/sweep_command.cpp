@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "app/command_line/program.h"
+#include "app/command_line/swept_runs.h"
 #include "app/trainer/commands.h"
-#include "app/trainer/sweep_runs.h"
+#include "app/trainer/fair_sweep.h"
+#include "app/trainer/terminal_runs.h"
 #include "engine/base/streamed_file.h"
-#include "engine/base/version.h"
-#include "engine/results/sweep.h"
-#include "engine/results/sweep_table.h"
+#include "engine/results/run_again.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -47,38 +47,68 @@ class CsvFile {
     bool written_ = true;
 };
 
+/// The table, the CSV file and the report of a sweep.
+class SweepOutputs {
+  public:
+    SweepOutputs(const RunOptions& options, std::vector<std::string> keys, std::span<const RunSpec> specs)
+        : output_(options.output), table_(std::move(keys), specs), csv_(options.csv, table_.csvHeader()) {}
+
+    void add(std::vector<std::string> values, const Report& report) {
+        hasFailed_ = hasFailed_ || report.status == RunState::Failed;
+        table_.add({std::move(values), report.status, report.error, MetricValues::measuredIn(report)});
+        csv_.add(table_.csvLine(table_.rows().back()));
+        if (wantsJson()) reports_.push_back(toJson(report));
+    }
+
+    /// `answer` is empty unless the sweep was fair. Returns the exit code.
+    int finish(const std::string& answer = {}) {
+        boost::json::object report = sweepReportOf(table_, std::move(reports_));
+        if (!answer.empty()) report["answer"] = answer;
+        const std::string json = wantsJson() ? prettyPrint(report) + "\n" : std::string();
+        bool written = csv_.finish();
+        if (!output_.report.empty() && !writeFile(output_.report, json)) written = false;
+        print(output_.json ? json : table_.text() + (answer.empty() ? "" : '\n' + answer + '\n'));
+        return hasFailed_ || !written ? kRunFailed : kDone;
+    }
+
+  private:
+    bool wantsJson() const { return output_.json || !output_.report.empty(); }
+
+    const OutputOptions& output_;
+    SweepTable table_;
+    CsvFile csv_;
+    boost::json::array reports_;
+    bool hasFailed_ = false;
+};
+
+int fairSweepCommand(const RunOptions& options, const SweptRuns& swept, TerminalRuns& runs) {
+    FairSweep sweep(swept, options.seeds);
+    SweepOutputs outputs(options, sweep.keys(), swept.specs);
+    const Study study = sweep.run(runs);
+    for (const Study::Run& run : study.runs) outputs.add(run.values, run.report);
+    return outputs.finish(study.answer);
+}
+
 }  // namespace
 
 int sweepCommand(const RunOptions& options) {
-    const auto sweep = Sweep::parse(options.sweep);
-    if (!sweep) throw BadInput(sweep.problems());
-    const auto specs = sweep->specsFrom(loadUnchecked(options.settings));
-    if (!specs) throw BadInput(specs.problems());
-    SweepTable table(sweep->keys(), *specs);
-    CsvFile csv(options.csv, table.csvHeader());
-    const bool wanted = options.output.json || !options.output.report.empty();
-    boost::json::array reports;
-    bool failed = false;
-    const auto addRow = [&](std::size_t run, const Report& report) {
-        failed = failed || report.status == RunState::Failed;
-        table.add({sweep->valuesOf(run), report.status, report.error, MetricValues::measuredIn(report)});
-        csv.add(table.csvLine(table.rows().back()));
-        if (wanted) reports.push_back(toJson(report));
+    const SweptRuns swept = SweptRuns::of(options);
+    TerminalRuns runs(options.output.quiet);
+    runs.warnOfUnusedSettings(swept.specs, swept.keys);
+    if (options.fair) return fairSweepCommand(options, swept, runs);
+    SweepOutputs outputs(options, swept.keys, swept.specs);
+    const Study* stored = options.sweep.empty() ? runsToRepeat(options.settings) : nullptr;
+    std::vector<RunOrder> orders;
+    orders.reserve(swept.specs.size());
+    for (const RunSpec& spec : swept.specs) orders.push_back({spec});
+    const auto addRow = [&](std::size_t run, const OrderResult& result) {
+        outputs.add(swept.values[run], result.report);
+        const std::string warning = stored ? changedDataWarning(stored->runs[run].report, result.report) : "";
+        if (!warning.empty()) runs.warn(warning);
     };
-    runSweep(
-        *specs, sweep->keys(), [&](std::size_t run) { return sweep->nameOf(run); }, options.output.quiet,
-        addRow);
-
-    const std::string json = wanted ? prettyPrint(boost::json::object{{"runs", std::move(reports)},
-                                                                      {"table", table.json()},
-                                                                      {"groups", table.groupsJson()},
-                                                                      {kVersionKey, programVersion()}}) +
-                                          "\n"
-                                    : std::string();
-    bool written = csv.finish();
-    if (!options.output.report.empty() && !writeFile(options.output.report, json)) written = false;
-    print(options.output.json ? json : table.text());
-    return failed || !written ? kRunFailed : kDone;
+    runs.make(
+        orders, [&](std::size_t run) { return swept.nameOf(run); }, addRow);
+    return outputs.finish();
 }
 
 }  // namespace rondo::cli

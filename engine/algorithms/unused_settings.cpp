@@ -205,6 +205,7 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
     unused.add(traits.stepsPerRound > 1 && spec.stop.steps && *spec.stop.steps < traits.stepsPerRound,
                {"algorithm.period", "algorithm.outer.*"},
                ", because the run ends before its first synchronisation", Scope::ThisValue);
+    unused.add(traits.localSteps > 0, {"algorithm.local_epochs"}, " unless algorithm.local_steps is 0");
     if (traits.layout == RankLayout::Servers) {
         unused.add(traits.synchrony != Synchrony::BoundedStaleness,
                    {"algorithm.staleness", "algorithm.read_my_writes"}, " unless algorithm.mode is stale");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/text.h"
 
@@ -34,10 +35,8 @@ std::optional<std::string> describeVisibleUpdate(const RunSpec& spec, const Data
     if (!data.trainSamples) return std::nullopt;
     const std::int64_t samples =
         std::max<std::int64_t>(1, *data.trainSamples / std::max<std::int64_t>(1, clients->clients));
-    const std::int64_t epochs = traitsOf(spec).localEpochs;
-    if (epochs == 0) return describeVisibleUpdate(spec, data.shape, std::min(samples, spec.batch), 1);
-    return describeVisibleUpdate(spec, data.shape, samples,
-                                 epochs * ((samples + spec.batch - 1) / spec.batch));
+    const LocalWork work = localWorkOf(spec, samples);
+    return describeVisibleUpdate(spec, data.shape, std::min(samples, work.samples), work.steps);
 }
 
 }  // namespace rondo

@@ -47,8 +47,13 @@ class SharedTask::Pool {
     void add(SharedTask& task) {
         const std::lock_guard lock(mutex_);
         queued_.push_back(&task);
-        maxBusy_ = platform::usableCores() - 1;
+        maxBusy_ = platform::usableCores() - std::max(1, busyOwners_);
         wakeThreads(std::ssize(queued_) - 1);
+    }
+
+    void countOwners(int change) {
+        const std::lock_guard lock(mutex_);
+        busyOwners_ += change;
     }
 
     void wait(SharedTask& task) {
@@ -127,7 +132,7 @@ class SharedTask::Pool {
     std::condition_variable wake_, done_;
     Queue queued_;
     std::vector<SharedTask*> running_;
-    int threads_ = 0, busy_ = 0, maxBusy_ = 0;
+    int threads_ = 0, busy_ = 0, maxBusy_ = 0, busyOwners_ = 0;
 };
 
 SharedTask::SharedTask(FunctionRef<void()> work) : work_(work), depth_(shareDepth) {
@@ -145,6 +150,14 @@ void SharedTask::finish() {
 
 void SharedTask::finishAll() {
     Pool::instance().waitForAll();
+}
+
+BusyCore::BusyCore() {
+    SharedTask::Pool::instance().countOwners(1);
+}
+
+BusyCore::~BusyCore() {
+    SharedTask::Pool::instance().countOwners(-1);
 }
 
 void shareWork(std::size_t count, int threads, FunctionRef<void(std::size_t)> task) {

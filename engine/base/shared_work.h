@@ -29,12 +29,23 @@ class SharedTask {
     static void finishAll();
 
   private:
+    friend class BusyCore;
     class Pool;
     const FunctionRef<void()> work_;
     const std::thread::id owner_ = std::this_thread::get_id();
     const int depth_;  ///< of the calls of shareWork() around it
     enum class State { Queued, Running, Done } state_ = State::Queued;  ///< guarded by the pool's mutex
     std::exception_ptr failure_;
+};
+
+/// While it lives, its thread counts as one of several that each keep a core busy, so the pool takes only the
+/// cores that they leave.
+class BusyCore {
+  public:
+    BusyCore();
+    ~BusyCore();
+    BusyCore(const BusyCore&) = delete;
+    BusyCore& operator=(const BusyCore&) = delete;
 };
 
 /// Calls `task` for each number below `count`, beginning in their order, on at most `threads` threads, the

@@ -13,7 +13,8 @@ namespace rondo {
 template <std::integral T>
 std::string counted(T count, std::string_view thing) {
     std::string words = std::to_string(count) + ' ' + std::string(thing);
-    if (count != 1) words += thing.ends_with("ch") ? "es" : "s";
+    const bool hisses = (thing.ends_with("ch") && !thing.ends_with("epoch")) || thing.ends_with("ss");
+    if (count != 1) words += hisses ? "es" : "s";
     return words;
 }
 

@@ -21,7 +21,7 @@ bool tookRingShortcut(Communicator& comm, double bytes) {
     return true;
 }
 
-bool computedRing(Communicator& comm, FirstRingBytes firstBytes) {
+bool computedRing(Communicator& comm, RingPass pass) {
     const auto* group = dynamic_cast<SubCommunicator*>(&comm);
     Communicator& whole = group ? group->parent() : comm;
     auto* network = dynamic_cast<ComputesRings*>(&whole);
@@ -33,7 +33,8 @@ bool computedRing(Communicator& comm, FirstRingBytes firstBytes) {
     };
     if (group && std::ranges::adjacent_find(group->members(), skips) != group->members().end()) return false;
     const int first = group ? group->members().front().value : 0;
-    return network->computeRing([&](int rank) { return firstBytes((rank + n - first) % n); });
+    pass.shift = (pass.shift + n - first) % n;
+    return network->computeRing(pass);
 }
 
 }  // namespace rondo

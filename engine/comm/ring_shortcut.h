@@ -24,9 +24,15 @@ class RingShortcut {
 /// Otherwise returns false, and the caller sends the messages.
 bool tookRingShortcut(Communicator& comm, double bytes);
 
-/// The bytes that a member of a ring sends first. In each later step it sends as many as it has just
+/// The N−1 steps of a ring. Member m first sends chunk m + `shift`, and then always the one that it has just
 /// received.
-using FirstRingBytes = FunctionRef<std::int64_t(int member)>;
+struct RingPass {
+    FunctionRef<std::int64_t(int chunk)> bytesOfChunk;
+    int shift = 0;
+    /// How its messages are displayed.
+    std::int32_t bucket = kNone, microBatch = kNone;
+    Carries carries = Carries::Exchange;
+};
 
 /// Implemented by the simulated network. Unlike RingShortcut, which estimates, it gives exactly the times and
 /// the traffic of the messages that it doesn't send.
@@ -34,13 +40,13 @@ class ComputesRings {
   public:
     /// Returns when this rank would have finished the N−1 steps of a ring over all ranks. If it returns
     /// false, it does so at once and for all ranks.
-    virtual bool computeRing(FirstRingBytes firstBytes) = 0;
+    virtual bool computeRing(const RingPass& pass) = 0;
 
   protected:
     ~ComputesRings() = default;
 };
 
 /// Computes the ring if the communicator can. Otherwise returns false, and the caller sends the messages.
-bool computedRing(Communicator& comm, FirstRingBytes firstBytes);
+bool computedRing(Communicator& comm, RingPass pass);
 
 }  // namespace rondo

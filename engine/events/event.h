@@ -752,6 +752,17 @@ struct ThreadsAssigned {
     bool operator==(const ThreadsAssigned&) const = default;
 };
 
+/// Once in a run with a large simulated ring: its Message events are only those that the first `ranks` ranks
+/// receive. Spans and totals are complete for all ranks.
+struct MessagesLimited {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::int32_t ranks = 0;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.ranks); }
+    bool isPossible() const { return ranks > 0; }
+    bool operator==(const MessagesLimited&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -760,7 +771,7 @@ using AnyEvent =
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
                  ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured, WorkersPlaced,
-                 CoreWaited, PredictionsCounted, ValuesPredicted, ThreadsAssigned>;
+                 CoreWaited, PredictionsCounted, ValuesPredicted, ThreadsAssigned, MessagesLimited>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

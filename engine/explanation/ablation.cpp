@@ -12,6 +12,7 @@
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
 #include "engine/results/learning_checks.h"
+#include "engine/results/rate_search.h"
 #include "engine/results/suspects/plain_twin.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -115,6 +116,8 @@ std::vector<Trial> trialsToConfirm(const SearchSubject& subject, const SearchSta
         if (lead.tuned) trials.push_back(lead.tuned->trial);
     }
     if (state.last) trials.push_back(*state.last);
+    for (const SearchState::Acquittal& acquittal : state.acquittals)
+        if (acquittal.removal) trials.insert(trials.end(), {subject.base, *acquittal.removal});
     if (!state.offers.empty()) trials.push_back(subject.base);
     trials.insert(trials.end(), state.offers.begin(), state.offers.end());
     return trials;
@@ -156,9 +159,14 @@ Ablation::Progress Ablation::progress() const {
     Progress progress;
     const auto want = [&](const Trial& trial, int repeat) {
         const RunSpec spec = repeatOf(trial.spec, repeat);
-        const auto isIt = [&](const Trial& other) { return isSameRun(other.spec, spec); };
-        if (!results_.of(trial, repeat) && std::ranges::none_of(progress.next, isIt))
-            progress.next.push_back({trial.label, spec});
+        // The run itself has to be reproduced as it was.
+        const bool isOriginal = isSameRun(spec, subject_.run.spec);
+        const RunPurpose purpose = isOriginal ? RunPurpose::Result : trial.purpose;
+        const auto isIt = [&](const Trial& other) {
+            return other.purpose == purpose && isSameRun(other.spec, spec);
+        };
+        if (!results_.of(spec, purpose) && std::ranges::none_of(progress.next, isIt))
+            progress.next.push_back({trial.label, spec, {}, purpose});
     };
     for (const Trial& trial : state.missing) want(trial, 0);
     const bool isSearching = !progress.next.empty();
@@ -167,8 +175,8 @@ Ablation::Progress Ablation::progress() const {
             for (const Trial& trial : trialsToConfirm(subject_, state)) want(trial, repeat);
     progress.runsLeft = progress.next.size();
     if (isSearching) {
-        // A typical search tries each suspect twice and eight learning rates, and confirms five variants.
-        constexpr std::size_t kRates = 8, kConfirmed = 5;
+        // A typical search tries each suspect twice and tunes two learning rates, and confirms five variants.
+        constexpr std::size_t kRates = 2 * (kTypicalRateRuns + 1), kConfirmed = 5;
         const std::size_t typical = 2 * subject_.suspects.size() + kRates + 2;
         progress.runsLeft = std::max(progress.runsLeft + 2, typical - std::min(typical, runsDone())) +
                             (kSeeds - 1) * kConfirmed;

@@ -31,7 +31,8 @@ class Ablation {
     };
     /// It validates many settings, which takes some milliseconds.
     Progress progress() const;
-    void add(const RunOutcome& outcome) { results_.add(outcome); }
+    /// `purpose` is that of the outcome's trial.
+    void add(RunPurpose purpose, const RunOutcome& outcome) { results_.add(purpose, outcome); }
     std::size_t runsDone() const { return results_.size(); }
 
   private:
@@ -41,7 +42,7 @@ class Ablation {
     RunOutcome original_;
     std::string staleness_;
     SearchSubject subject_;
-    TrialResults results_;
+    KnownRuns results_;
 };
 
 }  // namespace rondo

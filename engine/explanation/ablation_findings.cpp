@@ -3,6 +3,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "engine/base/mean_and_deviation.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/explanation/ablation.h"
@@ -18,19 +19,12 @@ namespace {
 struct AccuracyGain {
     std::vector<double> bySeed;
 
-    double mean() const {
-        return bySeed.empty()
-                   ? 0
-                   : std::accumulate(bySeed.begin(), bySeed.end(), 0.0) / static_cast<double>(bySeed.size());
-    }
+    double mean() const { return bySeed.empty() ? 0 : MeanAndDeviation::of(bySeed).mean; }
     /// True if every seed gains, and the mean stands out from their scatter.
     bool holds() const {
         constexpr double kMinDeviations = 1.5;
         if (mean() < Explanation::kMinGap || std::ranges::min(bySeed) <= 0) return false;
-        double squares = 0;
-        for (const double gain : bySeed) squares += (gain - mean()) * (gain - mean());
-        const double deviation =
-            bySeed.size() > 1 ? std::sqrt(squares / static_cast<double>(bySeed.size() - 1)) : 0;
+        const double deviation = bySeed.size() > 1 ? MeanAndDeviation::of(bySeed).deviation : 0;
         return mean() >= kMinDeviations * deviation || std::ranges::min(bySeed) >= 2 * Explanation::kMinGap;
     }
 };
@@ -93,7 +87,8 @@ class Ablation::Judge {
         found.variants.back().hasComparableTime = cluster.devices.empty() && !cluster.times.given();
         if (found.obstacle != Explanation::Obstacle::None) return found;
 
-        found.harmless = state_.harmless;
+        for (const SearchState::Acquittal& acquittal : state_.acquittals)
+            if (!mayHelp(acquittal)) found.harmless.push_back(acquittal.finding);
         found.untested = state_.untested;
         for (const Lead& lead : state_.leads) judge(lead, found);
         listVariants(found);
@@ -106,12 +101,21 @@ class Ablation::Judge {
     }
 
   private:
+    const RunOutcome* resultOf(const Trial& trial, int repeat) const {
+        return all_.results_.of(repeatOf(trial.spec, repeat));
+    }
+
+    /// True if removing the suspect gains on the user's own data, on average over the seeds.
+    bool mayHelp(const SearchState::Acquittal& acquittal) const {
+        return acquittal.removal && gain(*acquittal.removal, subject_.base).mean() >= Explanation::kMinGap;
+    }
+
     std::optional<RunOutcome> outcomeOf(const Trial& trial) const {
-        const RunOutcome* first = all_.results_.of(trial);
+        const RunOutcome* first = resultOf(trial, 0);
         if (!first) return std::nullopt;
         RunOutcome outcome = *first;
         for (int repeat = 1; repeat < seeds_; ++repeat)
-            if (const RunOutcome* other = all_.results_.of(trial, repeat)) outcome.repeats.push_back(*other);
+            if (const RunOutcome* other = resultOf(trial, repeat)) outcome.repeats.push_back(*other);
         return outcome;
     }
 
@@ -119,7 +123,7 @@ class Ablation::Judge {
     AccuracyGain gain(const Trial& better, const Trial& worse) const {
         AccuracyGain gain;
         for (int repeat = 0; repeat < seeds_; ++repeat) {
-            const RunOutcome *a = all_.results_.of(better, repeat), *b = all_.results_.of(worse, repeat);
+            const RunOutcome *a = resultOf(better, repeat), *b = resultOf(worse, repeat);
             if (!a || !b || a->ending.state == RunState::Failed || b->ending.state == RunState::Failed)
                 return {};
             gain.bySeed.push_back(boundedScoreOf(*a, subject_.score) - boundedScoreOf(*b, subject_.score));
@@ -211,6 +215,9 @@ class Ablation::Judge {
         constexpr std::size_t kMaxVariants = 6;
         for (const Trial& offer : state_.offers)
             if (gain(offer, subject_.base).holds()) list(offer, true, found);
+        for (const SearchState::Acquittal& acquittal : state_.acquittals)
+            if (acquittal.removal && gain(*acquittal.removal, subject_.base).holds())
+                list(*acquittal.removal, true, found);
         for (const Lead& lead : state_.leads) {
             const auto isChoice = [](const LearningChange& change) { return !change.title.empty(); };
             const bool isOffered =

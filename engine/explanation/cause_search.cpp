@@ -8,9 +8,10 @@
 #include <utility>
 
 #include "engine/base/plain_number.h"
+#include "engine/explanation/ladder_search.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
-#include "engine/results/ladder_search.h"
+#include "engine/results/rate_search.h"
 #include "engine/settings/setting_words.h"
 
 namespace rondo {
@@ -40,7 +41,7 @@ Explanation::Finding findingOf(const Suspect& suspect) {
 
 class CauseSearch {
   public:
-    CauseSearch(const SearchSubject& subject, const TrialResults& results, SearchState& state)
+    CauseSearch(const SearchSubject& subject, const KnownRuns& results, SearchState& state)
         : subject_(subject), results_(results), state_(state), current_(subject.base) {
         for (const Suspect& suspect : subject.suspects) open_.push_back(&suspect);
     }
@@ -60,14 +61,14 @@ class CauseSearch {
   private:
     void require(const std::vector<MaybeTrial>& trials) const {
         for (const MaybeTrial& trial : trials)
-            if (trial && !results_.of(*trial)) state_.missing.push_back(*trial);
+            if (trial && !results_.of(trial->spec)) state_.missing.push_back(*trial);
         if (!state_.missing.empty()) throw AwaitsTraining();
     }
 
     /// A trial that is invalid or has failed says nothing about learning.
     double scoreOf(const MaybeTrial& trial) const {
         require({trial});
-        const RunOutcome* outcome = trial ? results_.of(*trial) : nullptr;
+        const RunOutcome* outcome = trial ? results_.of(trial->spec) : nullptr;
         if (!outcome || outcome->ending.state == RunState::Failed) return LadderSearch::kUnusable;
         return boundedScoreOf(*outcome, subject_.score);
     }
@@ -96,7 +97,7 @@ class CauseSearch {
     MaybeTrial climb(LadderSearch search, const std::function<MaybeTrial(int)>& trialAt) const {
         search.scoreAt = [&](int rung) -> std::optional<double> {
             const MaybeTrial trial = trialAt(rung);
-            if (trial && !results_.of(*trial)) return std::nullopt;
+            if (trial && !results_.of(trial->spec)) return std::nullopt;
             return scoreOf(trial);
         };
         const LadderSearch::State found = search.next();
@@ -106,27 +107,34 @@ class CauseSearch {
         return trialAt(found.best);
     }
 
-    /// It starts at three times the optimiser's default rate, so the run's own rate cannot mislead it.
+    double bestRateOf(const Trial& trial) const {
+        const RateSearch search = searchRate(trial.spec, subject_.score, tuningSeedOf(trial.spec), results_);
+        for (const RunOrder& order : search.missing)
+            state_.missing.push_back(
+                {trial.label + ", trying a learning rate of " + plainNumber(configuredRate(order.spec)),
+                 order.spec,
+                 {},
+                 order.purpose});
+        require({});
+        return search.rate;
+    }
+
+    /// It starts near the optimiser's default rate, so the run's own rate cannot mislead it.
     bool tuneTwin() {
-        constexpr int kMaxRung = 8;
-        constexpr double kMinPartOfTask = 0.2;
-        const auto twinAt = [this](int rung) -> MaybeTrial {
-            const RunSpec spec =
-                withRate(subject_.twin, configuredRate(subject_.twin) * factorOfRung(rung + 1), 1);
-            return Trial{"One worker, at a learning rate of " + plainNumber(configuredRate(spec)), spec};
-        };
-        require({twinAt(-1), twinAt(0), twinAt(1)});
-        state_.twin = climb({.scoreAt = {},
-                             .maxRung = kMaxRung,
-                             .lostBelow = std::lerp(subject_.guessScore, 1, kMinPartOfTask)},
-                            twinAt);
+        constexpr double kStartFactor = 2;
+        const Trial start{"One worker",
+                          withRate(subject_.twin, kStartFactor * configuredRate(subject_.twin), 2)};
+        const double rate = bestRateOf(start);
+        const Trial twin{"One worker, at a learning rate of " + plainNumber(rate),
+                         withTunedRate(start.spec, rate)};
+        require({twin, subject_.run, subject_.base});
+        state_.twin = twin;
         twinScore_ = scoreOf(state_.twin);
         if (twinScore_ == LadderSearch::kUnusable) state_.obstacle = Explanation::Obstacle::TwinFailed;
         return state_.obstacle == Explanation::Obstacle::None;
     }
 
     bool reproduce() {
-        require({subject_.run, subject_.base});
         const double score = scoreOf(subject_.run);
         if (std::min(score, scoreOf(subject_.base)) == LadderSearch::kUnusable ||
             std::abs(score - subject_.simulatedScore.value_or(score)) >= Explanation::kReproductionTolerance)
@@ -134,14 +142,9 @@ class CauseSearch {
         return state_.obstacle == Explanation::Obstacle::None;
     }
 
-    Trial withBestRate(const Trial& trial, bool looksFar = true) const {
-        const auto trialAt = [&](int rung) {
-            return rung == 0 ? trial
-                             : with(trial, rateChange(configuredRate(trial.spec) * factorOfRung(rung)));
-        };
-        return climb({.scoreAt = {}, .lostBelow = looksFar ? learningScore() : LadderSearch::kUnusable},
-                     trialAt)
-            .value_or(trial);
+    Trial withBestRate(const Trial& trial) const {
+        const double rate = bestRateOf(trial);
+        return rate == configuredRate(trial.spec) ? trial : with(trial, rateChange(rate)).value_or(trial);
     }
 
     /// The suspect's number whose best value gains most. `removed` is `before` without the suspect.
@@ -303,8 +306,14 @@ class CauseSearch {
         if (!std::isfinite(cost) || !twinLearns || withIt < learningScore()) {
             if (!suspect.isOrdinary) state_.untested.push_back(suspect.name);
         } else if (cost < Explanation::kMinGap && !isAccomplice(suspect)) {
-            state_.harmless.push_back(findingOf(suspect));
-            state_.harmless.back().cost = std::max(0.0, cost);
+            SearchState::Acquittal& acquittal = state_.acquittals.emplace_back(findingOf(suspect));
+            acquittal.finding.cost = std::max(0.0, cost);
+            // The user cannot remove some causes, such as non-IID data, and a setting may matter only with
+            // them.
+            const bool isHypothetical = std::ranges::any_of(
+                blamed_, [](const Suspect* cause) { return cause->removal.title.empty(); });
+            if (isHypothetical && !suspect.removal.title.empty())
+                acquittal.removal = trialOf({suspect.removal});
         }
     }
 
@@ -332,7 +341,8 @@ class CauseSearch {
             if (!suspect.removal.title.empty() && isAccomplice(suspect))
                 trials.push_back(trialOf({suspect.removal}));
         require(trials);
-        trials.emplace_back(withBestRate(subject_.base, false));
+        trials.emplace_back(withBestRate(subject_.base));
+        require(trials);
 
         // The change that answers the first cause keeps its place, even if another one gains more.
         std::ranges::stable_sort(trials.begin() + (choices_.empty() ? 0 : 1), trials.end(), std::greater(),
@@ -346,7 +356,7 @@ class CauseSearch {
     }
 
     const SearchSubject& subject_;
-    const TrialResults& results_;
+    const KnownRuns& results_;
     SearchState& state_;
     double twinScore_ = 0;
     Trial current_;  ///< with the changes of the leads so far
@@ -357,18 +367,6 @@ class CauseSearch {
 
 }  // namespace
 
-void TrialResults::add(const RunOutcome& outcome) {
-    if (!of({{}, outcome.spec})) outcomes_.push_back(outcome);
-}
-
-const RunOutcome* TrialResults::of(const Trial& trial, int repeat) const {
-    const RunSpec wanted = repeatOf(trial.spec, repeat);
-    const auto found = std::ranges::find_if(outcomes_, [&](const RunOutcome& outcome) {
-        return outcome.spec.seed == wanted.seed && isSameRun(outcome.spec, wanted);
-    });
-    return found == outcomes_.end() ? nullptr : &*found;
-}
-
 double minGainOfCause(double gap, bool isTuning) {
     // Nearly every run gains a little from tuning. A run that matches its twin is healthy, unless the twin
     // itself is far from what the model can reach.
@@ -377,7 +375,7 @@ double minGainOfCause(double gap, bool isTuning) {
     return isTuning ? kMinTuningGain : Explanation::kMinGap;
 }
 
-SearchState searchCauses(const SearchSubject& subject, const TrialResults& results) {
+SearchState searchCauses(const SearchSubject& subject, const KnownRuns& results) {
     SearchState state;
     try {
         CauseSearch(subject, results, state).run();

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/explanation/explanation.h"
+#include "engine/results/run_order.h"
 #include "engine/results/suspects/learning_suspects.h"
 
 // The search for what costs a run accuracy, with the run's own seed. README.md describes its course.
@@ -16,17 +17,7 @@ struct Trial {
     std::string label;
     RunSpec spec;
     std::vector<LearningChange> changes = {};  ///< that lead to it from SearchSubject::base
-};
-
-class TrialResults {
-  public:
-    void add(const RunOutcome& outcome);
-    std::size_t size() const { return outcomes_.size(); }
-    /// Null until it has been trained. Repeat 0 has the trial's own seed.
-    const RunOutcome* of(const Trial& trial, int repeat = 0) const;
-
-  private:
-    std::vector<RunOutcome> outcomes_;
+    RunPurpose purpose = RunPurpose::Learning;
 };
 
 struct SearchSubject {
@@ -59,7 +50,13 @@ struct SearchState {
     Explanation::Obstacle obstacle = Explanation::Obstacle::None;
     std::vector<Lead> leads;
     std::optional<Trial> last;  ///< with the changes of all leads
-    std::vector<Explanation::Finding> harmless;
+    /// A suspect that costs nothing beside the causes. If the user can remove it, `removal` is the run itself
+    /// without it, which has yet to show that it does not help there either.
+    struct Acquittal {
+        Explanation::Finding finding;
+        std::optional<Trial> removal = {};
+    };
+    std::vector<Acquittal> acquittals;
     std::vector<std::string> untested;
     std::vector<Trial> offers;  ///< changes that the user can choose
 };
@@ -68,6 +65,6 @@ struct SearchState {
 double minGainOfCause(double gap, bool isTuning);
 
 /// Retraces the search through the known results, up to the first trial that has none.
-SearchState searchCauses(const SearchSubject& subject, const TrialResults& results);
+SearchState searchCauses(const SearchSubject& subject, const KnownRuns& results);
 
 }  // namespace rondo

@@ -30,6 +30,18 @@ std::string tickText(double value) {
     return text;
 }
 
+std::string straight(double x1, double y1, double x2, double y2, const std::string& style) {
+    return "<path d=\"M" + svg::number(x1) + " " + svg::number(y1) + "L" + svg::number(x2) + " " +
+           svg::number(y2) + "\" " + style + "/>\n";
+}
+
+std::string axisTitle(double x, double y, const char* words, const char* colour) {
+    const std::string place = svg::number(x) + " " + svg::number(y);
+    return svg::words(
+        x, y, words,
+        "text-anchor=\"middle\" transform=\"rotate(-90 " + place + ")\" fill=\"" + colour + "\"");
+}
+
 namespace {
 
 constexpr double kPlotHeight = 230;
@@ -113,18 +125,6 @@ class ThinLine {
     int count_ = 0;
     bool broken_ = true;
 };
-
-std::string straight(double x1, double y1, double x2, double y2, const std::string& style) {
-    return "<path d=\"M" + svg::number(x1) + " " + svg::number(y1) + "L" + svg::number(x2) + " " +
-           svg::number(y2) + "\" " + style + "/>\n";
-}
-
-std::string axisTitle(double x, double y, const char* words, const char* colour) {
-    const std::string place = svg::number(x) + " " + svg::number(y);
-    return svg::words(
-        x, y, words,
-        "text-anchor=\"middle\" transform=\"rotate(-90 " + place + ")\" fill=\"" + colour + "\"");
-}
 
 class CurvePlot {
   public:

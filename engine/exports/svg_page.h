@@ -27,6 +27,11 @@ std::vector<double> ticksIn(double low, double high, int about);
 /// As short as it can be told from its neighbours.
 std::string tickText(double value);
 
+/// A line. `style`: attributes.
+std::string straight(double x1, double y1, double x2, double y2, const std::string& style);
+/// Upright text beside a vertical axis.
+std::string axisTitle(double x, double y, const char* words, const char* colour);
+
 /// At the top of the page, on as many lines as it needs.
 void drawTitle(SvgPage& page, std::string_view title);
 

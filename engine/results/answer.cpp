@@ -461,8 +461,10 @@ std::string flawSentences(std::span<const Metric> measure, std::span<const Named
 }
 
 std::string overlapSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
+    // A fair check pairs the seeds, which can decide what their ranges cannot.
+    const std::optional<Metric> raced = areTuned(runs) ? learningMetricIn(measure) : std::nullopt;
     const auto metric = std::ranges::find_if(measure, [&](Metric one) {
-        return MetricList{one, runs}.overlaps();
+        return one != raced && MetricList{one, runs}.overlaps();
     });
     if (metric == measure.end()) return {};
     const std::string ranges = measure.size() > 1 ? "ranges of " + infoOf(*metric).lowerLabel() : "ranges";

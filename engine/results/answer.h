@@ -38,6 +38,7 @@ struct RunOutcome {
     std::string accuracyBasis = {};  ///< at which point its test accuracy is compared: "at equal samples"
     std::vector<HistoryEntry> history = {};  ///< thinned
     std::optional<double> tunedFrom = {};    ///< the learning rate of its settings, if a fair check tuned it
+    double significance = 0.05;              ///< what is left of a fair check's error rate for these seeds
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.

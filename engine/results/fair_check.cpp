@@ -2,39 +2,20 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 
 #include "engine/base/phrases.h"
 #include "engine/base/plain_number.h"
 #include "engine/model/learning_rates.h"
-#include "engine/results/ladder_search.h"
-#include "engine/results/suspects/learning_change.h"
+#include "engine/results/paired_race.h"
+#include "engine/results/rate_search.h"
 #include "engine/settings/setting_differences.h"
 
 namespace rondo {
 
 namespace {
 
-constexpr double kScoreOfFailure = -1000, kScoreOfMissedTarget = -100;
-
 bool isTimeToTarget(Metric metric) {
     return metric == Metric::StepsToTarget || metric == Metric::SecondsToTarget;
-}
-
-/// Higher is better. Counts and losses are compared by their ratio.
-double meritOf(const RunOutcome& run, Metric metric) {
-    if (run.ending.state == RunState::Failed || run.ending.diverged || run.ending.learntNothing)
-        return kScoreOfFailure;
-    // The steps do not depend on how busy this computer is.
-    metric = isTimeToTarget(metric) ? Metric::StepsToTarget : counterpartOf(metric, run.judgedScore());
-    const std::optional<double> value = run[metric];
-    if (!value) return kScoreOfMissedTarget + std::max(0.0, run[run.judgedScore()].value_or(0));
-    if (infoOf(metric).better == MetricInfo::Better::Higher) return *value;
-    return -std::log(std::max(*value, std::numeric_limits<double>::min()));
-}
-
-RunSpec atRung(const RunSpec& spec, int rung) {
-    return rung == 0 ? spec : withRate(spec, std::ldexp(configuredRate(spec), rung), 2);
 }
 
 bool setsStepSize(const SettingDifference& difference) {
@@ -45,29 +26,47 @@ bool setsStepSize(const SettingDifference& difference) {
     return std::ranges::count(kPaths, difference.row.path) > 0;
 }
 
-bool isTuned(std::span<const NamedOutcome> runs) {
-    return runs.size() > 1 && std::ranges::all_of(runs, [](const NamedOutcome& run) {
-               return run.outcome.tunedFrom.has_value();
-           });
+/// The metric as these runs have it, of which some may have failed.
+Metric racedMetric(Metric metric, std::span<const RunOutcome* const> runs) {
+    for (const RunOutcome* run : runs)
+        for (const RunOutcome* seed : run->seeds())
+            if ((*seed)[seed->mainScore()]) return counterpartOf(metric, seed->judgedScore());
+    return metric;
 }
 
-/// A run's results over its seeds, turned so that higher is better. A seed without a result counts as worst.
-struct SeedResults {
-    const NamedOutcome* run;
-    double worst = HUGE_VAL, best = -HUGE_VAL, mean = 0;
+std::vector<FairLook> looksOf(const FairRules& rules, bool namesWinner) {
+    constexpr int kSeedsWithoutWinner = 3;
+    const double all = RunOutcome().significance;
+    if (!rules.givenSeeds.empty()) return {{static_cast<int>(rules.givenSeeds.size()), all}};
+    if (rules.seeds || !namesWinner) return {{rules.seeds.value_or(kSeedsWithoutWinner), all}};
+    return {kFairLooks.begin(), kFairLooks.end()};
+}
 
-    SeedResults(const NamedOutcome& named, Metric metric) : run(&named) {
-        const double sign = infoOf(metric).better == MetricInfo::Better::Higher ? 1 : -1;
-        const std::vector<const RunOutcome*> seeds = named.outcome.seeds();
-        for (const RunOutcome* seed : seeds) {
-            const std::optional<double> result = (*seed)[metric];
-            const double value = result ? sign * *result : -HUGE_VAL;
-            worst = std::min(worst, value);
-            best = std::max(best, value);
-            mean += value / static_cast<double>(seeds.size());
-        }
+/// The first `seeds` results of `spec`; empty if some are still `missing`.
+std::optional<RunOutcome> outcomeOverSeeds(const RunSpec& spec, int seeds, const FairRules& rules,
+                                           const KnownRuns& known, std::vector<RunOrder>& missing) {
+    std::vector<RunOutcome> repeats;
+    for (int repeat = 0; repeat < seeds; ++repeat) {
+        RunSpec seeded = repeatOf(spec, repeat);
+        if (!rules.givenSeeds.empty()) seeded.seed = rules.givenSeeds[static_cast<std::size_t>(repeat)];
+        if (const RunOutcome* run = known.of(seeded))
+            repeats.push_back(*run);
+        else
+            addOnce(missing, {seeded, purposeFor(rules.measure)});
     }
-};
+    if (std::ssize(repeats) < seeds) return std::nullopt;
+    RunOutcome outcome = repeats.front();
+    outcome.repeats.assign(repeats.begin() + 1, repeats.end());
+    return outcome;
+}
+
+bool isDecided(Metric metric, const std::vector<RunOutcome>& outcomes) {
+    std::vector<const RunOutcome*> runs;
+    runs.reserve(outcomes.size());
+    for (const RunOutcome& outcome : outcomes) runs.push_back(&outcome);
+    const PairedRace race(racedMetric(metric, runs), runs);
+    return race.isDeadHeat() || race.leaders(outcomes.front().significance).size() == 1;
+}
 
 }  // namespace
 
@@ -93,71 +92,67 @@ bool comparesRates(std::span<const RunSpec> alternatives) {
     return false;
 }
 
-FairCheck checkFairly(std::span<const RunSpec> alternatives, std::span<const Metric> measure,
-                      const KnownOutcomes& known, int seeds) {
+FairCheck checkFairly(std::span<const RunSpec> alternatives, const FairRules& rules, const KnownRuns& known) {
     const auto trains = [](const RunSpec& spec) { return traitsOf(spec).trains && !spec.weights.modelled; };
     const bool mayTune = std::ranges::all_of(alternatives, trains) && !comparesRates(alternatives);
-    const std::optional<Metric> metric = mayTune ? learningMetricIn(measure) : std::nullopt;
+    const std::optional<Metric> metric = mayTune ? learningMetricIn(rules.measure) : std::nullopt;
     FairCheck check;
+    if (alternatives.empty()) return check;
+    const std::vector<FairLook> looks = looksOf(rules, metric.has_value());
+    std::int64_t tuningSeed = tuningSeedOf(alternatives.front());
+    while (std::ranges::contains(rules.givenSeeds, tuningSeed)) ++tuningSeed;
+    std::vector<RateSearch> searches;
     for (const RunSpec& spec : alternatives) {
-        LadderSearch::State tuning;
-        if (metric) {
-            const auto meritAt = [&](int rung) -> std::optional<double> {
-                const RunOutcome* run = known(atRung(spec, rung));
-                return run ? std::optional(meritOf(*run, *metric)) : std::nullopt;
-            };
-            tuning = LadderSearch{.scoreAt = meritAt, .lostBelow = kScoreOfFailure + 1}.next();
+        searches.push_back(metric ? searchRate(spec, *metric, tuningSeed, known)
+                                  : RateSearch{.rate = configuredRate(spec)});
+        for (const RunOrder& order : searches.back().missing) addOnce(check.missing, order);
+        if (!searches.back().missing.empty())
+            check.runsLeft += 2 + static_cast<std::size_t>(looks.front().seeds);
+    }
+    for (const FairLook& look : looks) {
+        check.outcomes.clear();
+        for (std::size_t i = 0; i < alternatives.size(); ++i) {
+            if (!searches[i].missing.empty()) continue;
+            auto outcome = outcomeOverSeeds(withTunedRate(alternatives[i], searches[i].rate), look.seeds,
+                                            rules, known, check.missing);
+            if (!outcome) continue;
+            if (searches[i].isTuned) outcome->tunedFrom = configuredRate(alternatives[i]);
+            outcome->significance = look.significance / static_cast<double>(rules.races);
+            check.outcomes.push_back(*std::move(outcome));
         }
-        for (const int rung : tuning.missing) check.missing.push_back(atRung(spec, rung));
-        if (!tuning.missing.empty()) {
-            check.runsLeft += static_cast<std::size_t>(seeds);
-            continue;
-        }
-        std::vector<RunOutcome> repeats;
-        for (int repeat = 0; repeat < seeds; ++repeat) {
-            const RunSpec seeded = repeatOf(atRung(spec, tuning.best), repeat);
-            if (const RunOutcome* run = known(seeded))
-                repeats.push_back(*run);
-            else
-                check.missing.push_back(seeded);
-        }
-        if (!check.missing.empty()) continue;
-        RunOutcome& outcome = check.outcomes.emplace_back(repeats.front());
-        outcome.repeats.assign(repeats.begin() + 1, repeats.end());
-        if (metric) outcome.tunedFrom = configuredRate(spec);
+        if (!check.missing.empty() || !metric || isDecided(*metric, check.outcomes)) break;
     }
     check.runsLeft += check.missing.size();
     if (!check.missing.empty()) check.outcomes.clear();
     return check;
 }
 
+bool areTuned(std::span<const NamedOutcome> runs) {
+    return runs.size() > 1 && std::ranges::all_of(runs, [](const NamedOutcome& run) {
+               return run.outcome.tunedFrom.has_value();
+           });
+}
+
 std::string fairWinnerSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
     const std::optional<Metric> judged = learningMetricIn(measure);
-    if (!judged || !isTuned(runs) || seedsOfAll(runs) < 2) return {};
-    const Metric metric = counterpartOf(*judged, runs.front().outcome.judgedScore());
-    std::vector<SeedResults> results;
-    for (const NamedOutcome& run : runs) results.emplace_back(run, metric);
-    std::ranges::stable_sort(results, std::greater(), &SeedResults::mean);
-    const SeedResults& first = results.front();
-    const auto isBeaten = [&](const SeedResults& other) {
-        if (other.best >= first.worst) return false;
-        return !std::isfinite(other.mean) ||
-               differsNotably(metric, std::abs(first.mean), std::abs(other.mean));
-    };
-    std::vector<std::string> leaders{first.run->phrase};
-    for (const SeedResults& other : std::span(results).subspan(1))
-        if (!isBeaten(other)) leaders.push_back(other.run->phrase);
+    if (!judged || !areTuned(runs) || seedsOfAll(runs) < 2) return {};
+    std::vector<const RunOutcome*> outcomes;
+    for (const NamedOutcome& run : runs) outcomes.push_back(&run.outcome);
+    const Metric metric = racedMetric(*judged, outcomes);
+    std::vector<std::string> leaders;
+    for (const std::size_t run : PairedRace(metric, outcomes).leaders(runs.front().outcome.significance))
+        leaders.push_back(runs[run].phrase);
     const std::string lead = "With tuned learning rates, ";
     if (leaders.size() == runs.size()) return lead + "there is no clear winner.";
     if (leaders.size() > 1) return lead + "there is no clear winner between " + joinedWithAnd(leaders) + '.';
     return lead + (isTimeToTarget(metric) ? "the target is reached first " : "the model learns best ") +
-           withPhrase(first.run->phrase) + '.';
+           withPhrase(leaders.front()) + '.';
 }
 
 std::string evidenceSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
     const std::optional<Metric> judged = learningMetricIn(measure);
     if (!judged || runs.size() < 2) return {};
-    if (isTuned(runs)) {
+    if (areTuned(runs)) {
         std::vector<std::string> rates;
         for (const NamedOutcome& run : runs)
             rates.push_back(plainNumber(configuredRate(run.outcome.spec)) + ' ' + withPhrase(run.phrase));

@@ -6,6 +6,7 @@
 #include "engine/base/phrases.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/results/paired_race.h"
 
 namespace rondo {
 
@@ -37,13 +38,17 @@ struct RaceEntry {
     double stepSeconds() const { return seconds / steps; }
 };
 
-/// True if some seed of the slower run is as fast as one of the faster run.
-bool seedsOverlap(const RunOutcome& faster, const RunOutcome& slower, double target) {
-    const auto secondsOf = [target](const RunOutcome* seed) {
-        return neededBySeed(*seed, target, CurveAxis::Seconds).value_or(HUGE_VAL);
-    };
-    return secondsOf(std::ranges::max(faster.seeds(), {}, secondsOf)) >=
-           secondsOf(std::ranges::min(slower.seeds(), {}, secondsOf));
+/// True if the seeds leave open which of the runs is the fastest.
+bool seedsDisagree(const std::vector<RaceEntry>& entries, double target) {
+    std::vector<std::vector<std::optional<double>>> seconds;
+    for (const RaceEntry& entry : entries) {
+        if (entry.run->outcome.repeats.empty()) return false;
+        seconds.emplace_back();
+        for (const RunOutcome* seed : entry.run->outcome.seeds())
+            seconds.back().push_back(neededBySeed(*seed, target, CurveAxis::Seconds));
+    }
+    const PairedRace race(Metric::SecondsToTarget, seconds);
+    return race.leaders(entries.front().run->outcome.significance) != std::vector<std::size_t>{0};
 }
 
 std::string winnerSentence(std::vector<RaceEntry> entries, double target) {
@@ -52,14 +57,44 @@ std::string winnerSentence(std::vector<RaceEntry> entries, double target) {
         return quantityText(entry.seconds, Quantity::Time) + ' ' + withPhrase(entry.run->phrase);
     };
     const RaceEntry &best = entries[0], &next = entries[1];
-    if (next.seconds < kNotableRatio * best.seconds ||
-        seedsOverlap(best.run->outcome, next.run->outcome, target))
+    if (next.seconds < kNotableRatio * best.seconds || seedsDisagree(entries, target))
         return "In time, there is no clear winner: " + timeWith(best) + ", and " + timeWith(next) + '.';
     return "It is reached first " + withPhrase(best.run->phrase) + ", after " +
            quantityText(best.seconds, Quantity::Time) + " against " + timeWith(next) + '.';
 }
 
 }  // namespace
+
+std::optional<double> valueIn(const HistoryEntry& entry, Metric metric) {
+    switch (metric) {
+        case Metric::TestAccuracy:
+            return entry.testAccuracy;
+        case Metric::Auc:
+            return entry.auc;
+        case Metric::TestR2:
+            return entry.testR2;
+        case Metric::TestRmse:
+            return entry.testRmse;
+        case Metric::MacroF1:
+            return entry.macroF1;
+        case Metric::BackdoorAccuracy:
+            return entry.backdoorAccuracy;
+        case Metric::Epsilon:
+            return entry.epsilon;
+        case Metric::TestLoss:
+            return entry.testLoss;
+        case Metric::TrainLoss:
+            return entry.trainLoss;
+        case Metric::ConsensusDistance:
+            return entry.consensusDistance;
+        case Metric::Seconds:
+            return entry.seconds;
+        case Metric::Traffic:
+            return static_cast<double>(entry.payloadBytes);
+        default:
+            return std::nullopt;
+    }
+}
 
 std::vector<LearningPoint> learningCurve(const RunOutcome& run, Metric metric, CurveAxis axis) {
     const double steps = run.metrics[Metric::Steps].value_or(0);
@@ -68,13 +103,7 @@ std::vector<LearningPoint> learningCurve(const RunOutcome& run, Metric metric, C
     const double perStep = axis == CurveAxis::Samples && steps > 0 ? samples / steps : 1;
     std::vector<LearningPoint> curve;
     for (const HistoryEntry& entry : run.history) {
-        std::optional<double> value;
-        if (metric == Metric::TestAccuracy) value = entry.testAccuracy;
-        if (metric == Metric::Auc) value = entry.auc;
-        if (metric == Metric::TestR2) value = entry.testR2;
-        if (metric == Metric::TestRmse) value = entry.testRmse;
-        if (metric == Metric::TestLoss) value = entry.testLoss;
-        if (metric == Metric::TrainLoss) value = entry.trainLoss;
+        const std::optional<double> value = valueIn(entry, metric);
         const double x =
             axis == CurveAxis::Seconds ? entry.seconds : perStep * static_cast<double>(entry.step);
         if (value && std::isfinite(*value)) curve.push_back({x, *value});

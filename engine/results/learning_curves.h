@@ -17,7 +17,9 @@ struct LearningPoint {
     double x = 0, y = 0;
 };
 
-/// A test score, or one of the two losses, at each evaluation. It is empty for any other metric.
+/// Empty for a metric that a run's history does not have.
+std::optional<double> valueIn(const HistoryEntry& entry, Metric metric);
+/// Its values at each evaluation.
 std::vector<LearningPoint> learningCurve(const RunOutcome& run, Metric metric, CurveAxis axis);
 
 /// The metric whose curves answer a question with this measure; empty if the question is not about learning.

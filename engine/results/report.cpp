@@ -253,6 +253,7 @@ struct ReportFields {
         io("bottleneck", r.bottleneck);
         io.optional("diverged", r.signs.diverged);
         io.optional("deadlocked", r.deadlocked);
+        io.optional("resumed", r.signs.resumed);
         io.optional("resumed_with_changes", r.signs.resumedWithChanges);
         io.optional("data_skew", r.signs.skew);
         io.optional("phones", r.signs.phones);

@@ -32,7 +32,8 @@ struct RunSigns {
     std::optional<PhoneSeats> phones;  ///< of the latest round that had any client
     std::optional<DataSkew> skew;
     std::vector<std::int32_t> threads = {};  ///< of the latest ThreadsAssigned
-    bool resumedWithChanges = false;         ///< it continued a checkpoint that had other training settings
+    bool resumed = false;                    ///< it continued a checkpoint
+    bool resumedWithChanges = false;         ///< that checkpoint had other training settings
 
     void take(const Event& event);
 };

@@ -6,8 +6,11 @@
 
 namespace rondo {
 
-/// How many of these runs this computer can make side by side. It is 1 if one of them runs in real time,
-/// since others would slow it down, or reads a user's files, whose memory is not known in advance.
+/// True if the run is in real time, so that any other run would slow it down.
+bool takesTurns(const RunSpec& spec);
+/// The bytes that should be free for a run to start beside others. It may look at the data files.
+double memoryToReserve(const RunSpec& spec);
+/// How many of these runs this computer can make side by side.
 int runsAtOnce(std::span<const RunSpec> specs);
 
 }  // namespace rondo

@@ -157,12 +157,14 @@ std::vector<std::string> Sweep::valuesOf(std::size_t run) const {
     return values;
 }
 
-std::string Sweep::nameOf(std::size_t run) const {
-    const auto values = valuesOf(run);
+std::string nameOfSweptRun(std::span<const std::string> keys, std::span<const std::string> values) {
     std::string name;
-    for (std::size_t i = 0; i < axes_.size(); ++i)
-        name += (i > 0 ? " " : "") + axes_[i].key + "=" + values[i];
+    for (std::size_t i = 0; i < keys.size(); ++i) name += (i > 0 ? " " : "") + keys[i] + "=" + values[i];
     return name;
+}
+
+std::string Sweep::nameOf(std::size_t run) const {
+    return nameOfSweptRun(keys(), valuesOf(run));
 }
 
 Result<std::vector<RunSpec>> Sweep::specsFrom(const boost::json::value& settings) const {

@@ -13,6 +13,9 @@ namespace rondo {
 
 inline constexpr std::size_t kMostSweepRuns = 10'000;
 
+/// "workers=4 seed=2"
+std::string nameOfSweptRun(std::span<const std::string> keys, std::span<const std::string> values);
+
 /// A grid of runs: every combination of the keys' values, the last key changing fastest.
 class Sweep {
   public:
@@ -24,7 +27,6 @@ class Sweep {
     std::vector<std::string> keys() const;
     /// The value of each key in a run, as it was written.
     std::vector<std::string> valuesOf(std::size_t run) const;
-    /// "workers=4 seed=2"
     std::string nameOf(std::size_t run) const;
     /// The validated settings of all runs, or the problems of the first invalid one and the number of invalid
     /// runs.

@@ -7,6 +7,7 @@
 
 #include "engine/base/format_text.h"
 #include "engine/base/json/read_json.h"
+#include "engine/base/mean_and_deviation.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/results/answer.h"
@@ -21,8 +22,6 @@ constexpr std::string_view kSeed = "seed";
 using Line = std::vector<std::string>;
 /// The first columns, which every sweep has.
 constexpr std::size_t kCommonColumns = 5;
-constexpr std::array kSummarised{std::pair(Metric::Seconds, "%.6g"), std::pair(Metric::TestAccuracy, "%.4f"),
-                                 std::pair(Metric::TrainLoss, "%.4f"), std::pair(Metric::TestLoss, "%.4f")};
 
 std::string shortest(double value) {
     char text[32];
@@ -52,23 +51,24 @@ Line operator+(Line a, const Line& b) {
     return a;
 }
 
-std::optional<SweepSummary> summaryOf(const std::vector<const SweepRow*>& rows, Metric metric) {
-    std::optional<SweepSummary> all;
-    for (const SweepRow* row : rows) {
-        const std::optional<double> value = row->metrics[metric];
-        if (!value) return std::nullopt;
-        if (!all) all = SweepSummary{0, *value, *value};
-        all->mean += *value / static_cast<double>(rows.size());
-        all->least = std::min(all->least, *value);
-        all->most = std::max(all->most, *value);
+std::optional<SweepSummary> summaryOf(const std::vector<SweepRow>& rows, const SweepGroup& group,
+                                      Metric metric) {
+    std::vector<double> values;
+    for (const std::size_t row : group.finished) {
+        const std::optional<double> value = rows[row].metrics[metric];
+        if (!value) return std::nullopt;  // the mean of only those that reach a target would look too good
+        values.push_back(*value);
     }
-    if (all && std::isnan(all->mean)) all->least = all->most = all->mean;
-    return all;
+    if (values.empty()) return std::nullopt;
+    const auto [mean, deviation] = MeanAndDeviation::of(values);
+    if (std::isnan(mean)) return SweepSummary{mean, mean, mean, mean};
+    return SweepSummary{mean, deviation, std::ranges::min(values), std::ranges::max(values)};
 }
 
 json::value summaryJson(const std::optional<SweepSummary>& summary) {
     if (!summary) return nullptr;
     return {{"mean", jsonNumber(summary->mean)},
+            {"std", jsonNumber(summary->deviation)},
             {"min", jsonNumber(summary->least)},
             {"max", jsonNumber(summary->most)}};
 }
@@ -84,10 +84,21 @@ std::string onOneLine(std::string text) {
     return text;
 }
 
-std::string summaryText(const char* pattern, const std::optional<SweepSummary>& summary) {
+std::string summaryCell(Metric metric, const std::optional<SweepSummary>& summary) {
     if (!summary) return "-";
-    return rounded(pattern, summary->mean) + " (" + rounded(pattern, summary->least) + " to " +
-           rounded(pattern, summary->most) + ")";
+    const MetricUnit unit = infoOf(metric).unit;
+    const bool isBounded = unit == MetricUnit::Fraction || unit == MetricUnit::R2 || unit == MetricUnit::Loss;
+    const std::string mean = formatText(isBounded ? "%.4f" : "%.6g", summary->mean);
+    if (std::isnan(summary->deviation)) return mean;
+    return mean + " ± " + formatText(isBounded ? "%.4f" : "%.2g", summary->deviation);
+}
+
+/// A terminal has room for only some of the summarised metrics.
+bool isShownInSummary(Metric metric) {
+    using enum Metric;
+    constexpr std::array kShown{Seconds,   TestAccuracy,        Auc,           TestR2,           TestRmse,
+                                TrainLoss, WorstClientAccuracy, StepsToTarget, BackdoorAccuracy, TestLoss};
+    return std::ranges::contains(kShown, metric);
 }
 
 }  // namespace
@@ -120,17 +131,17 @@ SweepTable::SweepTable(std::vector<std::string> keys, std::span<const RunSpec> s
         if (measuresTrust) add({{BackdoorAccuracy}, {Epsilon}});
     }
     for (const Metric metric : metricsIn(kInSweepTable)) add({{metric}});
-    summarised_.assign(kSummarised.begin(), kSummarised.end());
+    alwaysSummarised_ = {Seconds, TestAccuracy, TrainLoss, TestLoss};
     const auto regressions =
         std::ranges::count_if(specs, [](const RunSpec& spec) { return mainScoreOf(spec) == TestR2; });
     if (regressions == 0) return;
-    summarised_.insert(summarised_.end(), {{TestR2, "%.4f"}, {TestRmse, "%.6g"}});
+    alwaysSummarised_.insert(alwaysSummarised_.end(), {TestR2, TestRmse});
     if (regressions < std::ssize(specs)) {
         columns_.insert(columns_.end() - std::ssize(metricsIn(kInSweepTable)),
                         {{TestR2, "%.4f"}, {TestRmse}});
         return;
     }
-    std::erase_if(summarised_, [](const auto& one) { return one.first == TestAccuracy; });
+    std::erase(alwaysSummarised_, TestAccuracy);
     for (Column& column : columns_)
         if (const Metric other = counterpartOf(column.metric, TestR2); other != column.metric)
             column = {other, "%.6g"};
@@ -154,29 +165,40 @@ Line SweepTable::keysButSeed() const {
     return keys;
 }
 
+bool SweepTable::hasSeeds() const {
+    return std::ranges::contains(keys_, kSeed);
+}
+
+std::vector<Metric> SweepTable::summarised() const {
+    std::vector<Metric> metrics = alwaysSummarised_;
+    for (std::size_t i = 0; i < kMetrics; ++i) {
+        const auto metric = static_cast<Metric>(i);
+        const auto hasIt = [metric](const SweepRow& row) { return row.metrics[metric].has_value(); };
+        const MetricInfo& info = infoOf(metric);
+        const bool isResult =
+            isScore(metric) || (info.better != MetricInfo::Better::Neither && info.lists != 0) ||
+            metric == Metric::StepsToTarget || metric == Metric::SecondsToTarget || metric == Metric::Steps;
+        if (isResult && !std::ranges::contains(metrics, metric) && std::ranges::any_of(rows_, hasIt))
+            metrics.push_back(metric);
+    }
+    return metrics;
+}
+
 std::vector<SweepGroup> SweepTable::groups() const {
-    const auto seed = std::find(keys_.begin(), keys_.end(), kSeed);
-    if (seed == keys_.end()) return {};
+    const auto seed = std::ranges::find(keys_, kSeed);
     std::vector<SweepGroup> groups;
-    std::vector<std::vector<const SweepRow*>> members;
-    for (const SweepRow& row : rows_) {
-        Line values = row.values;
-        values.erase(values.begin() + (seed - keys_.begin()));
-        const auto place = static_cast<std::size_t>(
-            std::find_if(groups.begin(), groups.end(),
-                         [&](const SweepGroup& group) { return group.values == values; }) -
-            groups.begin());
-        if (place == groups.size()) {
-            groups.push_back({.values = values});
-            members.emplace_back();
-        }
-        if (row.status == RunState::Finished) members[place].push_back(&row);
+    std::map<Line, std::size_t> places;
+    for (std::size_t row = 0; row < rows_.size(); ++row) {
+        Line values = rows_[row].values;
+        if (seed != keys_.end()) values.erase(values.begin() + (seed - keys_.begin()));
+        const auto [place, isNew] = places.try_emplace(values, groups.size());
+        if (isNew) groups.push_back({.values = std::move(values)});
+        groups[place->second].rows.push_back(row);
+        if (rows_[row].status == RunState::Finished) groups[place->second].finished.push_back(row);
     }
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-        groups[i].runs = members[i].size();
-        for (const auto& [metric, pattern] : summarised_)
-            groups[i].summaries[metric] = summaryOf(members[i], metric);
-    }
+    const std::vector<Metric> metrics = summarised();
+    for (SweepGroup& group : groups)
+        for (const Metric metric : metrics) group.summaries[metric] = summaryOf(rows_, group, metric);
     return groups;
 }
 
@@ -188,18 +210,25 @@ std::string SweepTable::text() const {
         line.push_back(std::string(nameOf(row.status)) +
                        (row.error.empty() ? "" : ": " + onOneLine(row.error)));
     }
-    std::string text = inColumns(lines, keys_.size());
-    const auto all = groups();
-    if (all.empty()) return text;
-    const Line keys = keysButSeed();
-    lines = {keys + Line{"runs"}};
-    for (const SweepGroup& group : all) lines.push_back(group.values + Line{std::to_string(group.runs)});
-    for (const auto& [metric, pattern] : summarised_) {
+    const std::string text = inColumns(lines, keys_.size());
+    return hasSeeds() && !rows_.empty() ? text + '\n' + summaryText() : text;
+}
+
+std::string SweepTable::summaryText() const {
+    const std::vector<SweepGroup> all = groups();
+    std::vector<Line> lines{keysButSeed() + Line{"runs"}};
+    for (const SweepGroup& group : all) {
+        std::string runs = std::to_string(group.finished.size());
+        if (group.finished.size() < group.rows.size()) runs += " of " + std::to_string(group.rows.size());
+        lines.push_back(group.values + Line{runs});
+    }
+    for (const Metric metric : summarised()) {
+        if (!isShownInSummary(metric)) continue;
         lines.front().emplace_back(infoOf(metric).column);
         for (std::size_t i = 0; i < all.size(); ++i)
-            lines[i + 1].push_back(summaryText(pattern, all[i].summaries.at(metric)));
+            lines[i + 1].push_back(summaryCell(metric, all[i].summaries.at(metric)));
     }
-    return text + "\nMean (min to max) over the seeds of the finished runs\n" +
+    return (hasSeeds() ? "Mean ± standard deviation over the seeds of the finished runs\n" : "") +
            inColumns(lines, lines.front().size());
 }
 
@@ -220,12 +249,15 @@ json::array SweepTable::json() const {
 
 json::array SweepTable::groupsJson() const {
     json::array all;
+    if (!hasSeeds()) return all;
     const Line keys = keysButSeed();
+    const std::vector<Metric> metrics = summarised();
     for (const SweepGroup& group : groups()) {
         json::object line;
         for (std::size_t i = 0; i < keys.size(); ++i) line[keys[i]] = valueOf(group.values[i]);
-        line["runs"] = group.runs;
-        for (const auto& [metric, pattern] : summarised_)
+        line["runs"] = group.finished.size();
+        line["unfinished"] = group.rows.size() - group.finished.size();
+        for (const Metric metric : metrics)
             line[infoOf(metric).column] = summaryJson(group.summaries.at(metric));
         all.push_back(std::move(line));
     }

@@ -19,15 +19,15 @@ struct SweepRow {
     MetricValues metrics = {};
 };
 
-/// Over runs that differ only in their seed. If one of them is NaN, all three are.
+/// Over runs that differ only in their seed. If one of them is NaN, all of these are.
 struct SweepSummary {
-    double mean = 0, least = 0, most = 0;
+    double mean = 0, deviation = 0, least = 0, most = 0;  ///< a single run has no deviation, so it is NaN
 };
 struct SweepGroup {
-    std::vector<std::string> values;  ///< of all keys except seed
-    std::size_t runs = 0;             ///< number of finished runs, which are the only ones counted
-    std::map<Metric, std::optional<SweepSummary>> summaries =
-        {};  ///< of time, test accuracy and training loss
+    std::vector<std::string> values;         ///< of all keys except seed
+    std::vector<std::size_t> rows = {};      ///< all that belong to it
+    std::vector<std::size_t> finished = {};  ///< those of them that are summarised
+    std::map<Metric, std::optional<SweepSummary>> summaries = {};
 };
 
 /// The results of a sweep: one row for each run, in order.
@@ -38,12 +38,18 @@ class SweepTable {
     void add(SweepRow row) { rows_.push_back(std::move(row)); }
 
     const std::vector<SweepRow>& rows() const { return rows_; }
-    /// One for each combination of the other keys, in order; empty unless the seed varies.
+    const std::vector<std::string>& keys() const { return keys_; }
+    std::vector<std::string> keysButSeed() const;
+    /// One for each combination of these keys, in order.
     std::vector<SweepGroup> groups() const;
+    /// The metrics that the groups summarise: the time, the losses and every score that a run has.
+    std::vector<Metric> summarised() const;
 
-    /// For a terminal: aligned columns, followed by the groups.
+    /// For a terminal: aligned columns, followed by summaryText() if the seed varies.
     std::string text() const;
+    std::string summaryText() const;
     boost::json::array json() const;
+    /// Empty unless the seed varies.
     boost::json::array groupsJson() const;
 
     // RFC 4180, line by line, so that a file can be written while the sweep runs. Numbers are as short as
@@ -60,12 +66,12 @@ class SweepTable {
 
         std::optional<double> valueIn(const SweepRow& row) const;
     };
-    std::vector<std::string> keysButSeed() const;
+    bool hasSeeds() const;
     std::vector<std::string> heading() const;
 
     std::vector<std::string> keys_;
     std::vector<Column> columns_;
-    std::vector<std::pair<Metric, const char*>> summarised_;  ///< over the seeds, with their patterns
+    std::vector<Metric> alwaysSummarised_;  ///< even if no run has them
     std::vector<SweepRow> rows_;
 };
 

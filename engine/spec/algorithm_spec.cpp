@@ -392,9 +392,19 @@ void YogiRule::describe(SpecVisitor& v) {
 
 void FederatedAlgorithm::describe(SpecVisitor& v) {
     clients.describe(v);
-    v.integer({"local_epochs", "Local epochs",
-               "Passes that a client makes over its data before it sends an update", "epochs"},
+    v.integer({.key = "local_epochs",
+               .label = "Local epochs",
+               .help = "Passes that a client makes over its data before it sends an update",
+               .unit = "epochs",
+               .applies = localSteps == 0},
               localEpochs, {1, 10'000});
+    v.integer({.key = "local_steps",
+               .label = "Local steps",
+               .help = "Optimiser steps that every client makes before it sends an update, whatever its "
+                       "amount of data; 0 uses the local epochs instead",
+               .unit = "steps",
+               .unset = localSteps == 0},
+              localSteps, {0, 1'000'000});
     v.real({"proximal_mu", "Proximal μ",
             "Strength of FedProx's proximal term, which pulls a client's weights towards the global model; 0 "
             "turns it off"},

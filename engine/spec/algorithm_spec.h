@@ -286,6 +286,7 @@ struct FederatedAlgorithm {
     static constexpr std::string_view kind = "federated";
     ClientsSpec clients;
     std::int64_t localEpochs = 1;
+    std::int64_t localSteps = 0;  ///< if set, it replaces localEpochs
     double proximalMu = 0;
     ClientCorrection correction = ClientCorrection::None;
     std::int64_t buffer = 0;  ///< updates the server waits for, from any client; 0: all of a round

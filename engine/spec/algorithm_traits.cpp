@@ -151,7 +151,8 @@ AlgorithmTraits declaredTraits(const FederatedAlgorithm& a) {
     AlgorithmTraits traits = declaredTraits(LargeBatchAlgorithm{});
     traits.title = "Federated averaging (FedAvg)";
     traits.workerMessage = "client update";
-    traits.localEpochs = a.localEpochs;
+    traits.localEpochs = a.localSteps > 0 ? 0 : a.localEpochs;
+    traits.localSteps = a.localSteps;
     traits.updateBuffer = a.buffer;
     traits.correction = a.correction;
     traits.siteRounds = a.siteRounds;

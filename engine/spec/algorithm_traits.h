@@ -87,8 +87,9 @@ struct AlgorithmTraits {
     /// The probability that a worker's task fails and is re-executed, if tasks can be re-executed.
     std::optional<double> taskFailure = {};
 
-    /// Epochs of local training behind an update, which is then a weight delta; 0 if updates are gradients.
-    std::int64_t localEpochs = 0;
+    /// The local training behind an update, which is then a weight delta. At most one of them is set, and
+    /// neither if updates are gradients.
+    std::int64_t localEpochs = 0, localSteps = 0;
     std::int64_t updateBuffer =
         0;  ///< updates from any round that make a server step; 0 if there is no buffer
     ClientCorrection correction = ClientCorrection::None;
@@ -105,7 +106,7 @@ struct AlgorithmTraits {
     bool hasClients() const { return layout == RankLayout::Clients; }
     bool shardsModel() const { return shardsLayers || shardsTensors; }
     bool overlaps() const { return overlapBucketMb.has_value(); }
-    bool trainsLocally() const { return localEpochs > 0; }
+    bool trainsLocally() const { return localEpochs > 0 || localSteps > 0; }
     /// True if every step has one global batch, after which the workers can be paused and evaluated together.
     bool lockStep() const { return synchrony != Synchrony::Asynchronous; }
     /// True if a slow worker may skip steps that the others have made without it.

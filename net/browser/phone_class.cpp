@@ -201,9 +201,13 @@ void PhoneClass::announce() {
 
 void PhoneClass::begin(const RemoteTask& task, std::int64_t seats) {
     const std::lock_guard lock(mutex_);
-    const boost::json::object message{
-        {"type", "task"},        {"pool", task.pool},   {"widths", boost::json::value_from(task.widths)},
-        {"epochs", task.epochs}, {"batch", task.batch}, {"generated_tests", task.generatedTests}};
+    const boost::json::object message{{"type", "task"},
+                                      {"pool", task.pool},
+                                      {"widths", boost::json::value_from(task.widths)},
+                                      {"epochs", task.epochs},
+                                      {"steps", task.steps},
+                                      {"batch", task.batch},
+                                      {"generated_tests", task.generatedTests}};
     task_ = {Outgoing(boost::json::serialize(message)), Outgoing(encodeTestSamples(task))};
     model_.reset();
     holders_.assign(static_cast<std::size_t>(seats), 0);

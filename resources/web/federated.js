@@ -2,11 +2,11 @@
 // browser may slow its timers down.
 "use strict";
 
-/** @typedef {{pool: number, widths: number[], epochs: number, batch: number, generated_tests?: boolean}} Task */
+/** @typedef {{pool: number, widths: number[], epochs: number, steps: number, batch: number, generated_tests?: boolean}} Task */
 /** @typedef {{invited: boolean, drawings: number, wants_volunteers: boolean, factor: number, digits?: number[]}} Invitation */
 
 const BINARY = { model: 1, testSamples: 2, update: 3, headerBytes: 20 };
-const NO_TASK = { pool: 1, widths: [], epochs: 0, batch: 1 };
+const NO_TASK = { pool: 1, widths: [], epochs: 0, steps: 0, batch: 1 };
 const ALONE = { epochs: 40, learningRate: 0.2 };
 
 /** What a phone knows about one run of the class. */
@@ -53,7 +53,7 @@ class Training {
         const of = JSON.stringify(drawings), { pool, widths, batch } = this.task;
         if (this.prepared && this.prepared.of === of) return this.prepared;
         const variants = drawings.map((drawing) => variantsOf(drawing, pool)), alone = Mlp.untrained(widths);
-        alone.train(variants, ALONE.epochs, batch, ALONE.learningRate);
+        alone.train(variants, ALONE.epochs * Math.ceil(variants.length / batch), batch, ALONE.learningRate);
         return (this.prepared = { of, variants, accuracyAlone: alone.accuracy(this.testSamples) });
     }
 }
@@ -147,9 +147,9 @@ class FederatedClient {
 
     /** @param {number} ticket @param {number} learningRate @param {Float32Array} weights */
     answer(ticket, learningRate, weights) {
-        const { widths, epochs, batch } = this.training.task;
+        const { widths, epochs, steps, batch } = this.training.task;
         const { variants, accuracyAlone } = this.training.ownData(this.drawings), local = new Mlp(widths, weights.slice());
-        const loss = local.train(variants, epochs, batch, learningRate);
+        const loss = local.train(variants, steps || epochs * Math.ceil(variants.length / batch), batch, learningRate);
         // The host can ask for an attack only if the student has volunteered.
         const factor = this.volunteers ? this.invitation.factor : 1;
         const message = new ArrayBuffer(BINARY.headerBytes + weights.byteLength);

@@ -103,20 +103,21 @@ class Mlp {
     /**
      * Returns the mean loss.
      * @param {Sample[][]} drawings each with its variants, of which every epoch takes one at random
-     * @param {number} epochs @param {number} batchSize @param {number} learningRate
+     * @param {number} steps @param {number} batchSize @param {number} learningRate
      */
-    train(drawings, epochs, batchSize, learningRate) {
-        let lossSum = 0;
-        for (let epoch = 0; epoch < epochs; ++epoch) {
+    train(drawings, steps, batchSize, learningRate) {
+        let lossSum = 0, trained = 0;
+        for (let step = 0; step < steps && drawings.length;) {
             const samples = drawings.map((variants) => variants[Math.floor(Math.random() * variants.length)])
                 .map((sample) => ({ sample, key: Math.random() })).sort((a, b) => a.key - b.key).map(({ sample }) => sample);
-            for (let first = 0; first < samples.length; first += batchSize) {
+            for (let first = 0; first < samples.length && step < steps; first += batchSize, ++step) {
                 const batch = samples.slice(first, first + batchSize);
                 const { loss, gradient } = this.gradientOf(batch);
                 for (let i = 0; i < this.size; ++i) this.weights[i] -= learningRate * gradient[i];
                 lossSum += loss * batch.length;
+                trained += batch.length;
             }
         }
-        return lossSum / (epochs * drawings.length);
+        return lossSum / trained;
     }
 }

@@ -98,6 +98,7 @@ json::object comparable(const Report& report) {
          {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted", "events_dropped", "seconds",
           "samples_per_second", "bubble_fraction", "faults", "time_split", "notices"})
         all.erase(name);
+    all.erase("resumed");
     all.erase("resumed_with_changes");  // another place counts as a change
     // The mean error of two parts of a run is a sum in another order.
     if (all.contains("compression") && all["compression"].is_object())

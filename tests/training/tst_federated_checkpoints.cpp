@@ -70,6 +70,7 @@ Report run(const RunSpec& spec, TrainingOptions options = {}) {
 
 /// The report without what depends on real time or on the workers.
 std::string comparable(Report report) {
+    report.signs.resumed = false;
     report.signs.resumedWithChanges = false;  // the number of workers changes
     json::object all = toJson(report);
     for (const char* name : {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted"})

@@ -129,6 +129,7 @@ class TestModelled : public QObject {
     void recordedRun_isCompleteAndUnchanged() {
         // More messages than a recorder keeps in memory, made faster than it writes.
         RunSpec spec = modelledSpec(128, 6.4, AllReduceAlgorithm{.overlap = false});
+        spec.cluster.link.jitterUs = 1;  // so that no shortcut applies
         const Report plain = train(spec).report;
         QTemporaryDir folder;
         const std::string file = folder.filePath("run.rondo").toStdString();
@@ -192,6 +193,48 @@ class TestModelled : public QObject {
         computed.wallSeconds = simulated.report.wallSeconds;
         QCOMPARE(computed.status, RunState::Finished);
         QCOMPARE(boost::json::serialize(toJson(computed)), boost::json::serialize(toJson(simulated.report)));
+    }
+
+    void largeRing_hasTheMessagesOfSixteenRanks_andEverythingElseOfAll_data() {
+        QTest::addColumn<QString>("changes");
+        for (const char* changes : {"algorithm.overlap=false", "algorithm.bucket_mb=0.02 workers=67",
+                                    "cluster.overrides.0.worker=3 cluster.overrides.0.speed=0.001",
+                                    "algorithm.kind=zero algorithm.stage=3 cluster.device_gflops=0.1"})
+            QTest::newRow(changes) << changes;
+    }
+    void largeRing_hasTheMessagesOfSixteenRanks_andEverythingElseOfAll() {
+        QFETCH(QString, changes);
+        RunSpec base = modelledSpec(65, 0.100003, AllReduceAlgorithm{});
+        base.model = MlpModel{{31, 31}};
+        base.stop = {.steps = 2};
+        boost::json::value settings = toStandardJson(base);
+        for (const QString& one : changes.split(' '))
+            settings = withAssignment(settings, one.toStdString()).value();
+        RunSpec spec = runSpecFrom(settings).value();
+        const TracedRun derived(spec);
+        // A fault that never strikes makes the run send every message.
+        spec.cluster.link.sharing = LinkSharing::Fifo;
+        spec.faults = {{.kind = FaultKind::Slow, .worker = 0, .atStep = 99, .factor = 2}};
+        const TracedRun sent(spec);
+        const auto sorted = []<class Kind>(std::vector<Kind> events, int ranks) {
+            std::erase_if(events, [ranks](const Kind& one) { return one.stamp.rank.value >= ranks; });
+            std::vector<std::vector<std::byte>> all;
+            for (Kind& one : events) {
+                one.stamp.sequence = 0;
+                if constexpr (requires { one.peer; }) one.peer = Rank{kNone};
+                encode(one, all.emplace_back());
+            }
+            std::ranges::sort(all);
+            return all;
+        };
+        QCOMPARE(eventsOfKind<MessagesLimited>(derived.events).at(0).ranks, 16);
+        QVERIFY(eventsOfKind<MessagesLimited>(sent.events).empty());
+        QCOMPARE(std::ssize(eventsOfKind<Message>(sent.events)), sent.report.traffic.messages);
+        QVERIFY(sorted(eventsOfKind<Message>(derived.events), 99) ==
+                sorted(eventsOfKind<Message>(sent.events), 16));
+        QVERIFY(sorted(eventsOfKind<Span>(derived.events), 99) ==
+                sorted(eventsOfKind<Span>(sent.events), 99));
+        QVERIFY(toJson(derived.report).at("traffic") == toJson(sent.report).at("traffic"));
     }
 
     void faultInjectedIntoAComputedRing_isFelt() {

@@ -144,8 +144,8 @@ std::shared_ptr<const Checkpoint> readFrom(const QString& file) {
 /// The report without values that depend on real time or on the order of a sum.
 json::object comparable(const Report& report, bool time) {
     json::object all = toJson(report);
-    for (const char* name :
-         {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted", "events_dropped"})
+    for (const char* name : {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted",
+                             "events_dropped", "resumed"})
         all.erase(name);
     if (time) return all;
     for (const char* name : {"seconds", "samples_per_second", "bubble_fraction", "faults", "time_split"})

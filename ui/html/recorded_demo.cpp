@@ -4,31 +4,34 @@
 
 #include "engine/base/json/read_json.h"
 #include "ui/run/settings/json_paths.h"
+#include "ui/run/sources/background_runs.h"
 #include "ui/run/sources/engine_process.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/contrast_slides.h"
-#include "ui/views/comparison/sweep_trainer.h"
 
 namespace rondo::ui {
 
 namespace {
 
-/// Waits for the run. `problem` gets the reason if it gives no result.
-std::optional<RunOutcome> runAlternative(const RunSpec& spec, const QString& recording, QString& problem) {
-    std::optional<RunOutcome> result;
+/// Waits for the runs, whose outcomes keep their order. `problem` gets the reason if one gives no result.
+std::vector<RunOutcome> runAlternatives(const std::vector<RunOrder>& orders, QString& problem) {
+    std::vector<RunOutcome> outcomes(orders.size());
     QEventLoop running;
-    SweepTrainer trainer(EngineProcess::besideThisProgram().file, nullptr);
-    QObject::connect(&trainer, &SweepTrainer::finished, &running, [&](const RunOutcome& outcome) {
-        result = outcome;
-        running.quit();
-    });
-    QObject::connect(&trainer, &SweepTrainer::failed, &running, [&](const QString& why) {
-        problem = why;
-        running.quit();
-    });
-    trainer.start(spec, recording);
-    if (trainer.running()) running.exec();
-    return result;
+    BackgroundRuns trainer(EngineProcess::besideThisProgram().file, nullptr);
+    QObject::connect(
+        &trainer, &BackgroundRuns::finished, &running, [&](const RunOrder& order, const RunOutcome& outcome) {
+            outcomes.at(static_cast<std::size_t>(
+                std::ranges::find(orders, order.recording, &RunOrder::recording) - orders.begin())) = outcome;
+            if (!trainer.isRunning()) running.quit();
+        });
+    QObject::connect(&trainer, &BackgroundRuns::failed, &running,
+                     [&](const RunOrder& /*order*/, const QString& why) {
+                         problem = why;
+                         running.quit();
+                     });
+    for (const RunOrder& order : orders) trainer.start(order);
+    if (trainer.isRunning()) running.exec();
+    return outcomes;
 }
 
 }  // namespace
@@ -55,19 +58,25 @@ SlideDemo recordedDemo(const RunStore& store, const QDir& folder, QString& warni
     };
     AnswerGrid grid{{{}}};
     std::vector<std::optional<RunSpec>> alternatives;
+    std::vector<RunOrder> orders;
     for (const boost::json::value& value : control.values) {
         const auto alternative = question.with(spec, control, value);
         if (!alternative) return withoutAnswer(QString::fromStdString(alternative.error()));
         const bool isRecorded = isUsable && isSameRun(*alternative, spec);
-        if (isRecorded) grid.chosen = grid.columns.front().size();
-        QString problem;
-        const auto outcome =
-            isRecorded ? RunOutcome::of(*store.result())
-                       : runAlternative(*alternative, recordingOf(grid.columns.front().size()), problem);
-        if (!outcome) return withoutAnswer(problem);
-        grid.columns.front().push_back({outcome});
+        if (isRecorded && !grid.chosen)
+            grid.chosen = alternatives.size();
+        else
+            orders.push_back(
+                {.spec = *alternative, .recording = recordingOf(alternatives.size()).toStdString()});
         alternatives.emplace_back(*alternative);
     }
+    QString problem;
+    std::vector<RunOutcome> outcomes = runAlternatives(orders, problem);
+    if (!problem.isEmpty()) return withoutAnswer(problem);
+    if (grid.chosen)
+        outcomes.insert(outcomes.begin() + static_cast<std::ptrdiff_t>(*grid.chosen),
+                        RunOutcome::of(*store.result()));
+    for (const RunOutcome& outcome : outcomes) grid.columns.front().push_back({outcome});
     demo.answer = figureOfDemo(demo.preset, grid);
     if (const auto other = grid.chosen ? contrastIn(alternatives, spec, question) : std::nullopt)
         demo.contrast = recordingOf(*other);

@@ -116,6 +116,11 @@ void MainWindow::connectFiles() {
             [this](const Session::Settings& settings) { cluster().files().openAside(settings); });
     connect(comparisonFiles_, &ComparisonFiles::opened, this,
             [this] { panels_->show({QStringLiteral("compare")}); });
+    connect(comparisonFiles_, &ComparisonFiles::sweepOpened, this, [this] {
+        showPlace(Place::Lab);
+        form_->showQuestion(false);  // the chart would otherwise show the example's answer
+        Q_EMIT panels_->get<ComparisonPanel>().chartWanted();
+    });
     connect(recordedRuns_, &RecordedRuns::chosen, this, open);
     connect(recordedRuns_, &RecordedRuns::renamed, &kept_, &KeptRuns::takeName);
     connect(recordedRuns_, &RecordedRuns::listWanted, this, [this] { showPlace(Place::Runs); });

@@ -10,6 +10,7 @@
 #include <QRegularExpression>
 #include <utility>
 
+#include "engine/results/study.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
@@ -37,7 +38,8 @@ bool isRecording(const QString& file) {
 }
 
 bool isComparison(const QString& file) {
-    return looksLikeComparison(file) || file.endsWith('.' + kComparisonSuffix);
+    return looksLikeComparison(file) || file.endsWith('.' + kComparisonSuffix) ||
+           looksLikeReport(file.toStdString());
 }
 
 QString asMenuText(QString name) {

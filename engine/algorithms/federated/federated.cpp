@@ -100,17 +100,24 @@ double gflopOfEncoding(const RunSpec& spec, const ModelPlan& model) {
     return spec.cluster.compressionCost * messageFlops(spec, model.trainedParameters()).encode / 1e9;
 }
 
+LocalWork localWorkOf(const RunSpec& spec, std::int64_t own) {
+    if (own <= 0) return {};
+    const AlgorithmTraits traits = traitsOf(spec);
+    const std::int64_t batch = std::max<std::int64_t>(1, spec.batch), batches = (own + batch - 1) / batch;
+    const std::int64_t steps = std::max({traits.localEpochs * batches, traits.localSteps, std::int64_t{1}});
+    return {steps, steps / batches * own + steps % batches * batch};
+}
+
 std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,
                                     std::span<const std::int64_t> samples) {
-    const std::int64_t parameters = model.trainedParameters(), cohort = chosenPerRound(*clientsOf(spec)),
-                       epochs = traitsOf(spec).localEpochs;
+    const std::int64_t parameters = model.trainedParameters(), cohort = chosenPerRound(*clientsOf(spec));
     const double gflop = gflopPerSample(model), encoding = gflopOfEncoding(spec, model),
                  down = static_cast<double>(messagesEachWay(spec) * parameters) * 4,
                  up = static_cast<double>(uploadBytes(spec, parameters, RunningStatistics(model).size()));
     const MaskTalk before = talkBefore(spec, cohort), after = talkAfter(spec, cohort);
     std::vector<ClientLoad> loads;
     for (const std::int64_t own : samples) {
-        const std::int64_t processed = epochs > 0 ? own * epochs : std::min(own, spec.batch);
+        const std::int64_t processed = localWorkOf(spec, own).samples;
         loads.push_back({gflop * static_cast<double>(processed) + encoding, down, up, before, after});
     }
     return loads;
@@ -133,6 +140,11 @@ double epochsPerRound(const RunSpec& spec, std::int64_t samples) {
     if (const std::int64_t epochs = traitsOf(spec).localEpochs; epochs > 0)
         return static_cast<double>(updatesPerRound(spec) * epochs) / all;
     const double each = static_cast<double>(samples) / all;
+    if (traitsOf(spec).trainsLocally()) {
+        const std::int64_t own = std::max<std::int64_t>(1, std::llround(each));
+        return static_cast<double>(updatesPerRound(spec) * localWorkOf(spec, own).samples) /
+               (all * static_cast<double>(own));
+    }
     return static_cast<double>(chosenPerRound(clients)) / all *
            std::min(1.0, static_cast<double>(spec.batch) / each);
 }

@@ -12,9 +12,9 @@
 namespace rondo {
 
 /// FedAvg (McMahan et al. 2017), its variants, and FedSGD. In each round the server samples clients and sends
-/// them the model. Each trains for some epochs on its own data and returns its weight delta, and the server
-/// applies their mean, weighted by sample counts. In FedSGD (`large_batch`) a client returns the gradient of
-/// one batch instead, and the weighted mean goes to the server's optimiser.
+/// them the model. Each trains some epochs or steps on its own data and returns its weight delta, and the
+/// server applies their mean, weighted by sample counts. In FedSGD (`large_batch`) a client returns the
+/// gradient of one batch instead, and the weighted mean goes to the server's optimiser.
 ///
 ///   FedProx   (Li et al. 2020) A proximal term, `proximal_mu`, pulls clients towards the global model.
 ///   SCAFFOLD  (Karimireddy et al. 2020, option II) Clients correct their gradients with control variates
@@ -43,6 +43,14 @@ class Federated {
     const ModelPlan& model_;
 };
 
+/// The training behind one client's update.
+struct LocalWork {
+    std::int64_t steps = 0, samples = 0;
+};
+/// Of a client with `own` samples. It passes over them in batches, and the last batch of a pass may be
+/// smaller.
+LocalWork localWorkOf(const RunSpec& spec, std::int64_t own);
+
 /// What each client computes and transfers in a round, given its number of samples.
 std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,
                                     std::span<const std::int64_t> samples);
@@ -52,7 +60,7 @@ std::int64_t updatesPerRound(const RunSpec& spec);
 /// running `statistics`, which are not compressed.
 std::int64_t uploadBytes(const RunSpec& spec, std::int64_t parameters, std::int64_t statistics);
 /// How many epochs of all clients' samples together are processed in a round. `samples`: their number, which
-/// matters only for large batches.
+/// does not matter with local epochs.
 double epochsPerRound(const RunSpec& spec, std::int64_t samples);
 /// The number of rounds in which the chosen clients process as many samples as `epochs` epochs of all have.
 std::int64_t roundsUntil(const RunSpec& spec, std::int64_t samples, std::int64_t epochs);

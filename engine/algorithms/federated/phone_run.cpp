@@ -12,7 +12,7 @@ namespace rondo {
 
 namespace {
 
-constexpr std::int64_t kPhoneTestSamples = 250, kMaxPhoneEpochs = 20;
+constexpr std::int64_t kPhoneTestSamples = 250, kMaxPhoneEpochs = 20, kMaxPhoneSteps = 100;
 
 const SplitSpec kSplitOfPhones = LabelsSplit{kClassesPerPhone};
 
@@ -31,7 +31,9 @@ Problems phoneSettingProblems(const RunSpec& spec) {
             "phones apply no correction; use none");
     require(algorithm->proximalMu == 0, "algorithm.proximal_mu", "phones have no proximal term; use 0");
     require(algorithm->buffer == 0, "algorithm.buffer", "phones train in rounds; use 0");
-    require(algorithm->localEpochs <= kMaxPhoneEpochs, "algorithm.local_epochs",
+    require(algorithm->localSteps <= kMaxPhoneSteps, "algorithm.local_steps",
+            "phones train for at most " + std::to_string(kMaxPhoneSteps) + " steps in a round");
+    require(traitsOf(spec).localEpochs <= kMaxPhoneEpochs, "algorithm.local_epochs",
             "phones train for at most " + std::to_string(kMaxPhoneEpochs) + " epochs in a round");
     require(std::holds_alternative<NoCompression>(spec.compression), "compression.kind",
             "phones send uncompressed updates; use none");
@@ -147,7 +149,8 @@ Problems phoneModelProblems(const ModelPlan& model) {
 
 RemoteTask phoneTaskOf(const RunSpec& spec, const ModelPlan& model, const Samples& test) {
     if (Problems problems = phoneModelProblems(model); !problems.empty()) throw BadInput(std::move(problems));
-    RemoteTask task{.epochs = traitsOf(spec).localEpochs, .batch = spec.batch};
+    RemoteTask task{
+        .epochs = traitsOf(spec).localEpochs, .steps = traitsOf(spec).localSteps, .batch = spec.batch};
     describeMlp(model, task);
     addTestSamples(test, task);
     task.generatedTests = !isFromFiles(spec.data);

@@ -79,7 +79,7 @@ std::vector<AccountingRule> accountingRules() {
          "learning_rate momentum weight_decay beta1 beta2 epsilon warmup_steps schedule decay_steps "
          "milestones decay_factor final_fraction clip_norm"},
         {"algorithm.kind=", "federated large_batch"},
-        {"algorithm.", "clients fraction local_epochs proximal_mu baselines"},
+        {"algorithm.", "clients fraction local_epochs local_steps proximal_mu baselines"},
         {"algorithm.server.kind=", "average momentum adagrad adam yogi"},
         {"algorithm.server.", "learning_rate momentum beta1 beta2 tau"},
         {"compression.kind=", "none fp16 top_k dgc quantize sign power_sgd random_mask"},

@@ -20,8 +20,9 @@ inline constexpr float kPhoneAttackFactor = -10;
 /// How a phone trains: an MLP with ReLU on max-pooled images of 28 × 28 pixels, with plain SGD.
 struct RemoteTask {
     std::int64_t pool = 1;
-    std::vector<std::int64_t> widths;  ///< from the inputs to the classes
-    std::int64_t epochs = 1, batch = 1;
+    std::vector<std::int64_t> widths;    ///< from the inputs to the classes
+    std::int64_t epochs = 1, steps = 0;  ///< of local training; one of them is 0
+    std::int64_t batch = 1;
     /// Some test samples, on which a phone evaluates a model of its own: pooled pixels, and then the labels.
     std::vector<std::uint8_t> testPixels, testLabels;
     bool generatedTests = false;  ///< they are no real handwriting

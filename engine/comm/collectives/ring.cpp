@@ -16,13 +16,13 @@ void turn(Communicator& comm, Values values, int out, int in, const CollectiveTr
 }
 
 /// Rank r sends chunk r + `shift` first.
-bool skipsMessages(Communicator& comm, Values values, int shift) {
+bool skipsMessages(Communicator& comm, Values values, int shift, const CollectiveTraits& traits) {
     if (!values.onlyCounted()) return false;
     const int n = comm.worldSize();
-    const auto firstBytes = [&](int member) {
-        return static_cast<std::int64_t>(chunksOf(values, n, (member + shift) % n).size() * sizeof(float));
+    const auto bytesOfChunk = [&](int chunk) {
+        return static_cast<std::int64_t>(chunksOf(values, n, chunk).size() * sizeof(float));
     };
-    return computedRing(comm, firstBytes) ||
+    return computedRing(comm, {bytesOfChunk, shift, traits.bucket, traits.microBatch, traits.carries}) ||
            tookRingShortcut(comm, static_cast<double>(values.size() * sizeof(float)) / n);
 }
 
@@ -34,7 +34,7 @@ int modulo(int a, int n) {
 
 void ringReduceScatter(Communicator& comm, Values values, CollectiveTraits traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
-    if (skipsMessages(comm, values, 0)) return;
+    if (skipsMessages(comm, values, 0, traits)) return;
     for (int step = 0; step < n - 1; ++step)
         turn(comm, values, modulo(r - step, n), modulo(r - step - 1, n), traits,
              [&](Rank right, const Parcel& parcel, Rank left, Values in) {
@@ -45,7 +45,7 @@ void ringReduceScatter(Communicator& comm, Values values, CollectiveTraits trait
 
 void ringAllGather(Communicator& comm, Values values, CollectiveTraits traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
-    if (skipsMessages(comm, values, 1)) return;
+    if (skipsMessages(comm, values, 1, traits)) return;
     for (int step = 0; step < n - 1; ++step)
         turn(comm, values, modulo(r + 1 - step, n), modulo(r - step, n), traits,
              [&](Rank right, const Parcel& parcel, Rank left, Values in) {

@@ -14,6 +14,12 @@ struct RingEnd {
     Picoseconds sent{0}, received{0};
 };
 
+/// The message that a member receives in a step.
+struct RingArrival {
+    std::size_t member = 0, step = 0;
+    Picoseconds sent{0}, received{0};
+};
+
 /// The times of the N−1 steps of a ring that has equal links to itself. They are those of NetworkModel to
 /// the picosecond, for a few arithmetic operations per message.
 ///
@@ -22,8 +28,10 @@ struct RingEnd {
 /// left neighbour has arrived: t'[i] = max(t[i] + h[i], t[i−1] + h[i−1] + α).
 ///
 /// `transfers` gets the intervals in which a member has a message on the wire, in order for each member.
+/// `arrivals` gets the messages of the first `observed` members, likewise.
 std::vector<RingEnd> ringTimes(std::span<const Picoseconds> entered, std::span<const Picoseconds> holds,
                                Picoseconds latency,
-                               FunctionRef<void(std::size_t member, Picoseconds, Picoseconds)> transfers);
+                               FunctionRef<void(std::size_t member, Picoseconds, Picoseconds)> transfers,
+                               std::size_t observed, FunctionRef<void(const RingArrival&)> arrivals);
 
 }  // namespace rondo

@@ -38,9 +38,7 @@ class VirtualCommunicator final : public Communicator,
         return transfers_;
     }
 
-    bool computeRing(FirstRingBytes firstBytes) override {
-        return network_.enterRing(rank_, lane_, firstBytes);
-    }
+    bool computeRing(const RingPass& pass) override { return network_.enterRing(rank_, lane_, pass); }
     TransferLog& transfers() { return transfers_; }
     /// When its latest flow has left, or is expected to.
     Picoseconds sendingUntil() const {
@@ -350,42 +348,54 @@ void VirtualNetwork::forEachInFlight(FunctionRef<void(Rank, Rank, ReceivedBytes)
         if (const auto& reply = end->waitingReply) visit(end->rank(), reply->first, reply->second);
 }
 
-bool VirtualNetwork::enterRing(Rank rank, Lane lane, FirstRingBytes firstBytes) {
+bool VirtualNetwork::enterRing(Rank rank, Lane lane, const RingPass& pass) {
     if (!mayComputeRings_) return false;
     const std::size_t n = taken_.size();
     OpenRing& ring = rings_[static_cast<std::size_t>(lane)];
     if (ring.members == 0) {
         // Times that may exceed the longest run are left to the scheduler, which reports them.
         const Picoseconds step =
-            model_.idleTime(Rank{0}, Rank{1}, firstBytes(0) + std::int64_t{sizeof(float)});
+            model_.idleTime(Rank{0}, Rank{1}, pass.bytesOfChunk(0) + std::int64_t{sizeof(float)});
         ring.computed = mayComputeRings_() && step < kLongestRun / static_cast<std::int64_t>(n);
         ring.entered.resize(n);
         ring.fibers.resize(n);
+        ring.received.resize(static_cast<std::size_t>(observedRanks_));
     }
     ring.members = (ring.members + 1) % n;
     if (!ring.computed) return false;
     ring.entered[rank.index()] = scheduler_.now();
     ring.fibers[rank.index()] = scheduler_.current();
-    if (ring.members == 0) finishRing(ring, lane, firstBytes);
+    if (ring.members == 0) finishRing(ring, lane, pass);
     scheduler_.suspend([] { return std::string("the other ranks of the ring"); });
+    if (rank.value >= observedRanks_) return true;
+    for (const Delivery& delivery : std::exchange(ring.received[rank.index()], {}))
+        if (DeliveryObserver* observer = endOf(rank, lane).observer) observer->delivered(delivery);
     return true;
 }
 
-void VirtualNetwork::finishRing(const OpenRing& ring, Lane lane, FirstRingBytes firstBytes) {
+void VirtualNetwork::finishRing(OpenRing& ring, Lane lane, const RingPass& pass) {
     const auto n = static_cast<std::int32_t>(taken_.size());
     const Picoseconds latency = model_.idleTime(Rank{0}, Rank{1}, 0);
     std::vector<std::int64_t> bytes(taken_.size());
     std::vector<Picoseconds> holds(taken_.size());
     for (Rank rank{0}; rank.value < n; ++rank.value) {
-        bytes[rank.index()] = firstBytes(rank.value);
+        bytes[rank.index()] = pass.bytesOfChunk((rank.value + pass.shift) % n);
         holds[rank.index()] = model_.idleTime(Rank{0}, Rank{1}, bytes[rank.index()]) - latency;
     }
     const std::int64_t allBytes = std::accumulate(bytes.begin(), bytes.end(), std::int64_t{0});
-    const auto ends =
-        ringTimes(ring.entered, holds, latency, [&](std::size_t i, Picoseconds from, Picoseconds to) {
-            const Rank rank{static_cast<std::int32_t>(i)};
-            endOf(rank, lane).transfers().received(from, to, Rank{(rank.value + n - 1) % n});
-        });
+    const auto logTransfer = [&](std::size_t i, Picoseconds from, Picoseconds to) {
+        const Rank rank{static_cast<std::int32_t>(i)};
+        endOf(rank, lane).transfers().received(from, to, Rank{(rank.value + n - 1) % n});
+    };
+    const auto noteArrival = [&](const RingArrival& arrival) {
+        const Rank to{static_cast<std::int32_t>(arrival.member)}, from{(to.value + n - 1) % n};
+        const Rank origin{(from.value + n - static_cast<std::int32_t>(arrival.step)) % n};
+        const std::int64_t size = bytes[origin.index()];
+        ring.received[arrival.member].push_back(
+            {from, to, size, size, pass.bucket, (origin.value + pass.shift) % n, nanosecondsOf(arrival.sent),
+             nanosecondsOf(arrival.received), pass.microBatch, pass.carries});
+    };
+    const auto ends = ringTimes(ring.entered, holds, latency, logTransfer, ring.received.size(), noteArrival);
     for (Rank rank{0}; rank.value < n; ++rank.value) {
         // A rank sends every chunk but the one that its right neighbour starts with.
         const Rank right{(rank.value + 1) % n};
@@ -422,7 +432,7 @@ const TrafficMeter& VirtualNetwork::meter(Rank rank, Lane lane) const {
     return endOf(rank, lane).meter;
 }
 void VirtualNetwork::observe(Rank rank, Lane lane, DeliveryObserver* observer) {
-    endOf(rank, lane).observer = observer;
+    if (!mayComputeRings_ || rank.value < observedRanks_) endOf(rank, lane).observer = observer;
 }
 
 }  // namespace rondo

@@ -38,8 +38,11 @@ class VirtualNetwork final : private Scheduler::Target {
     void forEachInFlight(FunctionRef<void(Rank from, Rank to, ReceivedBytes)> visit) const;
     /// Takes the messages that have not left yet off the shared links.
     void cancelFlows();
-    /// See VirtualStart::mayComputeRings.
-    void computeRingsWhile(std::function<bool()> allowed) { mayComputeRings_ = std::move(allowed); }
+    /// See VirtualStart::mayComputeRings. Call it before observe().
+    void computeRingsWhile(std::function<bool()> allowed, int observedRanks) {
+        mayComputeRings_ = std::move(allowed);
+        observedRanks_ = observedRanks;
+    }
 
   private:
     friend class VirtualCommunicator;
@@ -63,11 +66,12 @@ class VirtualNetwork final : private Scheduler::Target {
         bool computed = false;    ///< decided by the first of them
         std::vector<Picoseconds> entered;
         std::vector<FiberId> fibers;
+        std::vector<std::vector<Delivery>> received;  ///< by observed rank, until it wakes
     };
 
-    bool enterRing(Rank rank, Lane lane, FirstRingBytes firstBytes);
+    bool enterRing(Rank rank, Lane lane, const RingPass& pass);
     /// Counts the traffic of a ring that all ranks have entered, and wakes each when it has finished.
-    void finishRing(const OpenRing& ring, Lane lane, FirstRingBytes firstBytes);
+    void finishRing(OpenRing& ring, Lane lane, const RingPass& pass);
     void happen(std::uint32_t message) override;  // first byte is at the receiver's card
     std::uint32_t newMessage();
     VirtualCommunicator& endOf(Rank rank, Lane lane) const {
@@ -82,6 +86,7 @@ class VirtualNetwork final : private Scheduler::Target {
     std::vector<InFlight> messages_;
     std::vector<std::uint32_t> free_;
     std::function<bool()> mayComputeRings_;
+    int observedRanks_ = 0;
     std::array<OpenRing, 2> rings_;  // by lane
 };
 

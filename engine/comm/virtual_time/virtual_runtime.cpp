@@ -91,7 +91,7 @@ class FiberRuntime final : public GuestRuntime {
           network_(scheduler_, NetworkModel(cluster, worldSize, seed, links, start.servers), worldSize,
                    ownRoutes_.get()) {
         scheduler_.hurryUntil(start.hurryUntil);
-        network_.computeRingsWhile(start.mayComputeRings);
+        network_.computeRingsWhile(start.mayComputeRings, start.observedRanks);
         for (std::size_t rank = 0; rank < start.cards.size(); ++rank)
             network_.startAt(Rank{static_cast<std::int32_t>(rank)}, start.cards[rank]);
     }

@@ -17,10 +17,11 @@ struct VirtualStart {
     Picoseconds now{0};            ///< earliest time of any rank
     std::vector<CardTimes> cards;  ///< by rank; empty: all are free
     Picoseconds hurryUntil{0};     ///< the speed limit applies from then on
-    /// While this returns true, rings of shape-only values are computed (ring_times.h), and observers see
-    /// none of their messages. All links must be equal, intact and without jitter, and carry nothing but such
-    /// rings.
+    /// While this returns true, rings of shape-only values are computed (ring_times.h). All links must be
+    /// equal, intact and without jitter, and carry nothing but such rings.
     std::function<bool()> mayComputeRings = {};
+    /// With computed rings, only this many of the first ranks have observers.
+    int observedRanks = 0;
     int servers = 0;  ///< they are the last ranks
 };
 

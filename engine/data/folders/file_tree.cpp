@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "engine/base/text_file.h"
+#include "engine/data/decoded_files.h"
 #include "engine/data/file_problem.h"
 
 namespace rondo {
@@ -32,6 +33,7 @@ class DiskTree final : public FileTree {
     Result<std::string> read(const std::string& file, std::size_t maxBytes) const override {
         return beginningOf(file, maxBytes);
     }
+    std::string stampOf(const std::string& file) const override { return stampOfFile(file); }
 };
 
 /// Some archivers write backslashes, or begin names with "/" or "./".
@@ -52,7 +54,7 @@ class ZipTree final : public FileTree {
   public:
     /// It reads `file` unless there are `bytes`.
     ZipTree(const std::string& file, std::optional<std::string> bytes)
-        : file_(file), bytes_(std::move(bytes)) {
+        : file_(file), bytes_(std::move(bytes)), stamp_(bytes_ ? "" : stampOfFile(file)) {
         zip_error_t error;
         zip_error_init(&error);
         zip_source_t* source = bytes_ ? zip_source_buffer_create(bytes_->data(), bytes_->size(), 0, &error)
@@ -105,10 +107,12 @@ class ZipTree final : public FileTree {
         }
         return bytes;
     }
+    std::string stampOf(const std::string& /*file*/) const override { return stamp_; }
 
   private:
     std::string file_;
     std::optional<std::string> bytes_;
+    std::string stamp_;
     std::map<std::string, zip_uint64_t> indices_;  ///< by normalised name
     mutable std::mutex mutex_;                     ///< libzip allows one thread at a time per archive
     std::unique_ptr<zip_t, decltype(&zip_discard)> archive_{nullptr, zip_discard};

@@ -22,6 +22,8 @@ class FileTree {
     virtual Result<std::vector<Entry>> list(const std::string& folder) const = 0;
     /// The first `maxBytes` bytes of a file. No more than that is inflated, whatever size an archive states.
     virtual Result<std::string> read(const std::string& file, std::size_t maxBytes) const = 0;
+    /// A text that changes when the file does; empty if that cannot be told (stampOfFile()).
+    virtual std::string stampOf(const std::string& file) const = 0;
 };
 
 std::shared_ptr<const FileTree> filesOnDisk();

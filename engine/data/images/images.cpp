@@ -15,6 +15,7 @@
 #include "engine/data/data_memory.h"
 #include "engine/data/data_words.h"
 #include "engine/data/dataset.h"
+#include "engine/data/decoded_files.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
 #include "engine/data/held_back.h"
@@ -27,6 +28,30 @@ namespace {
 
 constexpr std::size_t kMostImageValues = 1u << 30;  // of all samples together
 
+void readOrRecallPicture(const FileTree& files, const std::string& file, const PictureFormat& format,
+                         std::span<std::uint8_t> out) {
+    using Pixels = std::vector<std::uint8_t>;
+    const Decoding decoding{"pixels " + std::to_string(format.side) + ' ' +
+                                std::to_string(format.channels()) + ' ' + plainNumber(format.white) + ' ' +
+                                file,
+                            files.stampOf(file)};
+    if (const auto kept = decoding.find<Pixels>()) {
+        std::ranges::copy(*kept, out.begin());
+        return;
+    }
+    readPicture(files, file, format, out);
+    if (decoding.isWorthKeeping(out.size()))
+        decoding.keep(std::make_shared<Pixels>(out.begin(), out.end()), out.size());
+}
+
+int findOrRecallBrightest(const FileTree& files, const std::string& file) {
+    const Decoding decoding{"brightest " + file, files.stampOf(file)};
+    if (const auto kept = decoding.find<int>()) return *kept;
+    const int brightest = brightest16BitValue(files, file);
+    decoding.keep(std::make_shared<int>(brightest), sizeof brightest);
+    return brightest;
+}
+
 /// Reads the pictures side by side, in their order. Of several bad ones the first is reported.
 std::vector<std::uint8_t> readImages(const FileTree& files, const std::vector<LabelledImage>& images,
                                      const PictureFormat& format, int threads, const LoadWatch& watch) {
@@ -37,7 +62,7 @@ std::vector<std::uint8_t> readImages(const FileTree& files, const std::vector<La
         if (watch.stop().stop_requested()) throw DataCancelled();
         if (i % 16 == 0 && std::this_thread::get_id() == caller)
             watch.at(static_cast<double>(i) / static_cast<double>(images.size()));
-        readPicture(files, images[i].file, format, std::span(pixels).subspan(i * size, size));
+        readOrRecallPicture(files, images[i].file, format, std::span(pixels).subspan(i * size, size));
     });
     watch.at(1);
     return pixels;
@@ -57,7 +82,7 @@ std::optional<double> guessedWhiteLevel(const FileTree& files, std::span<const L
     shareWork(images.size(), options.threads, [&](std::size_t i) {
         if (options.watch.stop().stop_requested()) throw DataCancelled();
         if (!skipsNetpbm || !hasNetpbmName(images[i].file))
-            brightest[i] = brightest16BitValue(files, images[i].file);
+            brightest[i] = findOrRecallBrightest(files, images[i].file);
     });
     const int largest = brightest.empty() ? 0 : std::ranges::max(brightest);
     if (largest == 0) return std::nullopt;

@@ -16,6 +16,7 @@
 #include "engine/data/cells/leaf.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/data_words.h"
+#include "engine/data/decoded_files.h"
 #include "engine/data/tables/client_tables.h"
 #include "engine/data/tables/column_guess.h"
 
@@ -169,6 +170,12 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
     if (path.empty()) throw BadInput(Problem{setting, "is not set; choose a table"});
     if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, rules, watch);
     const std::string place = resolvedPath(path);
+    const bool isPlain =
+        most == SIZE_MAX && expected.empty() && rules.recorded.empty() && !rules.earlierReading;
+    const Decoding decoding{"table " + setting + ' ' + std::string(nameOf(header)) +
+                                (keepTotals ? " totals " : " ") + rules.encoding + ' ' + path,
+                            isPlain ? stampOfFile(place) : ""};
+    if (const auto kept = decoding.find<TableFile>()) return *kept;
     const bool isLeaf = isLeafFile(place);
     if (isLeaf) most = SIZE_MAX;  // JSON cannot be read in part
     const std::string tooLarge = "is larger than " + std::to_string(kMaxTableBytes / 1'000'000'000) +
@@ -214,6 +221,7 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
     if (rules.earlierReading) file.table.ignoreCurrencies();
     file.files = {{.role = setting == "data.test_path" ? FileRole::Test : FileRole::Train,
                    .format = file.table.format()}};
+    if (decoding.isWorthKeeping(size)) decoding.keep(std::make_shared<TableFile>(file), size);
     return file;
 }
 

@@ -119,6 +119,10 @@ void nameLocalEpochs(const RunSpec& spec, Suspect& suspect) {
     suspect.name = "the " + counted(traitsOf(spec).localEpochs, "local epoch");
 }
 
+void nameLocalSteps(const RunSpec& spec, Suspect& suspect) {
+    suspect.name = "the " + counted(traitsOf(spec).localSteps, "local step");
+}
+
 void removeLateUpdatesToo(const RunSpec& /*spec*/, Suspect& suspect) {
     suspect.removal.edit = [](RunSpec& run) {
         clientsOf(run)->deadline.reset();
@@ -165,6 +169,8 @@ constexpr auto kKnownSuspects = std::to_array<KnownSuspect>({
     {"algorithm.period", "local_steps", "local steps", true, "No local steps", "Synchronise in every step"},
     {"algorithm.local_epochs", "local_steps", "local epochs", true, "One local epoch", "Use one local epoch",
      nameLocalEpochs},
+    {"algorithm.local_steps", "local_steps", "local steps", true, "One local step", "Use one local step",
+     nameLocalSteps},
     {"algorithm.graph", "local_steps", "gossip", false, "All workers connected", "Connect all workers"},
     {"algorithm.deadline_seconds",
      {},

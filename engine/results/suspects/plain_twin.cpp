@@ -57,6 +57,7 @@ RunSpec plainRunOf(const RunSpec& spec) {
     plain.workers = spec.workers;
     plain.algorithm = alternativeAt<AlgorithmSpec>(spec.algorithm.index());
     if (auto* local = std::get_if<LocalSgdAlgorithm>(&plain.algorithm)) local->period = 1;
+    if (traitsOf(spec).localSteps > 0) std::get<FederatedAlgorithm>(plain.algorithm).localSteps = 1;
     if (auto* gossip = std::get_if<GossipAlgorithm>(&plain.algorithm)) gossip->graph = GraphKind::Full;
     for (const DeviceSpec& device : spec.cluster.devices) plain.cluster.devices.push_back({device.kind});
     // These values are as good as the defaults.

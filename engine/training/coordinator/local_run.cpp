@@ -14,7 +14,9 @@
 #include "engine/comm/control/fault_plan.h"
 #include "engine/comm/control/standstill_watch.h"
 #include "engine/comm/local/local_runtime.h"
+#include "engine/comm/uniform_ring.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/events/limited_messages.h"
 #include "engine/model/worker_threads.h"
 #include "engine/results/site_traffic.h"
 #include "engine/training/checkpoint/rank_states.h"
@@ -42,13 +44,6 @@ std::optional<Picoseconds> timeIn(const RankState& state, const char* name) {
     if (count && Picoseconds{*count} > kLongestRun)
         throw BadInput(Problem{name, std::to_string(*count) + " ps is beyond the longest possible run"});
     return count ? std::optional(Picoseconds{*count}) : std::nullopt;
-}
-
-/// True if all traffic goes round one ring of all ranks, one collective at a time, over equal links.
-bool hasUniformRing(const RunSpec& spec) {
-    const ClusterSpec& cluster = spec.cluster;
-    return sharesNoLink(spec) && spec.faults.empty() && !hasUnequalNics(cluster) &&
-           cluster.groups.size == 0 && cluster.link.jitterUs == 0;
 }
 
 /// A run with all ranks in this process.
@@ -132,9 +127,10 @@ void LocalRun::makeRuntime(bool replays) {
         return;
     }
     VirtualStart start{.servers = servers_};
-    // A window or a recording shows every message.
-    if (hasUniformRing(spec_) && !sink_.wantsSamples())
+    if (hasUniformRing(spec_) && (limitsMessages(spec_) || !sink_.wantsSamples())) {
         start.mayComputeRings = [this] { return !faultInjected_ && !faults_->damaged(); };
+        start.observedRanks = sink_.wantsSamples() ? kRanksWithMessages : 0;
+    }
     if (replays) start.hurryUntil = resumed_->replay->at;
     if (origin_) {
         start.now = startOf(Rank{0});
@@ -154,6 +150,9 @@ void LocalRun::makeRuntime(bool replays) {
     auto made = makeVirtualRuntime(all, simulatedClusterOf(spec_), ownSeed, control_, &*faults_, start);
     virtualTime_ = made.get();
     runtime_ = std::move(made);
+    if (start.observedRanks == 0) return;
+    sink_.publish(MessagesLimited{stamp(), start.observedRanks});
+    notice(Notice::Kind::Information, limitedMessagesText(start.observedRanks));
 }
 
 void LocalRun::runToEnd(std::int64_t plannedSteps) {

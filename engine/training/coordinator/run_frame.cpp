@@ -531,6 +531,7 @@ TrainingResult RunFrame::end() {
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
+    result_.report.signs.resumed = resumed_ && !result_.report.branch;
     result_.report.signs.resumedWithChanges = forked && !result_.report.branch;
     const ResolvedRun resolved =
         data_ ? ResolvedRun(spec_, {data_->train.shape, data_->train.size()}) : ResolvedRun(spec_, {});

@@ -115,10 +115,11 @@ ClientWork TorchClients::adopt(std::int64_t client, std::int64_t round, const Re
         std::ranges::copy(seat.update, update.begin());
     else
         std::ranges::fill(update, 0.0F);
-    const std::int64_t own = std::max<std::int64_t>(1, seat.samples), epochs = averaging_->localEpochs;
-    return work_ = {.samples = own * epochs,
-                    .steps = (own + spec_.batch - 1) / spec_.batch * epochs,
-                    .lossSum = seat.loss * static_cast<double>(own * epochs),
+    const std::int64_t own = std::max<std::int64_t>(1, seat.samples);
+    const LocalWork local = localWorkOf(spec_, own);
+    return work_ = {.samples = local.samples,
+                    .steps = local.steps,
+                    .lossSum = seat.loss * static_cast<double>(local.samples),
                     .own = own};
 }
 
@@ -182,10 +183,11 @@ void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint
     const auto optimizer = makeOptimizer(spec_.optimizer);
     std::vector<std::int64_t> order(samples.begin(), samples.end());
     const auto batch = static_cast<std::size_t>(spec_.batch);
-    for (std::int64_t epoch = 0; epoch < averaging_->localEpochs; ++epoch) {
+    const std::int64_t steps = localWorkOf(spec_, std::ssize(samples)).steps;
+    for (std::int64_t epoch = 0; work.steps < steps; ++epoch) {
         Random random(seedFor(seed, "epoch", static_cast<std::uint64_t>(epoch)));
         random.shuffle(std::span(order));
-        for (std::size_t begin = 0; begin < order.size(); begin += batch) {
+        for (std::size_t begin = 0; begin < order.size() && work.steps < steps; begin += batch) {
             backward(std::span(order).subspan(begin, std::min(batch, order.size() - begin)), work);
             timed(Phase::Update, 0, [&] {
                 const torch::NoGradGuard noGrad;

@@ -8,7 +8,6 @@
 #include "engine/explanation/ablation.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
-#include "engine/results/fair_check.h"
 #include "engine/results/learning_checks.h"
 #include "engine/results/learning_curves.h"
 #include "engine/results/suspects/plain_twin.h"
@@ -57,7 +56,7 @@ Explanation explain(const RunSpec& spec, const Accuracy& accuracyOf, std::option
     Ablation::Progress progress = ablation.progress();
     for (; !progress.next.empty(); progress = ablation.progress())
         for (const Trial& trial : progress.next)
-            ablation.add(RunOutcome::of(reportOf(trial.spec, accuracyOf(trial.spec))));
+            ablation.add(trial.purpose, RunOutcome::of(reportOf(trial.spec, accuracyOf(trial.spec))));
     return progress.explanation.value();
 }
 
@@ -193,14 +192,13 @@ class TestAblation final : public QObject {
                 const Ablation::Progress progress = ablation.progress();
                 if (progress.explanation && isEnough(*progress.explanation))
                     return progress.explanation->headline();
-                const RunSpec& next = progress.next.at(0).spec;
-                ablation.add(RunOutcome::of(reportOf(next, accuracyOf(next))));
+                const Trial& next = progress.next.at(0);
+                ablation.add(next.purpose, RunOutcome::of(reportOf(next.spec, accuracyOf(next.spec))));
             }
         };
         QCOMPARE(
             trainUntil([](const Explanation&) { return true; }),
             "Provisional, from one seed: One worker reaches 90% on the same samples; this run reaches 70%.");
-        QCOMPARE(ablation.runsDone(), std::size_t{3});  // the twin, at three rates
         QVERIFY(trainUntil([](const Explanation& one) {
                     return !one.causes.empty();
                 }).ends_with("costs 20 points of accuracy."));
@@ -277,40 +275,26 @@ class TestAblation final : public QObject {
                  "50 ms.");
     }
 
-    void aFairCheck_tunesEachAlternative_unlessTheRateIsTheSubject_data() {
-        QTest::addColumn<QString>("other");
-        QTest::addColumn<QString>("winner");
-        QTest::newRow("a larger step") << "optimizer.momentum=0.9"
-                                       << "no clear winner";
-        QTest::newRow("a real loss") << "compression.kind=sign"
-                                     << "learns best with A";
-        QTest::newRow("the rate") << "optimizer.warmup_steps=9"
-                                  << "";
+    void aSettingThatMattersOnlyOnTheUsersData_isOffered_andNotAcquitted_data() {
+        QTest::addColumn<QString>("setting");
+        QTest::addColumn<bool>("showsWithFirstSeed");
+        QTest::newRow("epochs") << "algorithm.local_epochs" << true;
+        QTest::newRow("steps, hidden by the first seed") << "algorithm.local_steps" << false;
     }
-    void aFairCheck_tunesEachAlternative_unlessTheRateIsTheSubject() {
-        QFETCH(QString, other);
-        QFETCH(QString, winner);
-        const std::vector specs{settingsWith({"optimizer.learning_rate=0.03"}),
-                                settingsWith({"optimizer.learning_rate=0.03", other})};
-        const std::vector measure{Metric::TestAccuracy};
-        std::vector<RunOutcome> results;
-        const auto known = [&](const RunSpec& spec) {
-            const auto found = std::ranges::find(results, spec, &RunOutcome::spec);
-            return found == results.end() ? nullptr : &*found;
-        };
-        FairCheck check = checkFairly(specs, measure, known);
-        for (; !check.missing.empty(); check = checkFairly(specs, measure, known)) {
-            const RunSpec& next = check.missing.back();
-            const double step = configuredRate(next) / (1 - std::get<SgdOptimizer>(next.optimizer).momentum);
-            const double loss =
-                (next.compression.index() == 0 ? 0 : 0.05) + 0.01 * static_cast<double>(next.seed);
-            results.push_back(RunOutcome::of(reportOf(next, peakAt(0.4, step) - loss)));
-        }
-        const std::vector<NamedOutcome> runs{{"A", check.outcomes.at(0)}, {"B", check.outcomes.at(1)}};
-        QCOMPARE(seedsOfAll(runs), std::size_t{3});
-        QCOMPARE(configuredRate(runs[0].outcome.spec), winner.isEmpty() ? 0.03 : 0.48);
-        const QString said = QString::fromStdString(fairWinnerSentence(measure, runs));
-        QVERIFY2(said.contains(winner) && said.isEmpty() == winner.isEmpty(), qPrintable(said));
+    void aSettingThatMattersOnlyOnTheUsersData_isOffered_andNotAcquitted() {
+        QFETCH(QString, setting);
+        QFETCH(bool, showsWithFirstSeed);
+        const RunSpec spec = settingsWith({"algorithm.kind=federated", "split.kind=labels", setting + "=4"});
+        const Explanation found = explain(spec, [&](const RunSpec& run) {
+            const bool drifts = std::max(traitsOf(run).localEpochs, traitsOf(run).localSteps) > 1;
+            if (!isSkewed(run)) return 0.9;
+            if (drifts) return 0.3;
+            return showsWithFirstSeed || run.seed != spec.seed ? 0.42 : 0.32;
+        });
+        QCOMPARE(kindsOf(found.causes), QStringList("data"));
+        QVERIFY(!kindsOf(found.harmless).contains("local_steps"));
+        QVERIFY2(remediesOf(found).value(0).contains(setting + "=1"),
+                 qPrintable(remediesOf(found).join(';')));
     }
 
     void theVerdict_leadsWithPoorLearning_data() {

@@ -317,6 +317,7 @@ std::vector<Section> sections() {
               "absent if false"},
              {"deadlocked", "boolean", "", "The run failed because all ranks waited for each other.",
               "absent if false"},
+             {"resumed", "boolean", "", "The run continued a checkpoint.", "absent if false"},
              {"resumed_with_changes", "boolean", "",
               "The run continued a checkpoint that had other training settings.", "absent if false"},
              {"worker_threads", "list of integers", "",

@@ -164,23 +164,24 @@ class TestSweep : public QObject {
         const auto groups = table.groups();
         QCOMPARE(groups.size(), 2u);
         QCOMPARE(groups[0].values, Texts{"2"});
-        QCOMPARE(groups[0].runs, 3u);
+        QCOMPARE(groups[0].finished.size(), 3u);
         QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->mean, 0.5);
+        QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->deviation, 0.25);
         QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->least, 0.25);
         QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->most, 0.75);
         QCOMPARE(groups[0].summaries.at(Metric::Seconds)->mean, 2.0);
-        QCOMPARE(groups[1].runs, 1u);  // the others didn't finish
+        QCOMPARE(groups[1].finished.size(), 1u);  // the others didn't finish
         QCOMPARE(groups[1].summaries.at(Metric::Seconds)->most, 5.0);
     }
 
     void groups_areOfSeedsOnly_andShowMissingValues() {
         SweepTable other({"workers"});
         other.add(row({"2"}, 0.5));
-        QVERIFY(other.groups().empty());
+        QVERIFY(other.groupsJson().empty());
 
         SweepTable table({"seed"});
         table.add(row({"1"}, 0.5, 1, RunState::Failed));
-        QCOMPARE(table.groups()[0].runs, 0u);
+        QCOMPARE(table.groups()[0].finished.size(), 0u);
         QVERIFY(!table.groups()[0].summaries.at(Metric::Seconds));
         table.add(row({"2"}, {}));
         QVERIFY(!table.groups()[0].summaries.at(Metric::TestAccuracy));
@@ -191,7 +192,7 @@ class TestSweep : public QObject {
         diverged.add(row({"2"}, std::numeric_limits<double>::quiet_NaN()));
         QVERIFY(std::isnan(diverged.groups()[0].summaries.at(Metric::TestAccuracy)->least));
         QCOMPARE(boost::json::serialize(diverged.groupsJson()[0].at("test_accuracy")),
-                 std::string(R"({"mean":null,"min":null,"max":null})"));
+                 std::string(R"({"mean":null,"std":null,"min":null,"max":null})"));
     }
 
     void csv_isQuotedWhereItMustBe() {
@@ -232,10 +233,8 @@ class TestSweep : public QObject {
                                    "      -          -                -                      -  finished"));
         QVERIFY(lines[2].endsWith("failed: two lines"));
         QCOMPARE(lines[0].indexOf("steps") + 5, lines[1].indexOf("10") + 2);
-        QVERIFY(lines.filter(QRegularExpression("^longer +0( +-)+$")).size() == 1);
-        QVERIFY(
-            lines.filter(QRegularExpression("^α +1 +1 \\(1 to 1\\) +0.5000 \\(0.5000 to 0.5000\\)")).size() ==
-            1);
+        QVERIFY(lines.filter(QRegularExpression("^longer +0 of 1( +-)+$")).size() == 1);
+        QVERIFY(lines.filter(QRegularExpression("^α +1 +1 +0.5000 +0.2500")).size() == 1);
     }
 };
 

@@ -148,7 +148,7 @@ inline Report fullReport() {
                   "Worker 1 has a slow link.",
                   "This costs 40% of the time.",
                   "The fault of worker 0 costs 5%."};
-    signs = {true, PhoneSeats{3, 2}, DataSkew{0.5, 0.125, 0.25}, {2, 7}, true};
+    signs = {true, PhoneSeats{3, 2}, DataSkew{0.5, 0.125, 0.25}, {2, 7}, true, true};
     measuredClass = {{{"desk-1", 20, 50, false, 0.5, 12, true}, {"desk-2", 90, 90, true, 1.5, 8}},
                      {"", 200, 200, true},
                      400,

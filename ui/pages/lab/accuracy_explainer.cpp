@@ -5,9 +5,9 @@
 
 #include "engine/base/result.h"
 #include "ui/kit/number_text.h"
+#include "ui/run/sources/background_runs.h"
 #include "ui/run/store/data_names.h"
 #include "ui/run/store/run_store.h"
-#include "ui/views/comparison/sweep_trainer.h"
 
 namespace rondo::ui {
 
@@ -17,7 +17,7 @@ AccuracyExplainer::AccuracyExplainer(const RunStore& store, const Focus& focus, 
       store_(store),
       focus_(focus),
       action_(tr("Explain the accuracy")),
-      trainer_(new SweepTrainer(program, this)) {
+      trainer_(new BackgroundRuns(program, this)) {
     connect(&action_, &QAction::triggered, this, &AccuracyExplainer::start);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset) forget();
@@ -27,15 +27,15 @@ AccuracyExplainer::AccuracyExplainer(const RunStore& store, const Focus& focus, 
         if (focus_.liarsHidden()) forget();
         refreshAction();
     });
-    connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
-        trainedSeconds_ += static_cast<double>(sinceStart_.elapsed()) / 1000;
-        advance([before = progress_.ablation, outcome] {
-            Ablation ablation = *before;
-            ablation.add(outcome);
-            return ablation;
-        });
-    });
-    connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
+    connect(trainer_, &BackgroundRuns::finished, this,
+            [this](const RunOrder& order, const RunOutcome& outcome) {
+                trainedSeconds_ += static_cast<double>(sinceResult_.restart()) / 1000;
+                arrived_.emplace_back(order.purpose, outcome);
+                if (const std::optional<Report>& report = store_.result(); report && !trainer_->isRunning())
+                    advance(*report);
+                Q_EMIT changed();
+            });
+    connect(trainer_, &BackgroundRuns::failed, this, [this](const RunOrder& /*order*/, const QString& why) {
         stop();
         Q_EMIT failed(tr("A variant of the run could not be trained. %1").arg(why));
     });
@@ -59,21 +59,21 @@ void AccuracyExplainer::start() {
     const std::optional<Report>& report = store_.result();
     if (!report) return;
     isShown_ = true;
-    const bool isDone = progress_.ablation && !progress_.next;
-    if (!isDone && !std::exchange(isTraining_, true))
-        advance([before = progress_.ablation, run = *report] { return before ? *before : Ablation(run); });
+    const bool isDone = progress_.ablation && progress_.next.empty();
+    if (!isDone && !std::exchange(isTraining_, true)) advance(*report);
     Q_EMIT changed();
     Q_EMIT wanted();
 }
 
-void AccuracyExplainer::advance(std::function<Ablation()> make) {
+void AccuracyExplainer::advance(const Report& report) {
     job_.start(
-        [make = std::move(make)](const std::stop_token&) {
+        [before = progress_.ablation, run = progress_.ablation ? Report() : report,
+         arrived = arrived_](const std::stop_token&) {
             try {
-                const auto ablation = std::make_shared<const Ablation>(make());
+                const auto ablation = std::make_shared<Ablation>(before ? *before : Ablation(run));
+                for (const auto& [purpose, outcome] : arrived) ablation->add(purpose, outcome);
                 Ablation::Progress now = ablation->progress();
-                return Progress{ablation, now.next.empty() ? std::nullopt : std::optional(now.next.front()),
-                                now.runsLeft, std::move(now.explanation)};
+                return Progress{ablation, std::move(now.next), now.runsLeft, std::move(now.explanation)};
             } catch (const BadInput& bad) {
                 return Progress{.problem = QString::fromUtf8(bad.what())};
             }
@@ -87,9 +87,10 @@ void AccuracyExplainer::take(Progress progress) {
         return Q_EMIT failed(tr("This run cannot be trained again. %1").arg(progress.problem));
     }
     progress_ = std::move(progress);
-    isTraining_ = progress_.next.has_value();
-    sinceStart_.start();
-    if (progress_.next) trainer_->start(progress_.next->spec);
+    arrived_.clear();
+    isTraining_ = !progress_.next.empty();
+    sinceResult_.start();
+    for (const Trial& trial : progress_.next) trainer_->start({trial.spec, trial.purpose});
     Q_EMIT changed();
 }
 
@@ -105,6 +106,7 @@ void AccuracyExplainer::hide() {
 
 void AccuracyExplainer::forget() {
     progress_ = {};
+    arrived_.clear();
     trainedSeconds_ = 0;
     stop();
     hide();
@@ -112,21 +114,22 @@ void AccuracyExplainer::forget() {
 
 QString AccuracyExplainer::progressText() const {
     if (!isTraining_)
-        return progress_.ablation && !progress_.next
+        return progress_.ablation && progress_.next.empty()
                    ? QString()
                    : tr("Stopped. %1 again to continue.").arg(action_.text());
     if (!progress_.ablation) return tr("Looking for suspects…");
-    const std::size_t done = progress_.ablation->runsDone();
+    const std::size_t done = progress_.ablation->runsDone() + arrived_.size();
+    const std::size_t runsLeft = std::max(progress_.runsLeft, arrived_.size() + 1) - arrived_.size();
     const std::optional<Report>& report = store_.result();
-    constexpr double kStartSeconds = 0.5;
-    const double ofRun = kStartSeconds + (report ? report->wallSeconds : 0);
-    const double left = static_cast<double>(progress_.runsLeft) *
-                        (done > 0 ? trainedSeconds_ / static_cast<double>(done) : ofRun);
+    const double ofRun =
+        done > 0 ? trainedSeconds_ / static_cast<double>(done)
+                 : report.transform([](const Report& run) { return run.wallSeconds; }).value_or(0);
+    const double left = std::max(1.0, static_cast<double>(runsLeft) * ofRun);
     const QString time =
         left < 90 ? tr("%1 s").arg(5 * std::ceil(left / 5)) : tr("%1 min").arg(std::ceil(left / 60));
     return tr("Simulating variant %1 of about %2, with about %3 to go.")
         .arg(done + 1)
-        .arg(done + progress_.runsLeft)
+        .arg(done + runsLeft)
         .arg(time);
 }
 

@@ -12,7 +12,7 @@
 
 namespace rondo::ui {
 
-class SweepTrainer;
+class BackgroundRuns;
 
 /// Explains the accuracy of the finished run in the store, by training its variants in the background. They
 /// leave no recordings, and so stay out of Compare. Another run ends the explanation. Thread: GUI only.
@@ -42,14 +42,14 @@ class AccuracyExplainer final : public QObject {
     /// What follows from the results so far.
     struct Progress {
         std::shared_ptr<const Ablation> ablation = {};
-        std::optional<Trial> next = {};
+        std::vector<Trial> next = {};
         std::size_t runsLeft = 0;
         std::optional<Explanation> explanation = {};
         QString problem = {};
     };
     void start();
     /// Makes the next state on another thread, because it validates many settings.
-    void advance(std::function<Ablation()> make);
+    void advance(const Report& report);
     void take(Progress progress);
     void forget();
     void refreshAction();
@@ -58,11 +58,12 @@ class AccuracyExplainer final : public QObject {
     const RunStore& store_;
     const Focus& focus_;
     QAction action_;
-    SweepTrainer* trainer_;
+    BackgroundRuns* trainer_;
     SideJob job_;
     Progress progress_;
-    QElapsedTimer sinceStart_;   ///< of the variant that is being trained
-    double trainedSeconds_ = 0;  ///< by all that are done
+    std::vector<std::pair<RunPurpose, RunOutcome>> arrived_;  ///< results that `progress_` does not have yet
+    QElapsedTimer sinceResult_;
+    double trainedSeconds_ = 0;  ///< for all results so far
     bool isTraining_ = false, isShown_ = false;
 };
 

@@ -13,7 +13,7 @@ namespace rondo::ui {
 
 class MessageBar;
 
-/// Saves the kept runs as one file, and adds those of such a file. Thread: GUI only.
+/// Saves the kept runs as one file, and adds those of such a file or of a report. Thread: GUI only.
 class ComparisonFiles final : public QObject {
     Q_OBJECT
   public:
@@ -26,6 +26,8 @@ class ComparisonFiles final : public QObject {
 
   Q_SIGNALS:
     void opened();
+    /// Follows opened() if the file was the report of a sweep.
+    void sweepOpened();
 
   private:
     void saveAs();

@@ -11,9 +11,9 @@
 #include "ui/pages/lab/run_starter.h"
 #include "ui/run/form/question_page.h"
 #include "ui/run/settings/run_name.h"
+#include "ui/run/sources/background_runs.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/comparison/contrast_slides.h"
-#include "ui/views/comparison/sweep_trainer.h"
 
 namespace rondo::ui {
 
@@ -28,7 +28,7 @@ bool leftItsSettings(const RunStore& store) {
 ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     : QObject(parent),
       parts_(std::move(parts)),
-      trainer_(new SweepTrainer(parts_.program, this)),
+      trainer_(new BackgroundRuns(parts_.program, this)),
       checker_(new FairChecker(parts_.program, this)) {
     connect(&parts_.page, &QuestionPage::runAllClicked, this, &ExampleAnswers::toggleRunAll);
     connect(&parts_.document, &SettingsDocument::exampleChanged, this, [this] {
@@ -41,29 +41,32 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     connect(&parts_.starter, &RunStarter::starting, this, [this] {
         // Two runs at once would slow each other down, which only simulated time does not notice.
         if (parts_.starter.latest().runOn != RunOn::Virtual) {
-            cancelTrainer();
+            trainer_->cancel();
             checker_->stop();
         }
+        // Real runs that are waiting must not begin beside this one either.
+        trainer_->cancel([](const RunSpec& spec) { return spec.runOn != RunOn::Virtual; });
         visit(parts_.starter.latest());
     });
-    connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
-        const QString recording = std::exchange(trainingFile_, {});
-        add({outcome, recording, true});
-        Q_EMIT addedInBackground(recording);
-    });
+    connect(trainer_, &BackgroundRuns::began, this, &ExampleAnswers::refresh);
+    connect(trainer_, &BackgroundRuns::finished, this,
+            [this](const RunOrder& order, const RunOutcome& outcome) {
+                const QString recording = QString::fromStdString(order.recording);
+                add({outcome, recording, true});
+                Q_EMIT addedInBackground(recording);
+            });
     connect(checker_, &FairChecker::changed, this, &ExampleAnswers::refresh);
     connect(checker_, &FairChecker::completed, this, &ExampleAnswers::chartCompleted);
     connect(checker_, &FairChecker::failed, this, &ExampleAnswers::failed);
-    connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
-        queue_.clear();
-        RecordingsFolder::remove(std::exchange(trainingFile_, {}));
+    connect(trainer_, &BackgroundRuns::failed, this, [this](const RunOrder& order, const QString& why) {
+        std::erase_if(queue_, [&](const RunSpec& spec) { return isSameRun(spec, order.spec); });
         refresh();
         Q_EMIT failed(tr("An alternative could not be run. %1").arg(why));
     });
 }
 
 void ExampleAnswers::reset() {
-    cancelTrainer();
+    trainer_->cancel();
     checker_->forget();
     queue_.clear();
     results_.clear();
@@ -218,8 +221,7 @@ bool ExampleAnswers::isInColumns(const RunSpec& spec) const {
 }
 
 AnswerChart::Entry ExampleAnswers::entryOf(const std::optional<RunSpec>& spec) const {
-    const bool running =
-        spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
+    const bool running = spec && (runsOnScreen(*spec) || trainer_->hasBegun(*spec));
     return {outcomeOf(spec), running};
 }
 
@@ -285,7 +287,7 @@ bool ExampleAnswers::isAlternative(const RunSpec& spec) const {
 void ExampleAnswers::toggleRunAll() {
     owesChart_ = !isRunning();
     if (isRunning()) {
-        cancelTrainer();
+        trainer_->cancel();
         checker_->stop();
         queue_.clear();
         return refresh();
@@ -315,12 +317,6 @@ void ExampleAnswers::runForPresentation() {
     runNext();
 }
 
-void ExampleAnswers::cancelTrainer() {
-    if (!trainer_->running()) return;
-    trainer_->cancel();
-    RecordingsFolder::remove(std::exchange(trainingFile_, {}));
-}
-
 void ExampleAnswers::onSettings() {
     const auto isIdle = [this](const RunSpec& spec) {
         const auto isIt = [&](const std::optional<RunSpec>& other) {
@@ -330,7 +326,7 @@ void ExampleAnswers::onSettings() {
     };
     std::erase_if(queue_, isIdle);
     if (checker_->isRunning() && !checker_->isAbout(validAlternatives())) checker_->stop();
-    if (trainer_->running() && isIdle(training_)) cancelTrainer();
+    trainer_->cancel(isIdle);
     runNext();
 }
 
@@ -361,19 +357,16 @@ void ExampleAnswers::runNext() {
             results_.push_back(earlier);
     }
     std::erase_if(queue_, [this](const RunSpec& spec) { return resultOf(spec) != nullptr; });
-    if (trainer_->running() && resultOf(training_)) cancelTrainer();
-    const auto next = std::ranges::find_if(queue_, [this](const RunSpec& spec) {
-        return !runsOnScreen(spec) && (spec.runOn == RunOn::Virtual || parts_.starter.mayBegin());
-    });
-    if (!trainer_->running() && next != queue_.end()) {
-        training_ = *next;
-        training_.name = automaticName(training_).toStdString();
-        if (question().measures(Metric::ReconstructionError)) {
-            trainer_->attack(training_);
-        } else {
-            trainingFile_ = parts_.controller.recordings().newFile(QString::fromStdString(training_.name));
-            trainer_->start(training_, trainingFile_);
-        }
+    trainer_->cancel([this](const RunSpec& spec) { return resultOf(spec) != nullptr; });
+    for (const RunSpec& spec : queue_) {
+        const bool mayBegin = spec.runOn == RunOn::Virtual || parts_.starter.mayBegin();
+        if (!mayBegin || runsOnScreen(spec) || trainer_->has(spec)) continue;
+        RunOrder order{spec, purposeFor(question().measure)};
+        order.spec.name = automaticName(spec).toStdString();
+        if (order.purpose == RunPurpose::Result)
+            order.recording =
+                parts_.controller.recordings().newFile(QString::fromStdString(order.spec.name)).toStdString();
+        trainer_->start(std::move(order));
     }
     predictQueue();
     refresh();

@@ -15,7 +15,7 @@ class QuestionPage;
 class RunController;
 class RunStarter;
 class SettingsDocument;
-class SweepTrainer;
+class BackgroundRuns;
 
 /// The results that the open example has had for any of its settings. It charts those of the first control's
 /// alternatives, words the answer, and runs missing alternatives in the background. Thread: GUI only.
@@ -102,7 +102,6 @@ class ExampleAnswers final : public QObject {
     bool isAlternative(const RunSpec& spec) const;
     void keepPreviousAlternatives();
     void toggleRunAll();
-    void cancelTrainer();
     void runNext();
     void predictQueue();
     void onSettings();
@@ -112,11 +111,11 @@ class ExampleAnswers final : public QObject {
     std::optional<std::size_t> contrastingAlternative() const;
 
     const Parts parts_;
-    SweepTrainer* trainer_;
+    BackgroundRuns* trainer_;
     FairChecker* checker_;
     std::vector<Result> results_, remembered_;
     std::vector<std::pair<RunSpec, std::optional<RunOutcome>>> predicted_;  ///< of the queue
-    std::vector<RunSpec> queue_;                              ///< includes the run that the trainer has
+    std::vector<RunSpec> queue_;                              ///< includes the runs that the trainer has
     std::vector<std::optional<RunSpec>> charted_, previous_;  ///< now, and before another control moved
     std::size_t runAllCount_ = 0;  ///< the runs that Run all has queued, until the queue is empty
     QString previousPhrase_;
@@ -124,8 +123,6 @@ class ExampleAnswers final : public QObject {
     mutable Column columnsOf_;
     mutable std::pair<Column, RunSpec> contrastOf_;  ///< the alternatives and the chosen settings
     mutable std::optional<std::size_t> contrast_;
-    RunSpec training_;
-    QString trainingFile_;
     std::optional<RunSpec> visited_, reference_;
     ChangeOutcome answer_;
     bool owesChart_ = false, compares_ = false, hidesAttack_ = false;

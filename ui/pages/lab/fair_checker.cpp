@@ -3,18 +3,21 @@
 #include <algorithm>
 
 #include "engine/results/example_question.h"
-#include "ui/views/comparison/sweep_trainer.h"
+#include "ui/run/sources/background_runs.h"
 
 namespace rondo::ui {
 
 FairChecker::FairChecker(const QString& program, QObject* parent)
-    : QObject(parent), trainer_(new SweepTrainer(program, this)) {
-    connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
-        results_.push_back(outcome);
-        ++runsDone_;
-        runNext();
-    });
-    connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
+    : QObject(parent), trainer_(new BackgroundRuns(program, this)) {
+    connect(trainer_, &BackgroundRuns::finished, this,
+            [this](const RunOrder& order, const RunOutcome& outcome) {
+                results_.add(order.purpose, outcome);
+                ++runsDone_;
+                if (trainer_->isRunning()) return Q_EMIT changed();
+                runNext();
+            });
+    connect(trainer_, &BackgroundRuns::failed, this, [this](const RunOrder& /*order*/, const QString& why) {
+        trainer_->cancel();
         Q_EMIT changed();
         Q_EMIT failed(tr("The fair check could not run an alternative. %1").arg(why));
     });
@@ -25,22 +28,16 @@ void FairChecker::start(std::vector<RunSpec> alternatives, std::vector<Metric> m
     trainer_->cancel();
     alternatives_ = std::move(alternatives);
     measure_ = std::move(measure);
-    results_.insert(results_.begin(), known.begin(), known.end());
+    for (const RunOutcome& outcome : known) results_.add(RunPurpose::Result, outcome);
     runsDone_ = 0;
     runNext();
 }
 
 void FairChecker::runNext() {
-    check_ = checkFairly(alternatives_, measure_, [this](const RunSpec& spec) {
-        const auto found = std::ranges::find_if(
-            results_, [&](const RunOutcome& result) { return isSameRun(result.spec, spec); });
-        return found == results_.end() ? nullptr : &*found;
-    });
+    check_ = checkFairly(alternatives_, {measure_}, results_);
+    runsInAll_ = runsDone_ + check_.runsLeft;
     const bool isComplete = check_.missing.empty();
-    if (!isComplete && std::ranges::count(measure_, Metric::ReconstructionError) > 0)
-        trainer_->attack(check_.missing.front());
-    else if (!isComplete)
-        trainer_->start(check_.missing.front());
+    for (const RunOrder& order : check_.missing) trainer_->start(order);
     Q_EMIT changed();
     if (isComplete) Q_EMIT completed();
 }
@@ -54,12 +51,12 @@ void FairChecker::stop() {
 void FairChecker::forget() {
     trainer_->cancel();
     alternatives_.clear();
-    results_.clear();
+    results_ = {};
     check_ = {};
 }
 
 bool FairChecker::isRunning() const {
-    return trainer_->running();
+    return trainer_->isRunning();
 }
 
 bool FairChecker::isAbout(const std::vector<RunSpec>& alternatives) const {
@@ -67,7 +64,7 @@ bool FairChecker::isAbout(const std::vector<RunSpec>& alternatives) const {
 }
 
 QString FairChecker::progress() const {
-    return tr("%1 of about %2").arg(runsDone_ + 1).arg(runsDone_ + check_.runsLeft);
+    return tr("%1 of about %2").arg(runsDone_ + 1).arg(runsInAll_);
 }
 
 }  // namespace rondo::ui

@@ -7,7 +7,7 @@
 
 namespace rondo::ui {
 
-class SweepTrainer;
+class BackgroundRuns;
 
 /// Runs a fair check (engine/results/fair_check.h) in the background. Its runs leave no recordings, and so
 /// stay out of Compare. Thread: GUI only.
@@ -40,12 +40,12 @@ class FairChecker final : public QObject {
   private:
     void runNext();
 
-    SweepTrainer* trainer_;
+    BackgroundRuns* trainer_;
     std::vector<RunSpec> alternatives_;
     std::vector<Metric> measure_;
-    std::vector<RunOutcome> results_;
+    KnownRuns results_;
     FairCheck check_;
-    std::size_t runsDone_ = 0;
+    std::size_t runsDone_ = 0, runsInAll_ = 0;  ///< the latter is an estimate
 };
 
 }  // namespace rondo::ui

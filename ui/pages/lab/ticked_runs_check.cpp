@@ -76,8 +76,10 @@ AnswerFigure TickedRunsCheck::figure() const {
     const std::vector<RunOutcome>& outcomes = checker_->outcomes();
     if (outcomes.empty() || outcomes.size() != entries.size())
         return {
-            .wordings = {tr("Rondo tunes the learning rate of each ticked run, and repeats it with %1 seeds.")
-                             .arg(kFairSeeds)},
+            .wordings =
+                {tr("Rondo tunes the learning rate of each ticked run, and repeats it with %1 to %2 seeds.")
+                     .arg(kFairLooks.front().seeds)
+                     .arg(kFairLooks.back().seeds)},
             .detail = checker_->isRunning() ? tr("Training run %1.").arg(checker_->progress())
                                             : tr("Stopped. Press Check fairly again to continue."),
             .placeholder = tr("The chart appears when the check is complete.")};

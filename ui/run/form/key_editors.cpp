@@ -133,6 +133,7 @@ ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
         return withOpenStop(countScale(row, {1, 2, 4, 8, 16, 32}), tr("All workers"));
     if (row.path == "batch") return countScale(row, {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024});
     if (row.path == "algorithm.local_epochs") return countScale(row, {1, 2, 3, 5, 10, 20});
+    if (row.path == "algorithm.local_steps") return countScale(row, {1, 2, 5, 10, 20, 50, 100, 200});
     if (row.path == "algorithm.period") return countScale(row, {1, 2, 5, 10, 20, 50, 100, 200, 500, 1000});
     if (row.path == "algorithm.micro_batches") return countScale(row, {1, 2, 4, 8, 16, 32, 64});
     if (row.path == "algorithm.data" && row.high == RunLimits::gpus)
@@ -447,6 +448,7 @@ std::vector<KeyControl> keyControlsOf(const RunSpec& spec) {
                                         {"algorithm.clients", "Clients"},
                                         {"algorithm.fraction", "Client fraction"},
                                         {"algorithm.local_epochs", "Local epochs"}};
+            if (traitsOf(spec).localSteps > 0) all.back() = {"algorithm.local_steps", "Local steps"};
             if (std::holds_alternative<DirichletSplit>(spec.split))
                 all.insert(all.begin() + 1, {"split.alpha", "Dirichlet α"});
             if (hasOwnMachines(spec.cluster)) all.push_back(workers);

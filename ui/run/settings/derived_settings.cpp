@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/updates/client_choice.h"
 
 namespace rondo::ui {
@@ -21,8 +22,7 @@ namespace {
 RunSpec withoutClients(RunSpec spec, const DataFacts& data) {
     const ClientsSpec clients = *clientsOf(spec);
     const std::int64_t each = data.trainSamples.value_or(spec.batch) / clients.clients;
-    const std::int64_t batches = std::max<std::int64_t>(1, (each + spec.batch - 1) / spec.batch);
-    const std::int64_t steps = std::max<std::int64_t>(1, traitsOf(spec).localEpochs * batches);
+    const std::int64_t steps = localWorkOf(spec, std::max<std::int64_t>(1, each)).steps;
     spec.algorithm = SingleAlgorithm{};
     spec.workers = chosenPerRound(clients);
     spec.evaluateEvery *= steps;

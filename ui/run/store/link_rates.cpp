@@ -60,6 +60,7 @@ LinkRates LinkRates::ofReport(const RunStore& store) {
 }
 
 LinkRates LinkRates::of(const RunStore& store, const RunInterval& interval) {
+    if (ranksWithMessages(store)) return ofReport(store);
     if (store.eventsDropped() > 0) {  // counting the remaining messages would understate the load
         const StepPoint* step = latestStepWithAllMessages(store, interval.end);
         const auto hasChanged = [&](const FaultHappened& fault) {
@@ -104,6 +105,11 @@ std::optional<LinkRates::Load> LinkRates::busiest() const {
     for (const auto& [link, load] : loads_)
         if (!found || pressureOn(load) > kRoundingMargin * pressureOn(*found)) found = load;
     return found;
+}
+
+std::optional<int> ranksWithMessages(const RunStore& store) {
+    const auto& limits = store.all<MessagesLimited>();
+    return limits.empty() ? std::nullopt : std::optional(limits.back().ranks);
 }
 
 const StepPoint* latestStepWithAllMessages(const RunStore& store, double end) {

@@ -52,6 +52,9 @@ class LinkRates {
     bool knowsBandwidth_ = false, isFromReport_ = false;
 };
 
+/// Set if the run has only the messages that this many of its first ranks have received.
+std::optional<int> ranksWithMessages(const RunStore& store);
+
 /// The latest step up to `end` (run seconds) of which no message was dropped; null if none is found.
 const StepPoint* latestStepWithAllMessages(const RunStore& store, double end);
 

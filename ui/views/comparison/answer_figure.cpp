@@ -12,6 +12,7 @@
 #include "ui/run/form/key_editors.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/outcome.h"
+#include "ui/views/comparison/seeds_figure.h"
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
@@ -214,6 +215,7 @@ AnswerFigure figureOfExplanation(const Explanation& explanation) {
 
 AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack) {
     constexpr std::size_t kMaxBars = 16;
+    if (std::optional<AnswerFigure> study = figureOfSeeds(kept)) return *std::move(study);
     std::vector<KeptRuns::Entry> ticked;
     std::ranges::copy_if(kept.entries(), std::back_inserter(ticked), &KeptRuns::Entry::shown);
     const std::span listed = std::span(ticked).last(std::min(ticked.size(), kMaxBars));

@@ -12,12 +12,14 @@ struct LearningFigure {
     struct Row {
         QString name;
         RunOutcome outcome;
-        QStringList cells;  ///< its results
-        QString use = {};   ///< what its button does; empty for none
+        QStringList cells;             ///< its results
+        QString use = {};              ///< what its button does; empty for none
+        std::optional<int> slot = {};  ///< of its style, unless that follows from its place
     };
     Metric metric = Metric::TestAccuracy;
     std::vector<Row> rows = {};
-    QStringList heads = {};  ///< of the names and cells; without any, a legend has them
+    QStringList heads = {};       ///< of the names and cells; without any, a legend has them
+    bool showsDeviation = false;  ///< bands span one standard deviation instead of the range
 };
 
 /// What the large chart of an answer shows: a sentence, and a line or a group of bars for each series.
@@ -46,7 +48,7 @@ AnswerFigure figureOfDemo(const Preset& demo, const AnswerGrid& grid);
 
 AnswerFigure figureOfExplanation(const Explanation& explanation);
 
-/// A bar for each ticked run of the Compare tab.
+/// A bar for each ticked run of the Compare tab, or curves with bands if they are the seeds of a sweep.
 AnswerFigure figureOfRuns(const KeptRuns& kept, bool hideAttack);
 
 }  // namespace rondo::ui

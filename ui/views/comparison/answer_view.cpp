@@ -63,6 +63,7 @@ const AnswerFigure& AnswerView::figure() const {
 
 void AnswerView::showOnly(const AnswerFigure& figure) {
     isCopy_ = true;
+    curves_->setCountsRounds(curves_->countsRounds(), false);
     AnswerFigure copy = figure;
     for (LearningFigure::Row& row : copy.curves.rows) row.use.clear();
     setSource([copy] { return copy; });
@@ -71,6 +72,7 @@ void AnswerView::showOnly(const AnswerFigure& figure) {
 
 void AnswerView::mirror(const AnswerView& shown) {
     choice_->setCurrent(shown.choice_->current());
+    curves_->setCountsRounds(shown.curves_->countsRounds(), false);
     showOnly(shown.figure());
 }
 

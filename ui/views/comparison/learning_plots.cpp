@@ -10,6 +10,7 @@
 
 #include "engine/results/learning_curves.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
 #include "ui/tr.h"
 #include "ui/views/curves/curve_points.h"
@@ -60,7 +61,11 @@ ChartSpec learningChart(const LearningFigure& figure, CurveAxis axis, const QStr
     std::vector<MeanAndRange> curves;
     double lowestStart = HUGE_VAL;
     for (const LearningFigure::Row& row : figure.rows) {
-        const MeanAndRange& curve = curves.emplace_back(curveOverSeeds(row.outcome, metric, axis));
+        MeanAndRange& curve = curves.emplace_back(curveOverSeeds(row.outcome, metric, axis));
+        if (figure.showsDeviation) {
+            std::ranges::transform(curve.mean, curve.deviation, curve.low.begin(), std::minus());
+            std::ranges::transform(curve.mean, curve.deviation, curve.high.begin(), std::plus());
+        }
         chart.xs.insert(chart.xs.end(), curve.x.begin(), curve.x.end());
         if (!curve.mean.empty()) lowestStart = std::min(lowestStart, std::ranges::max(curve.mean));
     }
@@ -73,7 +78,7 @@ ChartSpec learningChart(const LearningFigure& figure, CurveAxis axis, const QStr
         const MeanAndRange& curve = curves[i];
         ChartSeries& series = chart.series.emplace_back(
             ChartSeries{figure.rows[i].name, resampled(curve.x, curve.mean, chart.xs)});
-        series.slot = static_cast<int>(i);
+        series.slot = figure.rows[i].slot.value_or(static_cast<int>(i));
         // A loss that explodes must not flatten the other curves.
         constexpr double kMaxLossRatio = 5;
         if (!isScore(metric))
@@ -86,7 +91,7 @@ ChartSpec learningChart(const LearningFigure& figure, CurveAxis axis, const QStr
         series.low = resampled(curve.x, curve.low, chart.xs);
         series.high = resampled(curve.x, curve.high, chart.xs);
         for (auto* edge : {&series.low, &series.high})
-            for (double& value : *edge) value = std::max(value, 0.0);
+            for (double& value : *edge) value = std::clamp(value, 0.0, isScore(metric) ? 1 : HUGE_VAL);
     }
     if (isScore(metric)) chart.y.end = 1;
     return chart;
@@ -94,31 +99,61 @@ ChartSpec learningChart(const LearningFigure& figure, CurveAxis axis, const QStr
 
 }  // namespace
 
-LearningPlots::LearningPlots(QWidget* parent) : Themed(parent), grid_(new QGridLayout(this)) {
+LearningPlots::LearningPlots(QWidget* parent)
+    : Themed(parent),
+      grid_(new QGridLayout(this)),
+      axis_(new SegmentedControl(tr("Horizontal axis"), {tr("Samples"), tr("Rounds")}, this)) {
     setAccessibleName(tr("Learning curves"));
     setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
     for (std::size_t i = 0; i < charts_.size(); ++i) {
         const int column = static_cast<int>(i);
-        grid_->addWidget(titles_[i] = styledLabel({}, TextStyle::Title, this), 0, column);
+        auto* head = new QHBoxLayout;
+        head->addWidget(titles_[i] = styledLabel({}, TextStyle::Title, this), 1);
+        if (i == 0) head->addWidget(axis_);
+        grid_->addLayout(head, 0, column);
         grid_->addWidget(charts_[i] = new LineChart(this), 1, column);
         titles_[i]->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
         grid_->setColumnStretch(column, 1);
     }
     grid_->setRowStretch(1, 1);
+    axis_->setCurrent(0);
+    axis_->hide();
+    connect(axis_, &SegmentedControl::chosen, this, &LearningPlots::showCharts);
+}
+
+void LearningPlots::setCountsRounds(bool on, bool isOffered) {
+    axis_->setCurrent(on ? 1 : 0);
+    offersAxis_ = isOffered;
+}
+
+bool LearningPlots::countsRounds() const {
+    return axis_->current() == 1;
 }
 
 void LearningPlots::present(LearningFigure figure) {
+    // Each seed trains on other numbers of samples, so only rounds show a study's curves to their ends.
+    if (offersAxis_ && figure.showsDeviation != figure_.showsDeviation)
+        axis_->setCurrent(figure.showsDeviation ? 1 : 0);
     figure_ = std::move(figure);
+    showCharts();
+    themeChanged();
+}
+
+void LearningPlots::showCharts() {
+    const bool areFederated = std::ranges::all_of(
+        figure_.rows, [](const LearningFigure::Row& row) { return traitsOf(row.outcome.spec).hasClients(); });
+    axis_->setVisible(areFederated && offersAxis_);
+    const bool byRounds = areFederated && countsRounds();
     const bool isSimulated = std::ranges::all_of(figure_.rows, [](const LearningFigure::Row& row) {
         return row.outcome.spec.runOn == RunOn::Virtual;
     });
     const QString quantity = QString::fromUtf8(infoOf(figure_.metric).label);
-    titles_[0]->setText(tr("%1 by samples").arg(quantity));
+    titles_[0]->setText((byRounds ? tr("%1 by rounds") : tr("%1 by samples")).arg(quantity));
     titles_[1]->setText(tr("%1 by time").arg(quantity));
-    charts_[0]->present(learningChart(figure_, CurveAxis::Samples, tr("Training samples")));
+    charts_[0]->present(byRounds ? learningChart(figure_, CurveAxis::Steps, tr("Rounds"))
+                                 : learningChart(figure_, CurveAxis::Samples, tr("Training samples")));
     charts_[1]->present(
         learningChart(figure_, CurveAxis::Seconds, isSimulated ? tr("Simulated time") : tr("Time")));
-    themeChanged();
 }
 
 void LearningPlots::themeChanged() {
@@ -174,11 +209,13 @@ void LearningPlots::fitLegend() {
     for (std::size_t i = 0; i < figure_.rows.size() && figure_.heads.isEmpty(); ++i) {
         const LearningFigure::Row& row = figure_.rows[i];
         entries.push_back({{tr("%1: %2").arg(row.name, row.cells.join(QStringLiteral(", "))), row.name},
-                           RunStyle::of(static_cast<int>(i), theme()),
+                           RunStyle::of(row.slot.value_or(static_cast<int>(i)), theme()),
                            !row.outcome.repeats.empty()});
     }
     if (std::ranges::any_of(entries, &RunLegend::Entry::band))
-        entries.push_back({{tr("Bands show the range over the seeds")}, {}});
+        entries.push_back({{figure_.showsDeviation ? tr("Bands show ± one standard deviation")
+                                                   : tr("Bands show the range over the seeds")},
+                           {}});
     legend_ = RunLegend(entries, width(), 4, theme());
     grid_->setContentsMargins(0, qRound(legend_.height()) + theme().space(1), 0, 0);
     update();

@@ -10,6 +10,8 @@ class QLabel;
 
 namespace rondo::ui {
 
+class SegmentedControl;
+
 /// The learning curves of some runs over samples and over time, with bands for their seeds. A legend above
 /// them or a table below them has the runs' results. Thread: GUI only.
 class LearningPlots final : public Themed<QWidget> {
@@ -17,6 +19,9 @@ class LearningPlots final : public Themed<QWidget> {
   public:
     explicit LearningPlots(QWidget* parent);
     void present(LearningFigure figure);
+    /// Federated runs can have rounds instead of samples. Without `isOffered`, no control changes that.
+    void setCountsRounds(bool on, bool isOffered);
+    bool countsRounds() const;
     const LineChart& overSamples() const { return *charts_[0]; }
     const LineChart& overTime() const { return *charts_[1]; }
 
@@ -28,6 +33,7 @@ class LearningPlots final : public Themed<QWidget> {
     void themeChanged() override;
     void resizeEvent(QResizeEvent* event) override;
     void paintEvent(QPaintEvent* event) override;
+    void showCharts();
     void fillTable();
     void fitLegend();
 
@@ -35,6 +41,8 @@ class LearningPlots final : public Themed<QWidget> {
     std::array<QLabel*, 2> titles_{};
     std::array<LineChart*, 2> charts_{};
     QGridLayout* grid_;
+    SegmentedControl* axis_;  ///< samples or rounds
+    bool offersAxis_ = true;
     QWidget* table_ = nullptr;
     RunLegend legend_;
 };

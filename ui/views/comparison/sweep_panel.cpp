@@ -4,7 +4,7 @@
 #include <QComboBox>
 
 #include "ui/kit/widgets.h"
-#include "ui/views/comparison/sweep_trainer.h"
+#include "ui/run/sources/background_runs.h"
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
@@ -50,16 +50,22 @@ void SweepPanel::paintEvent(QPaintEvent*) {
 }
 
 void SweepPanel::setEngine(const QString& engine) {
-    trainer_ = new SweepTrainer(engine, this);
-    connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome, const QString& error) {
-        if (outcome.ending.state == RunState::Failed) return Q_EMIT trainer_->failed(error);
-        points_.at(trained_++).measured = outcome.metrics;
-        trainNext();
-    });
-    connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
+    trainer_ = new BackgroundRuns(engine, this);
+    const auto fail = [this](const RunOrder& /*order*/, const QString& why) {
         failure_ = why;
         refresh();
-    });
+    };
+    connect(trainer_, &BackgroundRuns::failed, this, fail);
+    connect(trainer_, &BackgroundRuns::finished, this,
+            [this, fail](const RunOrder& order, const RunOutcome& outcome, const QString& error) {
+                const auto place = std::ranges::find(training_, order.spec, &Training::spec);
+                const std::size_t point = place->point;
+                training_.erase(place);
+                if (outcome.ending.state == RunState::Failed) return fail(order, error);
+                points_.at(point).measured = outcome.metrics;
+                ++trained_;
+                refresh();
+            });
 }
 
 bool SweepPanel::trains() const {
@@ -67,7 +73,7 @@ bool SweepPanel::trains() const {
 }
 
 bool SweepPanel::underWay() const {
-    return job_.pending() || (trainer_ && trainer_->running());
+    return job_.pending() || (trainer_ && trainer_->isRunning());
 }
 
 void SweepPanel::cancel() {
@@ -75,13 +81,12 @@ void SweepPanel::cancel() {
     if (trainer_) trainer_->cancel();
 }
 
-void SweepPanel::trainNext() {
-    for (; trains() && trained_ < points_.size(); ++trained_) {
-        const SweepPoint& point = points_[trained_];
-        if (const auto swept = point.valid ? sweptRun(run_, axis_.path, point.value) : std::nullopt) {
-            trainer_->start(swept->spec());
-            break;
-        }
+void SweepPanel::trainAll() {
+    for (std::size_t i = 0; trains() && i < points_.size(); ++i) {
+        const auto swept = points_[i].valid ? sweptRun(run_, axis_.path, points_[i].value) : std::nullopt;
+        if (!swept) continue;
+        training_.push_back({i, swept->spec()});
+        trainer_->start({swept->spec()});
     }
     refresh();
 }
@@ -118,6 +123,7 @@ void SweepPanel::start() {
     outdated_ = false;
     cancel();
     points_.clear();
+    training_.clear();
     trained_ = 0;
     failure_.clear();
     job_.start(
@@ -130,7 +136,7 @@ void SweepPanel::start() {
                 });
             }
         },
-        [this] { trainNext(); });
+        [this] { trainAll(); });
     refresh();
 }
 
@@ -141,11 +147,11 @@ QStringList SweepPanel::statusWordings() const {
                     .arg(points_.size())
                     .arg(axis_.values.size())};
     if (!failure_.isEmpty()) return {tr("Training failed: %1").arg(failure_), tr("Training failed.")};
-    if (trains() && trained_ < points_.size())
+    if (!training_.empty())
         return {
             (underWay() ? tr("Trained %1 of %2 values…") : tr("Cancelled after training %1 of %2 values."))
                 .arg(trained_)
-                .arg(points_.size())};
+                .arg(trained_ + training_.size())};
     QStringList invalid;
     for (const SweepPoint& point : points_)
         if (!point.valid) invalid << axis_.format(point.value);

@@ -12,7 +12,7 @@ class QPushButton;
 namespace rondo::ui {
 
 class FittingLabel;
-class SweepTrainer;
+class BackgroundRuns;
 
 /// A metric against one setting, predicted point by point in the background, and then trained if the setting
 /// affects learning. While it is visible, it follows
@@ -41,7 +41,7 @@ class SweepPanel final : public Themed<QWidget> {
     void start();
     void cancel();
     bool trains() const;
-    void trainNext();
+    void trainAll();
     void refresh();
     QStringList statusWordings() const;
 
@@ -54,9 +54,14 @@ class SweepPanel final : public Themed<QWidget> {
     QComboBox* metrics_;
     QPushButton* cancel_;
     LineChart* chart_;
-    SweepTrainer* trainer_ = nullptr;
-    std::size_t trained_ = 0;  ///< the points that training has dealt with
-    QString failure_;          ///< why training has ended early
+    BackgroundRuns* trainer_ = nullptr;
+    struct Training {
+        std::size_t point = 0;
+        RunSpec spec;
+    };
+    std::vector<Training> training_;  ///< the points that have no result yet
+    std::size_t trained_ = 0;
+    QString failure_;  ///< why a point has no result
     SideJob job_;
 };
 

@@ -64,6 +64,7 @@ bool sweepNeedsTraining(const RunSpec& spec, const std::string& path) {
     constexpr std::array kLearningSettings{"algorithm.fraction",
                                            "algorithm.clients",
                                            "algorithm.local_epochs",
+                                           "algorithm.local_steps",
                                            "algorithm.staleness",
                                            "algorithm.period",
                                            "batch",

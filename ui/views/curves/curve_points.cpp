@@ -5,6 +5,8 @@
 #include <limits>
 #include <span>
 
+#include "engine/base/mean_and_deviation.h"
+
 namespace rondo::ui {
 
 void ThinnedCurve::Bucket::take(const CurvePoint& point) {
@@ -151,21 +153,19 @@ MeanAndRange MeanAndRange::of(const std::vector<std::vector<CurveXY>>& curves, s
     const std::size_t every = grid.size() <= most ? 1 : (grid.size() + most - 1) / most;
 
     std::vector<std::size_t> places(curves.size(), 0);
+    std::vector<double> values(curves.size());
     for (std::size_t i = 0; i < grid.size(); ++i) {
         if (i % every != 0 && i + 1 != grid.size()) continue;
-        double sum = 0, least = std::numeric_limits<double>::infinity(), largest = -least;
-        bool lost = false;
-        for (std::size_t c = 0; c < curves.size(); ++c) {
-            const double value = curveValueAt(curves[c], grid[i], places[c]);
-            lost |= !std::isfinite(value);
-            sum += value;
-            least = std::min(least, value);
-            largest = std::max(largest, value);
-        }
+        for (std::size_t c = 0; c < curves.size(); ++c)
+            values[c] = curveValueAt(curves[c], grid[i], places[c]);
+        if (!std::ranges::all_of(values, [](double value) { return std::isfinite(value); }))
+            std::ranges::fill(values, kNothing);
+        const auto [mean, deviation] = MeanAndDeviation::of(values);
         all.x.push_back(grid[i]);
-        all.mean.push_back(lost ? kNothing : sum / static_cast<double>(curves.size()));
-        all.low.push_back(lost ? kNothing : least);
-        all.high.push_back(lost ? kNothing : largest);
+        all.mean.push_back(mean);
+        all.low.push_back(std::ranges::min(values));
+        all.high.push_back(std::ranges::max(values));
+        all.deviation.push_back(deviation);
     }
     return all;
 }

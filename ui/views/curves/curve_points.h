@@ -55,9 +55,9 @@ class ThinnedCurve {
 /// affect its neighbours.
 std::vector<CurveXY> smoothed(const std::vector<CurveXY>& curve, double ceiling);
 
-/// Several curves combined: at every x their mean, smallest and largest value.
+/// Several curves combined: at every x their mean, smallest and largest value, and standard deviation.
 struct MeanAndRange {
-    std::vector<double> x, mean, low, high;  ///< of equal length
+    std::vector<double> x, mean, low, high, deviation;  ///< of equal length
 
     /// Each curve must be in order of x; between its points it is a straight line. The result covers only the
     /// x that all curves have, because the mean would jump where one ends. Where one of them is not finite,

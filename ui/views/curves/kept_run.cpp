@@ -2,8 +2,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/run_size.h"
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/results/learning_curves.h"
 #include "engine/results/run_names.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
@@ -27,11 +29,11 @@ QString algorithmWords(const RunSpec& spec) {
 
 namespace {
 
-QString statusWords(const RunStore& store) {
-    if (store.state() == RunState::Finished) return tr("finished");
-    if (store.state() == RunState::Stopped) return tr("stopped");
-    if (store.state() == RunState::Failed) return tr("failed");
-    return store.interrupted() ? tr("interrupted") : tr("running");
+QString statusWords(RunState state, bool isInterrupted) {
+    if (state == RunState::Finished) return tr("finished");
+    if (state == RunState::Stopped) return tr("stopped");
+    if (state == RunState::Failed) return tr("failed");
+    return isInterrupted ? tr("interrupted") : tr("running");
 }
 
 /// Groups `each` neighbours into one point with their mean loss, at the place of the last one. A group with
@@ -115,7 +117,47 @@ void takeOtherCurves(KeptRun& run, const RunStore& store) {
     if (!curves[F1].empty()) run.metrics[Metric::MacroF1] = curves[F1].last().value;
 }
 
+std::vector<CurvePoint> curveInHistory(const Report& report, Metric metric) {
+    const std::size_t all = report.history.size(), kept = std::min(all, KeptRun::kMostPoints);
+    std::vector<CurvePoint> points;
+    for (std::size_t i = 1; i <= kept; ++i) {
+        const HistoryEntry& entry = report.history[i * all / kept - 1];
+        const auto done = static_cast<int>(entry.step);
+        // A training loss belongs to the last step, which counts from 0.
+        if (const auto value = valueIn(entry, metric))
+            points.push_back({metric == Metric::TrainLoss ? done - 1 : done, entry.seconds, *value,
+                              static_cast<double>(entry.payloadBytes), done});
+    }
+    return points;
+}
+
 }  // namespace
+
+KeptRun KeptRun::of(const Report& report, qint64 begun) {
+    KeptRun run;
+    run.spec = report.spec;
+    run.algorithm = algorithmWords(run.spec);
+    run.status = statusWords(report.status, true);
+    run.begun = begun;
+    run.faults = report.faults;
+    if (report.data.train > 0)
+        run.stepsPerEpoch =
+            static_cast<double>(report.data.train) / samplesPerStep(run.spec, report.data.train);
+    takeReport(run, report);
+    run.loss = curveInHistory(report, Metric::TrainLoss);
+    scoreCurveOf(run) = curveInHistory(report, run.metrics.mainScore());
+    run.backdoor = curveInHistory(report, Metric::BackdoorAccuracy);
+    run.privacy = curveInHistory(report, Metric::Epsilon);
+    using enum CurveQuantity;
+    for (const auto& [quantity, metric] :
+         {std::pair(TestLoss, Metric::TestLoss), std::pair(Rmse, Metric::TestRmse),
+          std::pair(F1, Metric::MacroF1), std::pair(Auc, Metric::Auc),
+          std::pair(Drift, Metric::ConsensusDistance)})
+        if (auto points = curveInHistory(report, metric); !points.empty())
+            run.otherCurves[QLatin1String(infoOf(quantity).name)] = std::move(points);
+    run.serving = report.serving;
+    return run;
+}
 
 std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     if (!canBeKept(store)) return {};
@@ -123,7 +165,7 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     KeptRun run;
     run.spec = store.spec();
     run.algorithm = algorithmWords(run.spec);
-    run.status = statusWords(store);
+    run.status = statusWords(store.state(), store.interrupted());
     run.begun = store.started()->unixMilliseconds;
     run.faults.assign(store.faults().begin(), store.faults().end());
     run.forks = forksOf(store.all<RunBranched>());

@@ -33,8 +33,8 @@ std::vector<KeptRuns::Group> groupsOf(const std::vector<KeptRuns::Entry>& entrie
     };
     std::map<std::string, Found> found;
     for (std::size_t i = 0; i < entries.size(); ++i) {
-        // A branch had other settings before its fork.
-        if (!entries[i].isKept || !entries[i].run->forks.empty()) continue;
+        // A branch had other settings before its fork. The runs of a report have names, but are not kept.
+        if ((!entries[i].isKept && entries[i].automaticName) || !entries[i].run->forks.empty()) continue;
         const RunSpec spec = entries[i].run->settingsAsRun();
         auto [it, fresh] = found.try_emplace(keyOf(spec));
         if (fresh) it->second.first = i;
@@ -164,7 +164,6 @@ void KeptRuns::adopt(std::vector<Entry> runs) {
     for (Entry& entry : runs) {
         entry.id = nextId_++;
         entry.name = freeName(entry.name);
-        entry.isKept = true;
         entry.automaticName.reset();
         if (freeSlot(entry.slot) != entry.slot) entry.slot = -1;
         entries_.push_back(std::move(entry));
@@ -178,7 +177,9 @@ std::optional<std::size_t> KeptRuns::add(std::vector<Entry> runs) {
     std::erase_if(runs,
                   [this](const Entry& one) { return keepsRun(entries_, one.run->begun, one.run->spec); });
     const std::size_t count = runs.size();
-    if (count > room()) return std::nullopt;
+    const auto kept = static_cast<std::size_t>(std::ranges::count_if(entries_, &Entry::isKept));
+    if (count > (std::ranges::any_of(runs, &Entry::isKept) ? room() : kMost - std::min(kMost, kept)))
+        return std::nullopt;
     adopt(std::move(runs));
     if (count > 0) update();
     return count;

@@ -52,6 +52,8 @@ struct KeptRun {
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);
+    /// Its curves have only the evaluations.
+    static KeptRun of(const Report& report, qint64 begun);
     static bool canBeKept(const RunStore& store) {
         return store.hasRun() &&
                !(store.steps().empty() && store.evaluations().empty() && store.serving().empty());
@@ -113,7 +115,7 @@ class KeptRuns final : public QObject {
         std::string key;
         QString name;
         std::vector<std::size_t> members;  ///< indices in entries(); at least two
-        bool asOne = true;                 ///< drawn as mean and range
+        bool asOne = true;                 ///< drawn as mean and standard deviation
     };
     enum class Answer { Kept, Already, Full, Nothing };
 

@@ -65,8 +65,8 @@ PlottedRun meanOfSeeds(const std::vector<PlottedRun>& seeds) {
         PlottedRun::Series& series = group.series[quantity];
         for (std::size_t i = 0; i < all.x.size(); ++i) {
             series.line.push_back({all.x[i], all.mean[i]});
-            series.low.push_back({all.x[i], all.low[i]});
-            series.high.push_back({all.x[i], all.high[i]});
+            series.low.push_back({all.x[i], all.mean[i] - all.deviation[i]});
+            series.high.push_back({all.x[i], all.mean[i] + all.deviation[i]});
             group.right = std::max(group.right, all.x[i]);
         }
     }
@@ -93,7 +93,7 @@ void addNamesWithoutPrefix(const std::vector<PlottedRun*>& runs) {
     }
 }
 
-/// The groups that are drawn as mean and range. Marks their members in `drawn`.
+/// The groups that are drawn as mean and standard deviation. Marks their members in `drawn`.
 std::vector<PlottedRun> seedGroups(const KeptRuns& kept, const PlotOptions& options, const Theme& theme,
                                    std::vector<bool>& drawn) {
     std::vector<PlottedRun> groups;

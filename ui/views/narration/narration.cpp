@@ -19,6 +19,7 @@ namespace rondo::ui {
 namespace {
 
 bool hasAllMessagesOf(const RunStore& store, const StepPoint& step) {
+    if (ranksWithMessages(store)) return false;
     if (store.eventsDropped() > 0 && latestStepWithAllMessages(store, step.seconds) != &step) return false;
     if (store.messagesEver() == store.messages().size()) return true;
     const Message& oldest = store.messages().front();

@@ -1,9 +1,9 @@
 #include "ui/views/panels/comparison_model.h"
 
-#include <QRegularExpression>
 #include <algorithm>
 #include <cmath>
 
+#include "engine/base/mean_and_deviation.h"
 #include "engine/settings/setting_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -29,18 +29,11 @@ QString figureText(int column, double value) {
     return metricText(metricInColumn(column).value_or(similar), value);
 }
 
-/// "92.6 (92.1–93.0) %": the unit once where all three have the same.
-QString rangeText(const QString& mean, const QString& low, const QString& high) {
-    if (low == high) return mean;
-    const auto split = [](const QString& text) {
-        const auto place = text.indexOf(QRegularExpression(QStringLiteral("[\\s\\x{a0}]")));
-        return place < 0 ? std::pair(text, QString()) : std::pair(text.left(place), text.mid(place));
-    };
-    const auto [number, unit] = split(mean);
-    const auto [from, fromUnit] = split(low);
-    const auto [to, toUnit] = split(high);
-    if (unit != fromUnit || unit != toUnit) return QStringLiteral("%1 (%2 – %3)").arg(mean, low, high);
-    return QStringLiteral("%1 (%2–%3)%4").arg(number, from, to, unit);
+/// "92.6% ± 0.4%"
+QString spreadText(int column, const MeanAndDeviation& spread) {
+    const QString mean = figureText(column, spread.mean);
+    return spread.deviation > 0 ? QStringLiteral("%1 ± %2").arg(mean, figureText(column, spread.deviation))
+                                : mean;
 }
 
 bool isToTarget(int column) {
@@ -50,7 +43,7 @@ bool isToTarget(int column) {
 
 QString tipOfRun(const KeptRuns::Entry& entry) {
     const QString tick =
-        entry.shown && !entry.isKept
+        entry.shown && !entry.isKept && entry.automaticName
             ? ComparisonModel::tr("The latest two runs are ticked automatically. A tick of your own stays.")
             : ComparisonModel::tr("Ticked runs are plotted and compared.");
     return ComparisonModel::tr("%1\n%2\n%3 Double-click or press F2 to rename this run.")
@@ -169,21 +162,14 @@ QString ComparisonModel::textOf(const KeptRuns::Group& group, int column) const 
     const KeptRun& first = *kept_.entries()[group.members.front()].run;
     if (column == Status) return {};
     if (column == Place || column == Workers || column == Algorithm) return textOf(first, column);
-    double sum = 0, least = 0, most = 0;
-    std::size_t known = 0;
-    for (const std::size_t member : group.members) {
-        const auto value = figure(*kept_.entries()[member].run, column);
-        if (!value || !std::isfinite(*value)) continue;
-        least = known == 0 ? *value : std::min(least, *value);
-        most = known == 0 ? *value : std::max(most, *value);
-        sum += *value;
-        ++known;
-    }
+    std::vector<double> known;
+    for (const std::size_t member : group.members)
+        if (const auto value = figure(*kept_.entries()[member].run, column); value && std::isfinite(*value))
+            known.push_back(*value);
     // Only if all have reached it: a mean of the successful ones would look too good.
-    if (known < group.members.size())
-        return known == 0 ? kNoFigure : tr("%1 of %2").arg(known).arg(group.members.size());
-    return rangeText(figureText(column, sum / static_cast<double>(known)), figureText(column, least),
-                     figureText(column, most));
+    if (known.size() < group.members.size())
+        return known.empty() ? kNoFigure : tr("%1 of %2").arg(known.size()).arg(group.members.size());
+    return spreadText(column, MeanAndDeviation::of(known));
 }
 
 QVariant ComparisonModel::data(const QModelIndex& index, int role) const {
@@ -214,8 +200,8 @@ QVariant ComparisonModel::data(const QModelIndex& index, int role) const {
             return entry ? entry->name : group->name;
         case Qt::ToolTipRole:
             return entry ? tipOfRun(*entry)
-                         : tr("%1\nTick it to plot the mean and range of these runs instead of separate "
-                              "curves.")
+                         : tr("%1\nTick it to plot the mean and standard deviation of these runs instead of "
+                              "separate curves.")
                                .arg(group->name);
         case Qt::CheckStateRole:
             if (!ticks_) return {};

@@ -4,6 +4,7 @@
 
 #include "ui/kit/number_text.h"
 #include "ui/kit/text_size.h"
+#include "ui/run/store/link_rates.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/timeline_parts.h"
 
@@ -80,6 +81,13 @@ bool limitsRun(const TimelineScene& scene, NetworkLink link) {
            found.kind == BottleneckKind::Link;
 }
 
+/// Empty if the run has the messages of this link in both directions.
+QString missingMessagesText(const RunStore& store, NetworkLink link) {
+    const std::optional<int> ranks = ranksWithMessages(store);
+    if (!ranks || link.index < *ranks - 1) return {};
+    return tr("Only the messages to workers 0–%1 are recorded.").arg(*ranks - 1);
+}
+
 void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink link, const QRect& box,
                     const QRect& dirty) {
     const Theme& theme = scene.theme;
@@ -90,13 +98,19 @@ void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink l
     const int reach = isDuplex(link) ? (box.height() - 1) / 2 : box.height() - 1, axis = box.top() + reach;
     const QColor colour = limitsRun(scene, link) ? theme.fault : theme.communication;
     const auto outward = capacities.of({link, true}), inward = capacities.of({link, false});
-    paintRateBars(painter, out, outward.value_or(peak), {box.left(), axis}, -reach, colour);
-    paintRateBars(painter, in, inward.value_or(peak), {box.left(), axis + 1}, reach,
-                  mixed(theme.panel, colour, 0.5));
-    painter.fillRect(box.left(), axis, box.width(), 1, theme.line);
-    painter.setPen(QPen(theme.mutedText, 1, Qt::DashLine));
-    if (outward) painter.drawLine(box.left(), box.top(), box.right(), box.top());
-    if (inward && isDuplex(link)) painter.drawLine(box.left(), axis + reach, box.right(), axis + reach);
+    if (const QString missing = missingMessagesText(*scene.network, link); !missing.isEmpty()) {
+        painter.setFont(captionFont(theme));
+        painter.setPen(theme.mutedText);
+        drawCachedText(painter, box, Qt::AlignCenter, missing);
+    } else {
+        paintRateBars(painter, out, outward.value_or(peak), {box.left(), axis}, -reach, colour);
+        paintRateBars(painter, in, inward.value_or(peak), {box.left(), axis + 1}, reach,
+                      mixed(theme.panel, colour, 0.5));
+        painter.fillRect(box.left(), axis, box.width(), 1, theme.line);
+        painter.setPen(QPen(theme.mutedText, 1, Qt::DashLine));
+        if (outward) painter.drawLine(box.left(), box.top(), box.right(), box.top());
+        if (inward && isDuplex(link)) painter.drawLine(box.left(), axis + reach, box.right(), axis + reach);
+    }
     if (dirty.left() >= box.left()) return;
 
     const int left = theme.space(2), line = QFontMetrics(captionFont(theme)).height();
@@ -147,6 +161,7 @@ QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x) {
                   "capacity.\n"
                   "Click a link in the picture to add it, and its name here to remove it.")
             .arg(linkName(link, store));
+    if (const QString missing = missingMessagesText(store, link); !missing.isEmpty()) return missing;
     const auto rateText = [&](bool outgoing) {
         const auto capacity = store.capacities().of({link, outgoing});
         const double rate =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/federated/federated.h"
 #include "engine/preview/preview_amounts.h"
 #include "ui/kit/large_words.h"
 #include "ui/kit/number_text.h"
@@ -112,7 +113,7 @@ std::int64_t localStepsOfClient(const RunStore& store, int client) {
         client < store.clients().count()
             ? store.clients().samples(client)
             : store.resolved().data().trainSamples.value_or(0) / clientsOf(spec)->clients;
-    return traitsOf(spec).localEpochs * ((samples + spec.batch - 1) / spec.batch);
+    return traitsOf(spec).trainsLocally() ? localWorkOf(spec, samples).steps : 0;
 }
 
 }  // namespace rondo::ui

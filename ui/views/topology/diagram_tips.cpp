@@ -89,11 +89,17 @@ QString describeLink(const DiagramScene& scene, const DiagramLink& link) {
             tr("%1: %2 utilisation in its busier direction").arg(name, shortPercentText(*utilisation)));
     }
     LinkCounter sent;
-    for (const auto& [id, counter] : scene.run().links()) {
-        if (own ? id.from != from && id.to != from : !link.carries(id)) continue;
-        sent.payloadBytes += counter.payloadBytes;
-        sent.messages += counter.messages;
-    }
+    const auto count = [&](LinkId id, qint64 bytes, qint64 messages) {
+        if (own ? id.from != from && id.to != from : !link.carries(id)) return;
+        sent.payloadBytes += bytes;
+        sent.messages += messages;
+    };
+    if (!ranksWithMessages(scene.run()))
+        for (const auto& [id, counter] : scene.run().links())
+            count(id, counter.payloadBytes, counter.messages);
+    else if (const std::optional<Report>& report = scene.run().result())
+        for (const LinkReport& one : report->links)
+            count({one.from.value, one.to.value}, one.traffic.payloadBytes, one.traffic.messages);
     if (sent.messages > 0)
         lines << tr("%1 of payload in %2")
                      .arg(bytesText(static_cast<double>(sent.payloadBytes)),

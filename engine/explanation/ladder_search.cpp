@@ -1,4 +1,4 @@
-#include "engine/results/ladder_search.h"
+#include "engine/explanation/ladder_search.h"
 
 #include <cstdlib>
 

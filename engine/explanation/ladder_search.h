@@ -7,7 +7,7 @@
 
 namespace rondo {
 
-/// Hill climbing over values that differ by a constant factor, such as learning rates. Rung 0 is the starting
+/// Hill climbing over values that differ by a constant factor, such as clipping norms. Rung 0 is the starting
 /// value, and negative rungs are smaller. It has no state: call next() again whenever a score has arrived.
 struct LadderSearch {
     static constexpr double kUnusable = -std::numeric_limits<double>::infinity();

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+
+#include "engine/comm/control/run_control.h"
+#include "engine/results/run_order.h"
+#include "engine/training/ranks/data_source.h"
+
+namespace rondo::cli {
+
+struct OrderResult {
+    /// A run that cannot begin, for example because its data is missing, has a failed report too.
+    Report report;
+    bool isRefused = false;                        ///< true for such a run
+    std::optional<PictureGuessed> inversion = {};  ///< instead of the report's metrics
+
+    /// With the settings of its order.
+    RunOutcome outcome() const;
+    /// The report, or what `rondo-cli reconstruct --json` prints.
+    boost::json::value json() const;
+};
+
+/// Makes one run of a set on the calling thread. It does not throw.
+class OrderedRun {
+  public:
+    explicit OrderedRun(RunOrder order);
+    OrderResult make(const DataSource& source);
+    /// Any thread, at any time.
+    void stop() { control_.stop(); }
+
+  private:
+    Report train(const DataSource& source);
+
+    const RunOrder order_;
+    const RunSpec trained_;  ///< it differs from the order's settings if it skips the network
+    RunControl control_;
+};
+
+boost::json::object inversionJson(const PictureGuessed& result);
+
+}  // namespace rondo::cli
