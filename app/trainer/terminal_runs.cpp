@@ -20,6 +20,7 @@ std::string resultLine(const OrderResult& result, RunPurpose purpose) {
     std::string text(nameOf(report.status));
     if (!report.error.empty()) return text + ": " + report.error;
     if (result.inversion) return text + ", mean squared error " + roundedNumber(result.inversion->distance);
+    if (report.spec.weights.modelled) return text + ", " + roundedNumber(report.seconds, 6) + " s";
     const std::string set = purpose == RunPurpose::Tuning ? "validation" : "test";
     if (report.testAccuracy) text += formatText(", %.2f%% ", 100 * *report.testAccuracy) + set + " accuracy";
     if (report.testR2) text += ", " + set + " R² " + preciseText(*report.testR2, MetricUnit::R2);

@@ -46,14 +46,16 @@ class TestExplain final : public QObject {
     void momentumThatIsOnlyALargerStep_hasNoClearWinner() {
         const QStringList run = withSettings({"run", "stale-momentum", "--json", "--quiet"},
                                              "algorithm.mode=sync stop.steps=60 data.train=2048");
-        QCOMPARE(call(run + QStringList{"--answer"}).json().value("evidence").toString(),
-                 "This rests on one seed and one learning rate.");
+        const QJsonObject plain = call(run + QStringList{"--answer"}).json();
+        QCOMPARE(plain["evidence"].toString(), "This rests on one seed and one learning rate.");
+        QVERIFY(plain["alternatives"][0]["values"][0].toDouble() <
+                plain["alternatives"][2]["values"][0].toDouble() - 0.1);
         const QJsonObject fair = call(run + QStringList{"--fair"}).json();
         const QJsonArray alternatives = fair["alternatives"].toArray();
-        QVERIFY(alternatives[0]["learning_rate"].toDouble() >
-                2 * alternatives[2]["learning_rate"].toDouble());
+        // With momentum, a wide range of rates is about equally good.
+        QVERIFY(alternatives[0]["learning_rate"].toDouble() >= alternatives[2]["learning_rate"].toDouble());
         QVERIFY(alternatives[0]["values"][0].toDouble() > alternatives[2]["values"][0].toDouble() - 0.06);
-        QVERIFY2(fair["answer"].toString().startsWith("With tuned learning rates"),
+        QVERIFY2(fair["answer"].toString().startsWith("With tuned learning rates, there is no clear winner"),
                  qPrintable(fair["answer"].toString()));
     }
 

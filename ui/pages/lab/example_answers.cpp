@@ -221,7 +221,7 @@ bool ExampleAnswers::isInColumns(const RunSpec& spec) const {
 }
 
 AnswerChart::Entry ExampleAnswers::entryOf(const std::optional<RunSpec>& spec) const {
-    const bool running = spec && (runsOnScreen(*spec) || trainer_->hasBegun(*spec));
+    const bool running = spec && (runsOnScreen(*spec) || trainer_->isUnderWay(*spec));
     return {outcomeOf(spec), running};
 }
 

@@ -165,7 +165,7 @@ void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll r
         runAll_->setText(runAll == RunAll::Check ? tr("Check fairly") : tr("Run all"));
     runAll_->setToolTip(
         runAll == RunAll::Check
-            ? tr("Runs each alternative with three seeds. For a question about learning, it first "
+            ? tr("Runs each alternative with several seeds. For a question about learning, it first "
                  "finds the best learning rate of each.")
             : QString());
     runAll_->setEnabled(runAll != RunAll::Disabled && runAll != RunAll::Checked);

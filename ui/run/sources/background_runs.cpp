@@ -39,6 +39,12 @@ bool BackgroundRuns::has(const RunSpec& spec) const {
                                [&](const auto& one) { return isSameRun(one.second.order.spec, spec); });
 }
 
+bool BackgroundRuns::isUnderWay(const RunSpec& spec) const {
+    if (std::ranges::any_of(orders_, [](const auto& one) { return one.second.hasBegun; }))
+        return hasBegun(spec);
+    return !orders_.empty() && isSameRun(orders_.begin()->second.order.spec, spec);
+}
+
 bool BackgroundRuns::hasBegun(const RunSpec& spec) const {
     return std::ranges::any_of(orders_, [&](const auto& one) {
         return one.second.hasBegun && isSameRun(one.second.order.spec, spec);

@@ -34,6 +34,8 @@ class BackgroundRuns final : public QObject {
     /// True if these settings are waiting or under way.
     bool has(const RunSpec& spec) const;
     bool hasBegun(const RunSpec& spec) const;
+    /// Also true for the first run while none has begun, as when their process is starting.
+    bool isUnderWay(const RunSpec& spec) const;
 
   Q_SIGNALS:
     void began();

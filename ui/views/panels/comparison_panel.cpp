@@ -98,9 +98,9 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& reference, QWidget* pa
     bar->addWidget(sideBySide_);
     chart_ = textButton(this, tr("Chart"), tr("Shows the ticked runs as a large chart"));
     bar->addWidget(chart_);
-    check_ =
-        textButton(this, tr("Check fairly"),
-                   tr("Trains the ticked runs again, each at its best learning rate and with three seeds"));
+    check_ = textButton(
+        this, tr("Check fairly"),
+        tr("Trains the ticked runs again, each at its best learning rate and with up to ten seeds"));
     bar->addWidget(check_);
     bar->addWidget(earlier_);
     bar->addStretch(1);

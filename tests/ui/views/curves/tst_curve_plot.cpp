@@ -454,15 +454,15 @@ class tst_curve_plot : public QObject {
         QVERIFY(plot.chart(TestLoss).frame.yIsPower);
     }
 
-    void seeds_areMeanAndRange() {
+    void seeds_areMeanAndDeviation() {
         Drawn plot;
         plot.view.setSmooth(false);
         ComparedRun{.seed = 1, .height = 2}.keepIn(plot.kept);
         ComparedRun{.seed = 2, .height = 4}.keepIn(plot.kept);
         QCOMPARE(plot.scene().legend.texts(), QStringList("Ring: mean of 2 seeds"));
         const auto& loss = plot.scene().compared[0][Loss];
-        QCOMPARE(loss.low[9].y, 0.2);
-        QCOMPARE(loss.high[9].y, 0.4);
+        QCOMPARE(loss.low[9].y, 0.3 - std::sqrt(0.02));
+        QCOMPARE(loss.high[9].y, 0.3 + std::sqrt(0.02));
         QCOMPARE(loss.line[9].y, 0.3);
         plot.kept.setAsOne(plot.kept.groups()[0].key, false);
         QCOMPARE(plot.scene().compared.size(), std::size_t{2});

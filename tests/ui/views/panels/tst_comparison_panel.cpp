@@ -129,7 +129,7 @@ class tst_comparison_panel : public QObject {
         QCOMPARE(cell(0, ComparisonModel::columnOf(Metric::TrainLoss)), QString("not a number"));
     }
 
-    void seeds_haveARowOfMeanAndRange() {
+    void seeds_haveARowOfMeanAndDeviation() {
         ComparedRun{.seed = 1, .height = 2}.keepIn(*kept_);
         ComparedRun{.seed = 2, .height = 4}.keepIn(*kept_);
         ComparedRun{.seed = 3, .height = 6, .lostFrom = 99}.keepIn(*kept_);
@@ -139,7 +139,7 @@ class tst_comparison_panel : public QObject {
                  QString("2 of 3"));  // no mean: one of the runs diverged
         QCOMPARE(cell(3, ComparisonModel::columnOf(Metric::Steps)), QString("100"));
         kept_->remove(std::vector<int>{kept_->entries()[2].id});
-        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::TrainLoss)), QString("0.0300 (0.0200–0.0400)"));
+        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::TrainLoss)), QString("0.0300 ± 0.0141"));
         QVERIFY(!panel_->model().idOf(2));
         panel_->table().selectRow(2);  // a group is no run: there is nothing to remove
         QVERIFY(!button("Remove")->isEnabled());
@@ -149,16 +149,16 @@ class tst_comparison_panel : public QObject {
         QVERIFY(!kept_->groups()[0].asOne);
     }
 
-    void range_hasItsUnitOnce() {
+    void meanAndDeviation_haveTheirUnits() {
         ComparedRun{.seed = 1, .report = R"({"status": "finished", "seconds": 0.25})"}.keepIn(*kept_);
         ComparedRun{.seed = 2, .report = R"({"status": "finished", "seconds": 0.75})"}.keepIn(*kept_);
         QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::Seconds)).simplified().replace(QChar(0xa0), ' '),
-                 QString("500 (250–750) ms"));
+                 QString("500 ms ± 354 ms"));
         kept_->remove(std::vector<int>{kept_->entries()[1].id});
         ComparedRun{.seed = 2, .begun = 9, .report = R"({"status": "finished", "seconds": 1.75})"}.keepIn(
             *kept_);
-        QVERIFY(cell(2, ComparisonModel::columnOf(Metric::Seconds)).contains("250"));
-        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::Seconds)).count("ms"), 1);
+        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::Seconds)).simplified().replace(QChar(0xa0), ' '),
+                 QString("1 s ± 1.06 s"));
     }
 
     void latestRun_isShownBelowMany() {
