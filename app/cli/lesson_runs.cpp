@@ -71,9 +71,9 @@ class LessonOrders {
         if (requests_.empty()) return;
         const std::string output = outputOf({"runner"}, requests_ + RunnerRequest{}.line(), scratch_);
         for (const auto line : std::views::split(output, '\n'))
-            if (auto reply = RunnerReply::read(std::string_view(line));
+            if (const auto reply = RunnerReply::read(std::string_view(line));
                 reply && reply->kind != RunnerReply::Kind::Began)
-                replies_[reply->id] = *std::move(reply);
+                replies_[reply->id] = *reply;
     }
 
     /// A run that fails on purpose still has its report. Throws if it has none.

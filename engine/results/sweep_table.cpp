@@ -88,7 +88,7 @@ std::string summaryCell(Metric metric, const std::optional<SweepSummary>& summar
     if (!summary) return "-";
     const MetricUnit unit = infoOf(metric).unit;
     const bool isBounded = unit == MetricUnit::Fraction || unit == MetricUnit::R2 || unit == MetricUnit::Loss;
-    const std::string mean = formatText(isBounded ? "%.4f" : "%.6g", summary->mean);
+    std::string mean = formatText(isBounded ? "%.4f" : "%.6g", summary->mean);
     if (std::isnan(summary->deviation)) return mean;
     return mean + " ± " + formatText(isBounded ? "%.4f" : "%.2g", summary->deviation);
 }

@@ -183,7 +183,7 @@ void measureSingleRuns() {
 
 }  // namespace
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
     const QApplication application(argc, argv);
     QApplication::setStyle(QStringLiteral("Fusion"));
     const auto isWanted = [&](const char* part) { return argc < 2 || std::string_view(argv[1]) == part; };
@@ -191,4 +191,7 @@ int main(int argc, char** argv) {
     if (isWanted("answers")) measureAnswers();
     if (isWanted("explain")) measureExplanations();
     if (isWanted("runs")) measureSingleRuns();
+} catch (const std::exception& error) {
+    std::fprintf(stderr, "%s\n", error.what());
+    return 1;
 }

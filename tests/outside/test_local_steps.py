@@ -35,7 +35,8 @@ class LocalSteps(CommandLineTest):
     def clients(self, *sizes):
         for client, size in enumerate(sizes):
             for part in "train", "held":
-                self.write(f"{part}/c{client}.csv", "a,b,label\n" + "".join(f"{a},{b},{'ny'[label]}\n" for a, b, label in rows_of(client, size)))
+                lines = [f"{a},{b},{'ny'[label]}\n" for a, b, label in rows_of(client, size)]
+                self.write(f"{part}/c{client}.csv", "a,b,label\n" + "".join(lines))
         self.sizes = sizes
         return self.train(1, 64, {"optimizer.learning_rate": 1e-30})[1]
 
@@ -43,7 +44,8 @@ class LocalSteps(CommandLineTest):
         settings = {"run_on": "simulated", "batch": batch, "stop": {"rounds": rounds}, "model": {"kind": "logistic"},
                     "optimizer": {"kind": "sgd", "learning_rate": RATE}, "data.standardise": False, "data.test_path": "held",
                     "algorithm": {"kind": "federated", "clients": len(self.sizes), "fraction": 1, **algorithm}, **(more or {})}
-        report = self.json("run", "train", *(f"--set={key}={json.dumps(value)}" for key, value in settings.items()), "--weights", "end.safetensors")
+        options = [f"--set={key}={json.dumps(value)}" for key, value in settings.items()]
+        report = self.json("run", "train", *options, "--weights", "end.safetensors")
         bias, weight = sorted(tensor_file.read(self.folder / "end.safetensors")[0].values(), key=torch.Tensor.dim)
         return report, torch.column_stack([weight, bias]).double()
 

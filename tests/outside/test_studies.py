@@ -67,7 +67,8 @@ class Exports(StudyTest):
     def test_a_report_opens_as_other_programs_save_it_and_damage_is_named(self):
         report = self.sweep(MOONS, "batch=8,16", "seed=1,2")
         expected = self.table()
-        for text, encoding in (json.dumps(report, sort_keys=True), "utf-8-sig"), (json.dumps(report, indent=1).replace("\n", "\r\n"), "utf-16"):
+        for text, encoding in ((json.dumps(report, sort_keys=True), "utf-8-sig"),
+                               (json.dumps(report, indent=1).replace("\n", "\r\n"), "utf-16")):
             (self.folder / "saved.json").write_bytes(text.encode(encoding))
             self.assertEqual(self.table(file="saved.json"), expected)
         for text in json.dumps(report)[:-900], json.dumps({**report, "table": report["table"][1:]}), json.dumps({**report, "keys": ["x"]}):
@@ -119,7 +120,8 @@ class FairRaces(StudyTest):
 
 class Repeats(StudyTest):
     def test_reports_and_recordings_give_the_same_weights(self):
-        tasks = {"algorithm": {"kind": "map_reduce", "task_failure": 0.3}, "faults": [{"kind": "slow", "worker": 1, "at_step": 2, "factor": 3}]}
+        tasks = {"algorithm": {"kind": "map_reduce", "task_failure": 0.3},
+                 "faults": [{"kind": "slow", "worker": 1, "at_step": 2, "factor": 3}]}
         for settings in FEDERATED, {**MOONS, **tasks}:
             first = self.json("run", self.settings(settings, seed=7), "--report", "report.json", "--record", "run.rondo")
             recording = (self.folder / "run.rondo").read_bytes()

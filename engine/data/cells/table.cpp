@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <format>
 #include <limits>
 #include <set>
 #include <unordered_map>
@@ -519,6 +520,14 @@ std::string Table::asCsv(FunctionRef<std::string(std::size_t)> ending, std::span
 }
 
 std::vector<TableColumn> Table::read(std::span<const Wanted> wanted, const LoadWatch& watch) const {
+    Decoding decoding{"columns of " + decoding_.key, decoding_.stamp};
+    for (const Wanted& one : wanted) {
+        const Marks marks = one.marks.value_or(columns_[one.column].marks);
+        decoding.key += std::format("\n{} {} {} {} {} {}", one.column, one.asWords, one.maxWords,
+                                    one.dateOrder ? static_cast<int>(*one.dateOrder) : -1,
+                                    static_cast<int>(marks.point), static_cast<int>(marks.comma));
+    }
+    if (const auto kept = decoding.find<std::vector<TableColumn>>()) return *kept;
     std::vector<ColumnReader> readers;
     readers.reserve(wanted.size());
     for (const Wanted& one : wanted) readers.emplace_back(one, columns_[one.column], rows_);
@@ -528,6 +537,13 @@ std::vector<TableColumn> Table::read(std::span<const Wanted> wanted, const LoadW
     std::vector<TableColumn> columns;
     columns.reserve(readers.size());
     for (ColumnReader& reader : readers) columns.push_back(reader.take());
+    std::size_t bytes = 0;
+    for (const TableColumn& column : columns)
+        bytes += column.bytes.size() + sizeof(std::uint32_t) * column.codes.size() +
+                 sizeof(std::string) * column.words.size() +
+                 sizeof(double) * (column.numbers.size() + column.otherWords.size() + column.moments.size());
+    if (decoding.isWorthKeeping(bytes))
+        decoding.keep(std::make_shared<std::vector<TableColumn>>(columns), bytes);
     return columns;
 }
 

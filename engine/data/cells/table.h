@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/functions.h"
+#include "engine/data/decoded_files.h"
 #include "engine/data/file_record.h"
 #include "engine/data/load_watch.h"
 #include "engine/spec/data_spec.h"
@@ -128,6 +129,8 @@ class Table {
     /// The cells of each wanted column. Unusable cells are counted there, because only the caller knows
     /// whether they matter.
     std::vector<TableColumn> read(std::span<const Wanted> wanted, const LoadWatch& watch = {}) const;
+    /// Lets read() keep its columns beside `decoding`, which must identify this table as it is now.
+    void keepColumnsBeside(Decoding decoding) { decoding_ = std::move(decoding); }
 
   private:
     class Survey;
@@ -143,6 +146,7 @@ class Table {
     std::vector<std::size_t> skipped_, typeLines_;
     std::vector<std::string> notes_;
     TableFormat format_;
+    Decoding decoding_;
 };
 
 }  // namespace rondo

@@ -221,6 +221,7 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
     if (rules.earlierReading) file.table.ignoreCurrencies();
     file.files = {{.role = setting == "data.test_path" ? FileRole::Test : FileRole::Train,
                    .format = file.table.format()}};
+    file.table.keepColumnsBeside(decoding);
     if (decoding.isWorthKeeping(size)) decoding.keep(std::make_shared<TableFile>(file), size);
     return file;
 }

@@ -475,7 +475,11 @@ void TableReading::countMissing(const SampleChoice& kept) {
         ColumnSchema& column = schema_.columns[i];
         if (column.role != ColumnRole::Feature) continue;
         const auto missingIn = [&](const TableRows& rows, const SampleNumbers& chosen) {
-            if (!rows.cells()[i].bytes.empty()) return std::ptrdiff_t{0};
+            // A pass in order is far quicker than one over shuffled rows.
+            const TableColumn& cells = rows.cells()[i];
+            if (!cells.hasWords() &&
+                std::ranges::none_of(cells.numbers, [](double x) { return std::isnan(x); }))
+                return std::ptrdiff_t{0};
             return std::ranges::count_if(chosen, [&](std::uint32_t row) { return rows.isMissing(i, row); });
         };
         const std::int64_t inTest = missingIn(test(), kept.test);
