@@ -74,11 +74,15 @@ class RateLadder {
         return missing_.empty();
     }
 
-    /// A rate has to gain more the further it is from the user's, because the scores are noisy.
+    /// The scores are noisy, so a rate has to gain more the further it is from the user's. So does one whose
+    /// double fails, because with another seed it may fail too.
     int bestRung() const {
-        constexpr double kCostOfRung = 0.0025;
-        const auto worth = [](const auto& one) {
-            return one.second.merit - kCostOfRung * std::abs(one.first);
+        constexpr double kCostOfRung = 0.0025, kCostOfEdge = 0.02, kCollapse = 0.1;
+        const auto worth = [this](const auto& one) {
+            const auto doubled = tried_.find(one.first + 1);
+            const bool isAtEdge =
+                doubled != tried_.end() && doubled->second.merit < one.second.merit - kCollapse;
+            return one.second.merit - kCostOfRung * std::abs(one.first) - (isAtEdge ? kCostOfEdge : 0);
         };
         return hasResult() ? std::ranges::max_element(tried_, {}, worth)->first : 0;
     }

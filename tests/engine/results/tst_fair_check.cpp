@@ -130,6 +130,17 @@ class TestFairCheck final : public QObject {
                  1.0);
     }
 
+    void aRateWhoseDoubleFails_needsAClearLead() {
+        for (const auto& [atEdge, rate] : {std::pair(0.81, 0.2), std::pair(0.85, 0.4)}) {
+            const auto scoreOf = [atEdge](const RunOrder& order) {
+                const double tried = configuredRate(order.spec);
+                if (tried > 0.3) return tried > 0.5 ? 0.1 : atEdge;
+                return 0.6 + tried;
+            };
+            QCOMPARE(check({withSettings({"optimizer.learning_rate=0.1"})}, scoreOf).rateOf(0), rate);
+        }
+    }
+
     void tuning_seesNeitherTheTestSetNorTheSeedsOfTheRace() {
         for (const FairRules& rules :
              {FairRules{}, FairRules{.seeds = 100}, FairRules{.givenSeeds = {1001, 1002, 5}}}) {
