@@ -159,7 +159,10 @@ class TestOwnDemo final : public QObject {
         QCOMPARE(listedWorkers(), QList<qint64>({2, 3, 4}));
         restart();
         QVERIFY(settles() && window_->setup().showsQuestion());
+        const QStringList recordings = window_->controller().recordings().newestFirst();
+        QVERIFY(clickInForm(window_->setup(), "Run all") && settles());
         QCOMPARE(window_->findChild<ExampleAnswers*>()->count(), 3U);
+        QCOMPARE(window_->controller().recordings().newestFirst(), recordings);  // none was run again
 
         window_->findChild<SettingsFiles*>()->startNew();
         window_->showPlace(Place::Runs);

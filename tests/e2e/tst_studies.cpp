@@ -3,6 +3,7 @@
 #include <QTest>
 #include <csignal>
 
+#include "engine/events/recording_ends.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/keep_picture.h"
@@ -68,6 +69,22 @@ class TestStudies final : public QObject {
         other.runs.cancel();
         QTRY_COMPARE(one.finished, QList<std::int64_t>({1, 3, 4}));
         QVERIFY(other.finished.isEmpty() && other.failed.isEmpty());
+    }
+
+    void runsSideBySide_haveStartTimesOfTheirOwn() {
+        constexpr int kRuns = 100;
+        const QTemporaryDir folder;
+        const auto fileOf = [&](int run) { return folder.filePath(QString::number(run)).toStdString(); };
+        WatchedRuns watched;
+        for (int run = 0; run < kRuns; ++run) {
+            RunOrder order = orderOf(run, 1);
+            order.recording = fileOf(run);
+            watched.runs.start(order);
+        }
+        QTRY_COMPARE(watched.finished.size(), kRuns);
+        QSet<qint64> starts;
+        for (int run = 0; run < kRuns; ++run) starts << readEnds(fileOf(run))->started->unixMilliseconds;
+        QCOMPARE(starts.size(), kRuns);
     }
 
     void aCrash_losesOnlyTheRunsUnderWay() {

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 #include <chrono>
 #include <iterator>
+#include <mutex>
 #include <numeric>
 
 #include "engine/algorithms/doubts.h"
@@ -559,6 +560,16 @@ TrainingResult RunFrame::end() {
     return std::move(result_);
 }
 
+/// The window tells runs apart by this time, so runs that begin side by side must not share it.
+static std::int64_t unusedStartTime() {
+    using namespace std::chrono;
+    static std::mutex mutex;
+    static std::int64_t last = 0;
+    const std::lock_guard lock(mutex);
+    const std::int64_t now = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
+    return last = std::max(now, last + 1);
+}
+
 void RunFrame::publishStart() {
     RunStarted started;
     started.stamp = stamp();
@@ -568,9 +579,7 @@ void RunFrame::publishStart() {
     started.virtualTime = spec_.runOn == RunOn::Virtual;
     started.parameters = result_.report.parameters;
     started.plannedSteps = plannedSteps_;
-    started.unixMilliseconds = std::chrono::duration_cast<std::chrono::milliseconds>(
-                                   std::chrono::system_clock::now().time_since_epoch())
-                                   .count();
+    started.unixMilliseconds = unusedStartTime();
     sink_.publish(started);
     if (const auto& numbers = numbers_.first(); !numbers.empty())
         sink_.publish(WorkersPlaced{stamp(), numbers, std::vector<std::uint32_t>(numbers.size()),
