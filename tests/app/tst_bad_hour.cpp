@@ -92,9 +92,17 @@ class TestBadHour : public QObject {
     }
 
     void repeatedCommand_keepsTheCheckpointOfTheCrashedRun() {
-        const QStringList command =
-            kRun + QStringList{"--checkpoint", "state.safetensors", "--checkpoint-every",
-                               "10",           "--report",          "report.json"};
+        // The model must learn, whenever the crash comes: a run at chance level keeps the earlier file too.
+        const QStringList command = kRun + QStringList{"--set",
+                                                       "data.kind=moons",
+                                                       "--set",
+                                                       "optimizer.learning_rate=0.1",
+                                                       "--checkpoint",
+                                                       "state.safetensors",
+                                                       "--checkpoint-every",
+                                                       "10",
+                                                       "--report",
+                                                       "report.json"};
         {
             const Program crashed(command, folder_->path());
             QTRY_VERIFY_WITH_TIMEOUT(stepsIn("state.safetensors") > 0, 60'000);
@@ -113,7 +121,7 @@ class TestBadHour : public QObject {
         // Neither a finished run nor the resumed file itself is copied.
         QVERIFY(finishes({"--resume", kept}, saved + 5));
         QVERIFY(finishes({"--resume", "state.safetensors"}, saved + 10));
-        QCOMPARE(QDir(folder_->path()).entryList({"*.safetensors"}).size(), 2);
+        QCOMPARE(QDir(folder_->path()).entryList({"*.safetensors"}).join(" "), kept + " state.safetensors");
     }
 
     void fullDisk_isReportedDuringTheRun_andInItsReport() {
