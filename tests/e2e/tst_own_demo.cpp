@@ -5,6 +5,7 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
+#include "tests/support/window/keep_picture.h"
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
