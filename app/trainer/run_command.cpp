@@ -37,8 +37,8 @@ int runCommand(const RunOptions& options) {
     const bool answers = options.answer || options.fair;
     const std::string answerOption = options.answer ? "--answer" : "--fair";
     if (options.seeds && !answers)
-        throw BadInput(
-            Problem{"--seeds", "this option needs --answer; to repeat one run, use --sweep seed=1..3"});
+        throw BadInput(Problem{
+            "--seeds", "this option needs --answer or --fair; to repeat one run, use --sweep seed=1..3"});
     if (options.explain && (answers || isSweep(options)))
         throw BadInput(
             Problem{"--explain", "this option explains a single run; omit --sweep, --answer and --fair"});

@@ -67,7 +67,8 @@ class SweepOutputs {
         const std::string json = wantsJson() ? prettyPrint(report) + "\n" : std::string();
         bool written = csv_.finish();
         if (!output_.report.empty() && !writeFile(output_.report, json)) written = false;
-        print(output_.json ? json : table_.text() + (answer.empty() ? "" : '\n' + answer + '\n'));
+        print(output_.json ? json : table_.text());
+        if (!output_.json && !answer.empty()) print('\n' + answer + '\n');
         return hasFailed_ || !written ? kRunFailed : kDone;
     }
 

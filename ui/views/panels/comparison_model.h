@@ -7,9 +7,9 @@
 
 namespace rondo::ui {
 
-/// The table of an experiment's runs; after them a row of mean and range for every group of runs that differ
-/// only in their seed. The first column holds colour and line, whether it is drawn, and a name that can be
-/// changed.
+/// The table of an experiment's runs; after them a row of mean ± deviation for every group of runs that
+/// differ only in their seed. The first column holds colour and line, whether it is drawn, and a name that
+/// can be changed.
 class ComparisonModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
