@@ -106,7 +106,7 @@ if(RONDO_UI)
     foreach(journey OwnRun Pipelines Convergence PhoneRehearsal)
         rondo_test(journeys/${journey} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_walkthroughs.py ${PROJECT_BINARY_DIR} ${journey})
     endforeach()
-    rondo_scripts(journeys test_own_demo test_client_tables test_own_model test_classroom test_this_pc test_sites test_map
+    rondo_scripts(journeys test_lecture test_own_demo test_client_tables test_own_model test_classroom test_this_pc test_sites test_map
         test_dialogs test_browser test_own_schedule test_prices test_every_control test_kept_models test_private_class)
     rondo_scripts(scripts test_archive ARGUMENTS --verbose)
     rondo_scripts(web test_run_page test_own_lesson test_course test_slides ARGUMENTS --verbose)

@@ -8,6 +8,7 @@
 #include "engine/base/plain_words.h"
 #include "engine/base/resources.h"
 #include "engine/base/text.h"
+#include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/settings/run_spec_json.h"
@@ -19,13 +20,18 @@ namespace {
 /// The lesson as a student reads it, with the result of each numeric question.
 std::string textWithNumbers(const Lesson& lesson, const RunReports& reports) {
     std::string all;
-    const auto add = [&](const std::string& indent, const std::string& text, const std::string& run) {
-        const std::string filled = quotedText(text, reportsAt(lesson, run, reports));
+    const auto add = [&](const std::string& indent, const std::string& text, const std::string& run,
+                         bool isMarkdown = false) {
+        std::string filled = quotedText(text, reportsAt(lesson, run, reports));
+        if (isMarkdown) filled = textAsTyped(filled);
         all += indent + plainWords(filled, filled.size()) + '\n';
     };
     for (const LessonPage& page : lesson.pages) {
         const char* indent = "";
-        for (const PageText& text : textsOf(page)) add(std::exchange(indent, "    "), text.text, text.run);
+        for (const PageText& text : textsOf(page)) {
+            const bool isMarkdown = lesson.isLecture() && std::ranges::contains(page.textLines, text.line);
+            add(std::exchange(indent, "    "), text.text, text.run, isMarkdown);
+        }
         if (const auto& question = page.question; question && question->kind == Question::Kind::Number)
             add(indent,
                 question->ask + " Measured: {{" + question->figure + "}}" +
@@ -61,7 +67,9 @@ int lessonCommand(const LessonOptions& options) {
         throw BadInput(problems);
 
     boost::json::array warnings;
-    for (const Problem& warning : uncheckedComparisons(*lesson, file)) {
+    Problems doubts = checkRecordings(*lesson, file, presets);
+    std::ranges::copy(uncheckedComparisons(*lesson, file), std::back_inserter(doubts));
+    for (const Problem& warning : doubts) {
         warnings.emplace_back(warning.text());
         std::fprintf(stderr, "Warning: %s\n", plainWords(warning.text(), warning.text().size()).c_str());
     }

@@ -20,6 +20,7 @@
 #include "engine/base/scratch_folder.h"
 #include "engine/base/text_file.h"
 #include "engine/lessons/lesson_settings.h"
+#include "engine/lessons/page_recording.h"
 #include "engine/lessons/probe.h"
 #include "engine/lessons/stored_run.h"
 #include "engine/training/messages/runner_messages.h"
@@ -134,9 +135,17 @@ RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, cons
     std::vector<std::size_t> missing;
     LessonOrders orders(scratch.path());
     for (LessonRun run : lesson.runs) {
-        if (options.seed) run.changes.push_back("seed=" + std::to_string(*options.seed));
+        const std::string whyFixed =
+            run.recording.empty() ? "" : whyNotRepeatable(run, valueOrThrow(experimentOf(run, presets)));
+        const bool hasOtherSeed = options.seed && whyFixed.empty();
+        if (hasOtherSeed) run.changes.push_back("seed=" + std::to_string(*options.seed));
         const Experiment& settings = experiments.emplace_back(valueOrThrow(experimentOf(run, presets)));
         if (const auto simulated = settings.simulated(); !simulated) throw BadInput(simulated.problems());
+        if (const auto recorded = readPageRecording(hasOtherSeed ? "" : run.recording)) {
+            made.emplace_back(recorded->report);
+            continue;
+        }
+        if (!whyFixed.empty()) throw BadInput(Problem{{}, missingRecordingText(run, settings)});
         const auto& report =
             made.emplace_back(options.keep.empty() ? std::nullopt : storedReport(options.keep, run.name));
         if (run.page == kNone || (report && settings.made(*report, run.probe))) continue;

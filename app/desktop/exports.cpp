@@ -73,11 +73,12 @@ void exportCoursePages(const Request& request, const QString& resources) {
         const auto onPage = [] {
             if (!(std::cout << std::endl)) throw std::runtime_error("the export has ended");
         };
-        const QByteArray html = site.draw(
+        const auto [html, pdf] = site.draw(
             *request.onlyLesson,
             {ui::EngineProcess::besideThisProgram(), resources, scratch->path(), checkCancelled}, onPage);
-        if (const QString problem = ui::saveFile(request.course, html); !problem.isEmpty())
-            throw std::runtime_error(problem.toStdString());
+        for (const QString& problem :
+             {ui::saveFile(request.course, html), ui::saveFile(request.course + kSlidesEnding, pdf)})
+            if (!problem.isEmpty()) throw std::runtime_error(problem.toStdString());
         return;
     }
     site.prepareFolder(request.course);
@@ -94,6 +95,10 @@ void exportCoursePages(const Request& request, const QString& resources) {
     std::cout << "Wrote " << counted(files.size(), "lesson") << ". Open "
               << QDir(request.course).filePath(QStringLiteral("index.html")).toStdString()
               << " in a browser.\n";
+    for (const ui::CourseSite::Entry& entry : site.lessons())
+        if (entry.lesson.isLecture())
+            std::cout << "The slides are in " << QDir(request.course).filePath(entry.slides()).toStdString()
+                      << ".\n";
 }
 
 }  // namespace

@@ -41,8 +41,10 @@ class LessonProcess {
     /// Since the previous call. The process prints a line for each.
     qsizetype pagesBegun() { return std::exchange(pages_, 0); }
 
-    QByteArray result() {
-        if (exit_->succeeded() && file_.open(QIODevice::ReadOnly)) return file_.readAll();
+    ui::CourseSite::Files result() {
+        QFile slides(file_.fileName() + kSlidesEnding);
+        if (exit_->succeeded() && file_.open(QIODevice::ReadOnly) && slides.open(QIODevice::ReadOnly))
+            return {file_.readAll(), slides.readAll()};
         if (exit_->kind == ui::ChildProcess::Exit::Kind::Exited && !process_.lastErrorLine().isEmpty())
             throw std::runtime_error(process_.errorOutput().trimmed().toStdString());
         throw std::runtime_error(source_.toStdString() + ": the process that draws this lesson failed (" +
@@ -60,11 +62,12 @@ class LessonProcess {
 
 }  // namespace
 
-std::vector<QByteArray> drawLessons(const ui::CourseSite& site, const std::shared_ptr<QTemporaryDir>& scratch,
-                                    const std::function<void()>& checkCancelled,
-                                    const std::function<void(const QString&)>& onPage) {
+std::vector<ui::CourseSite::Files> drawLessons(const ui::CourseSite& site,
+                                               const std::shared_ptr<QTemporaryDir>& scratch,
+                                               const std::function<void()>& checkCancelled,
+                                               const std::function<void(const QString&)>& onPage) {
     const std::vector<ui::CourseSite::Entry>& lessons = site.lessons();
-    std::vector<QByteArray> files(lessons.size());
+    std::vector<ui::CourseSite::Files> files(lessons.size());
     std::list<LessonProcess> running;
     const auto allowsAnother = [&](std::size_t lesson) {
         return std::ssize(running) < lessons[lesson].atOnce;

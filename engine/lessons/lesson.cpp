@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "engine/lessons/quoted_text.h"
 #include "engine/lessons/view_kinds.h"
 
 namespace rondo {
@@ -15,6 +16,12 @@ const LessonRun* Lesson::run(std::string_view wanted) const {
 int Lesson::pageOfQuestion(std::string_view wanted) const {
     const auto found = std::ranges::find_if(
         pages, [&](const LessonPage& page) { return page.question && page.question->name == wanted; });
+    return found == pages.end() ? kNone : static_cast<int>(found - pages.begin());
+}
+
+int Lesson::pageOfOutcome(std::string_view wanted) const {
+    const auto found = std::ranges::find_if(
+        pages, [&](const LessonPage& page) { return std::ranges::contains(page.outcomes, wanted); });
     return found == pages.end() ? kNone : static_cast<int>(found - pages.begin());
 }
 
@@ -50,6 +57,37 @@ std::vector<PageText> textsOf(const LessonPage& page) {
     }
     std::erase_if(texts, [](const PageText& one) { return one.text.empty(); });
     return texts;
+}
+
+std::vector<std::string> runsUsedBy(const Lesson& lesson, const LessonPage& page) {
+    std::vector<std::string> used;
+    const auto add = [&](const std::string& run) {
+        if (!std::ranges::contains(used, run)) used.push_back(run);
+    };
+    const auto addNamesIn = [&](const std::string& expression, const std::string& current) {
+        if (const auto names = namesIn(expression))
+            for (const FigureName& name : *names) add(name.run.empty() ? current : name.run);
+    };
+    if (page.view) {
+        std::ranges::for_each(page.view->runs, add);
+        for (const LessonView::Option& option : page.view->options)
+            if (typeOf(*page.view, option) == ViewKey::Type::Expression)
+                addNamesIn(option.value, page.view->runs.back());
+    }
+    if (page.task && page.task->kind != LessonTask::Kind::Explain) add(page.run);
+    for (const PageText& text : textsOf(page))
+        if (const auto marks = marksIn(text.text))
+            for (const Quote& quote : marks->quotes) addNamesIn(quote.expression, text.run);
+    for (const Claim& claim : page.claims)
+        for (const std::string& term : claim.terms) addNamesIn(term, page.run);
+    for (const std::string& name : page.outcomes) {
+        const LessonQuestion* question = lesson.question(name);
+        if (question && question->kind == Question::Kind::Curve) add(question->run);
+        if (question && question->kind == Question::Kind::Number)
+            for (const std::string& figure : {question->figure, question->theory})
+                addNamesIn(figure, question->run);
+    }
+    return used;
 }
 
 }  // namespace rondo

@@ -27,6 +27,14 @@ struct LessonRun {
     std::string probe;                 ///< what is measured on the trained model (probe.h); may be empty
     std::string previous;              ///< the run that "previous." refers to; may be empty
     int page = kNone;                  ///< the page that runs it; kNone if it is only looked at
+    /// The file that has its result, which may be missing (page_recording.h). Without one, students make the
+    /// run.
+    std::string recording = {};
+    bool repeats = true;  ///< false if its settings alone would not give the same run
+    // readLesson() sets these two.
+    std::string recordedSettings =
+        {};                 ///< JSON that replaces a `preset` which does not describe the recording
+    std::string lost = {};  ///< why neither its settings nor its recording can be read
 };
 
 /// What a page asks the student to do, besides a prediction.
@@ -76,15 +84,20 @@ struct Lesson {
     /// True if engine/stored has converted its pages. They have no limits and quote no results, and their
     /// expressions are checked only when they are used. Its stored answers may come from edited settings.
     bool isConverted() const { return format == 1; }
+    /// True if the window edits it, and its pages may keep their runs.
+    bool isLecture() const { return format >= 3; }
 
     // These return null or kNone for an unknown name.
     const LessonRun* run(std::string_view name) const;
     const LessonQuestion* question(std::string_view name) const;
     int pageOfQuestion(std::string_view name) const;
+    /// The first page that shows the question's outcome.
+    int pageOfOutcome(std::string_view name) const;
 };
 
-inline constexpr int kLessonFormat = 2;  ///< the newest
+inline constexpr int kLessonFormat = 3;  ///< the newest
 inline constexpr std::size_t kMaxLessonPages = 200, kMaxLessonRuns = 100, kMaxPageClaims = 100;
+inline constexpr std::size_t kMaxLessonBytes = 1'000'000;
 
 /// The groups of lessons and presets, in the order in which Home shows them.
 inline constexpr std::string_view kGroups[]{"gradients", "servers",     "peers",          "pipelines",
@@ -102,6 +115,8 @@ inline constexpr std::string_view kPanelNames[]{
 Result<Lesson> parseLesson(std::string_view text, const std::string& file);
 /// Also checks the settings of every run and control against the presets in the folder `presets`.
 Result<Lesson> readLesson(const std::string& file, const std::string& presets);
+/// The same for a text that is not in its file yet.
+Result<Lesson> readLessonText(std::string_view text, const std::string& file, const std::string& presets);
 
 /// A text of a page that students read, with the run that is current in it.
 struct PageText {
@@ -112,5 +127,7 @@ struct PageText {
     bool asserted = true;  ///< false for wrong options and for instructions
 };
 std::vector<PageText> textsOf(const LessonPage& page);
+/// The runs that the page draws or quotes, or that answer the questions whose outcome it shows.
+std::vector<std::string> runsUsedBy(const Lesson& lesson, const LessonPage& page);
 
 }  // namespace rondo

@@ -177,18 +177,26 @@ LessonRun runIn(const LessonBlock& block, const std::vector<LessonRun>& earlier,
             run.changes.push_back(line.value);
         } else if (line.key == "label") {
             run.label = line.value;
+        } else if (line.key == "recording" && !line.value.empty()) {
+            run.recording = line.value;
+        } else if (line.key == "repeat" && line.value == "no") {
+            run.repeats = false;
         } else if (line.key == "probe") {
             run.probe = line.value;
             if (std::ranges::find(kProbes, line.value) == std::end(kProbes))
                 problems.add(line.number,
                              "unknown probe \"" + line.value + "\", expected one of " + listed(kProbes));
         } else {
-            refuseKey(line, "preset:, cluster:, from:, set:, label:, probe:", problems);
+            refuseKey(line, "preset:, cluster:, from:, set:, label:, probe:, recording:, repeat: no",
+                      problems);
         }
     }
     if (!hasBase) problems.add(block.line, "add a preset: line that names the preset to open");
     if (run.isCluster && !run.probe.empty())
         problems.add(block.line, "a shared cluster has no model to probe");
+    if (!run.recording.empty() && (run.isCluster || !run.probe.empty()))
+        problems.add(block.line,
+                     "a recording cannot keep a shared cluster or a probe; remove the recording: line");
     return run;
 }
 

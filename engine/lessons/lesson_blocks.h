@@ -11,6 +11,9 @@ namespace rondo {
 
 // The parts of parseLesson().
 
+/// Text that was copied from a web page has no-break spaces, also after "##" and "ask:".
+std::string withPlainBlanks(std::string_view text);
+
 /// The mistakes in a lesson file.
 class LineProblems {
   public:

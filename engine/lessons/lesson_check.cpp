@@ -6,6 +6,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/lessons/lesson_blocks.h"
 #include "engine/lessons/lesson_settings.h"
+#include "engine/lessons/page_recording.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/lessons/view_kinds.h"
@@ -76,6 +77,19 @@ void checkPreviews(const Lesson& lesson, const LessonPage& page, std::size_t ind
     }
 }
 
+void checkPictureOf(const Lesson& lesson, const LessonPage& page, const std::string& presets,
+                    LineProblems& problems) {
+    if (page.view) checkTargets(lesson, *page.view, presets, problems);
+    // A recording is shown without its data files, but a prediction needs them.
+    const auto lacksData = [&](const std::string& name) {
+        const LessonRun& run = *lesson.run(name);
+        return !run.recording.empty() && !experimentOf(run, presets)->run().data().shapeKnown;
+    };
+    for (std::size_t i = 0; i < page.controls.size(); ++i)
+        if (!page.controls[i].needsRun && std::ranges::none_of(page.controls[i].runs, lacksData))
+            checkPreviews(lesson, page, i, presets, problems);
+}
+
 void checkAnswerable(const LessonQuestion& question, const RunReports& reports, LineProblems& problems) {
     if (question.kind != Question::Kind::Number) return;
     requireValue(question.line, question.figure, reports, problems);
@@ -104,9 +118,27 @@ Problems checkStage(const Lesson& lesson, const std::string& file, const std::st
                 for (const std::string& term : marks->terms)
                     if (!glossary.find(term))
                         problems.add(text.line, "the glossary has no entry for \"" + term + "\"");
-        if (page.view) checkTargets(lesson, *page.view, presets, problems);
-        for (std::size_t i = 0; i < page.controls.size(); ++i)
-            if (!page.controls[i].needsRun) checkPreviews(lesson, page, i, presets, problems);
+        checkPictureOf(lesson, page, presets, problems);
+    }
+    return problems.in(file);
+}
+
+Problems checkPicture(const Lesson& lesson, const LessonPage& page, const std::string& file,
+                      const std::string& presets) {
+    LineProblems problems;
+    checkPictureOf(lesson, page, presets, problems);
+    return problems.in(file);
+}
+
+Problems checkRecordings(const Lesson& lesson, const std::string& file, const std::string& presets) {
+    LineProblems problems;
+    for (const LessonRun& run : lesson.runs) {
+        if (!run.recording.empty() && !readPageRecording(run.recording))
+            problems.add(run.line, missingRecordingText(run, *experimentOf(run, presets)));
+        if (!run.recordedSettings.empty())
+            problems.add(run.line,
+                         "the page shows its recording, which does not have the settings of this block; "
+                         "to use them, delete the recording and prepare the lecture");
     }
     return problems.in(file);
 }

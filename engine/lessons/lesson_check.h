@@ -14,6 +14,13 @@ namespace rondo {
 Problems checkStage(const Lesson& lesson, const std::string& file, const std::string& presets,
                     const Glossary& glossary);
 
+/// The same for the view and the controls of one page.
+Problems checkPicture(const Lesson& lesson, const LessonPage& page, const std::string& file,
+                      const std::string& presets);
+
+/// The recordings that are missing, or that were made with other settings. These are warnings.
+Problems checkRecordings(const Lesson& lesson, const std::string& file, const std::string& presets);
+
 /// The sentences that compare things in words without a claim that checks them. These are warnings.
 Problems uncheckedComparisons(const Lesson& lesson, const std::string& file);
 

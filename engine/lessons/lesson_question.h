@@ -23,7 +23,9 @@ struct LessonQuestion : Question {
     std::string name;        ///< for the page that shows its outcome
     std::string run;         ///< the current run in its expressions
     bool awaitsRun = false;  ///< that run is made after the question, on its page or a later one
-    int right = 0;           ///< the index in `options` of the correct choice
+    /// In a lecture, the page before which nothing may show the result, although it is known already.
+    std::optional<int> revealedOn;
+    int right = 0;  ///< the index in `options` of the correct choice
     /// For a number, the measured value as an expression (figure.h). For a curve, "train_loss" or
     /// "test_accuracy".
     std::string figure;

@@ -95,6 +95,7 @@ class LessonReader {
         if (takes("# ", lesson_.title) || takes("Subtitle: ", lesson_.subtitle) ||
             takes("Group: ", lesson_.group) || takes("Learn: ", lesson_.learn))
             return;
+        hasMinutes_ = hasMinutes_ || now_.starts_with("Minutes: ");
         if (std::string number; takes("Minutes: ", number))
             lesson_.minutes = wholeNumber(number);
         else if (takes("Format: ", number))
@@ -116,12 +117,15 @@ class LessonReader {
     void requireHead() {
         if (lesson_.title.empty())
             problems_.add(1, "the lesson has no title; add a line such as # Data parallelism");
-        if (std::ranges::find(kGroups, lesson_.group) == std::end(kGroups))
+        const bool needsAll = !lesson_.isLecture();
+        if ((needsAll || !lesson_.group.empty()) && !std::ranges::contains(kGroups, lesson_.group))
             problems_.add(1, "unknown group \"" + lesson_.group + "\"; add a Group: line with one of " +
                                  listed(kGroups));
-        if (lesson_.learn.empty()) problems_.add(1, "add a Learn: line that says what the lesson teaches");
-        if (lesson_.minutes < 1 || lesson_.minutes > 60)
-            problems_.add(1, "add a Minutes: line with a duration from 1 to 60");
+        if (needsAll && lesson_.learn.empty())
+            problems_.add(1, "add a Learn: line that says what the lesson teaches");
+        const int maxMinutes = needsAll ? 60 : 600;
+        if ((needsAll || hasMinutes_) && (lesson_.minutes < 1 || lesson_.minutes > maxMinutes))
+            problems_.add(1, "add a Minutes: line with a duration from 1 to " + std::to_string(maxMinutes));
         if (lesson_.pages.empty())
             problems_.add(line_, "the lesson has no pages; add a line such as ## First look");
     }
@@ -180,6 +184,8 @@ class LessonReader {
     }
     void takeRun(const LessonBlock& block) {
         LessonRun run = runIn(block, lesson_.runs, problems_);
+        if (!run.recording.empty() && !lesson_.isLecture())
+            problems_.add(block.line, "a recording: line needs the line Format: 3 below the lesson's title");
         setups_.back().opens.push_back(lesson_.runs.size());
         lesson_.runs.push_back(std::move(run));
     }
@@ -194,7 +200,7 @@ class LessonReader {
 
     void finish(LessonPage& one) {
         while (one.text.ends_with('\n')) one.text.pop_back();
-        if (one.text.empty() && !one.question && !one.task && one.takeaways.empty())
+        if (!lesson_.isLecture() && one.text.empty() && !one.question && !one.task && one.takeaways.empty())
             problems_.add(one.line, "this page is empty; add text, a question or a task");
         if (one.view && one.code) problems_.add(one.line, "a page can show a view or code, but not both");
         if (one.controls.size() > kMaxControls)
@@ -206,6 +212,7 @@ class LessonReader {
     std::size_t taken_ = 0;
     std::string_view now_;
     int line_ = 0;
+    bool hasMinutes_ = false;
     LineProblems& problems_;
     Lesson lesson_;
     std::vector<PageSetup> setups_;
@@ -218,7 +225,8 @@ std::string lessonNameOf(const std::string& file) {
     return letters == std::string::npos ? name : name.substr(letters);
 }
 
-/// Text that was copied from a web page has no-break spaces, also after "##" and "ask:".
+}  // namespace
+
 std::string withPlainBlanks(std::string_view text) {
     std::string plain;
     while (!text.empty()) {
@@ -227,8 +235,6 @@ std::string withPlainBlanks(std::string_view text) {
     }
     return plain;
 }
-
-}  // namespace
 
 Result<Lesson> parseLesson(std::string_view text, const std::string& file) {
     const std::string plain = withPlainBlanks(text);

@@ -4,9 +4,12 @@
 #include <filesystem>
 #include <set>
 
+#include "engine/base/json/read_json.h"
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
+#include "engine/base/version.h"
 #include "engine/lessons/lesson_blocks.h"
+#include "engine/lessons/page_recording.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/lessons/trimmed.h"
@@ -19,8 +22,6 @@
 namespace rondo {
 
 namespace {
-
-constexpr std::size_t kMaxLessonBytes = 1'000'000;
 
 bool namesSettingsFile(const std::string& preset) {
     return sameName(std::filesystem::path(preset).extension().string(), ".json");
@@ -53,10 +54,24 @@ Result<boost::json::value> lessonCluster(const std::string& name, const std::str
     return Problem{"cluster", "\"" + name + "\", expected one of " + listed(names)};
 }
 
+Result<boost::json::value> baseSettingsOf(const LessonRun& run, const std::string& presets) {
+    if (!run.recordedSettings.empty()) return readJson(run.recordedSettings).value;
+    return run.isCluster ? lessonCluster(run.preset, presets) : lessonPreset(run.preset, presets);
+}
+
 Result<Experiment> singleExperiment(const boost::json::value& settings) {
     auto run = resolvedRunFrom(settings);
     if (!run) return run.problems();
     return Experiment(*std::move(run));
+}
+
+/// A recording stays valid without its data files, and whatever the defaults have become since.
+Result<Experiment> recordedExperiment(const boost::json::value& settings) {
+    boost::json::value stored = settings;
+    if (stored.is_object()) stored.get_object().emplace(kVersionKey, programVersion());
+    auto spec = storedSpecFrom(stored);
+    if (!spec) return spec.problems();
+    return Experiment(resolveStoredRun(*std::move(spec)));
 }
 
 /// A lesson simulates its clusters while the student moves a control, so they must be small.
@@ -121,11 +136,13 @@ void useStandardPaths(LessonPage& page, const RunSpec& spec, const std::set<std:
 }  // namespace
 
 Result<Experiment> experimentOf(const LessonRun& run, const std::string& presets) {
-    auto settings = run.isCluster ? lessonCluster(run.preset, presets) : lessonPreset(run.preset, presets);
+    if (!run.lost.empty()) return Experiment();
+    auto settings = baseSettingsOf(run, presets);
     for (const std::string& change : run.changes)
         if (settings) settings = withAssignment(*std::move(settings), change);
     if (!settings) return settings.problems();
-    const auto resolve = run.isCluster ? clusterExperiment : singleExperiment;
+    const auto resolveRun = run.recording.empty() ? singleExperiment : recordedExperiment;
+    const auto resolve = run.isCluster ? clusterExperiment : resolveRun;
     auto experiment = resolve(*settings);
     if (!experiment || run.label.empty()) return experiment;
     RunReports own;
@@ -147,14 +164,29 @@ LessonRun withControls(LessonRun run, const LessonPage& page, std::span<const st
 Result<Lesson> readLesson(const std::string& file, const std::string& presets) {
     const auto text = readTextFile(file, kMaxLessonBytes, "a lesson");
     if (!text) return text.problems();
-    auto lesson = parseLesson(*text, file);
+    return readLessonText(*text, file, presets);
+}
+
+Result<Lesson> readLessonText(std::string_view text, const std::string& file, const std::string& presets) {
+    auto lesson = parseLesson(text, file);
     if (!lesson) return lesson;
+    const auto besideLesson = [&](const std::string& path) {
+        return (std::filesystem::absolute(file).parent_path() / path).lexically_normal().string();
+    };
     LineProblems problems;
     std::set<std::string> paths;
     for (LessonRun& run : lesson.value().runs) {
-        if (!run.isCluster && namesSettingsFile(run.preset))
-            run.preset =
-                (std::filesystem::absolute(file).parent_path() / run.preset).lexically_normal().string();
+        if (!run.isCluster && namesSettingsFile(run.preset)) run.preset = besideLesson(run.preset);
+        if (!run.recording.empty()) {
+            const auto recording = std::filesystem::path(run.recording).lexically_normal();
+            if (recording.is_absolute() || *recording.begin() == ".." || recording.extension() != ".rondo")
+                problems.add(
+                    run.line,
+                    "\"" + run.recording +
+                        "\", expected a .rondo file within the lesson's folder, such as runs/ring.rondo");
+            run.recording = besideLesson(run.recording);
+            followRecording(run, experimentOf(run, presets));
+        }
         const auto settings = experimentOf(run, presets);
         if (settings)
             for (const FormRow& row : formRows(settings->run().spec())) paths.insert(row.path);
@@ -163,6 +195,11 @@ Result<Lesson> readLesson(const std::string& file, const std::string& presets) {
     }
     if (!problems.empty()) return problems.in(file);
     for (LessonPage& page : lesson.value().pages) {
+        const auto isLost = [&](const std::string& run) { return !lesson->run(run)->lost.empty(); };
+        if (page.view && std::ranges::any_of(page.view->runs, isLost)) {
+            page.view.reset();
+            page.controls.clear();
+        }
         const Experiment current = *experimentOf(*lesson->run(page.run), presets);
         useStandardPaths(page, current.run().spec(), paths, problems);
         if (current.cluster() && page.task && page.task->kind == LessonTask::Kind::Fault)

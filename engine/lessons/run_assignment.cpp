@@ -30,7 +30,8 @@ class RunAssigner {
   private:
     void follow(std::size_t page) {
         const std::vector<std::size_t>& opens = setups_[page].opens;
-        if (page == 0 && opens.empty()) open(add(introductoryRun()));
+        const bool beginsWithRecording = !lesson_.runs.empty() && !lesson_.runs.front().recording.empty();
+        if (page == 0 && opens.empty()) open(beginsWithRecording ? 0 : add(introductoryRun()));
         for (const std::size_t run : opens) open(run);
         const auto& task = lesson_.pages[page].task;
         if (task && task->kind == TaskKind::Setting) {
@@ -41,6 +42,8 @@ class RunAssigner {
             for (const std::size_t run : opens) make(run, page);
             make(current_, page);
         }
+        for (const std::size_t run : opens)
+            if (!lesson_.runs[run].recording.empty()) make(run, page);
         ofPage_.push_back(current_);
     }
     /// For the pages before the first `open` block.
@@ -78,6 +81,7 @@ class RunAssigner {
     void continueWithCopy() {
         LessonRun copy = lesson_.runs[current_];
         copy.name.clear();
+        copy.recording.clear();
         copy.page = kNone;
         select(add(std::move(copy)));
     }
@@ -130,6 +134,31 @@ void fillInRuns(LessonPage& page) {
         if (control.runs.empty()) control.runs = {page.view->runs.back()};
 }
 
+/// A lecture's question that no run follows is about the page that shows its outcome.
+void assignRevealingPage(Lesson& lesson, int index) {
+    LessonQuestion& question = *lesson.pages[static_cast<std::size_t>(index)].question;
+    const int revealing = lesson.pageOfOutcome(question.name);
+    if (revealing <= index || std::ranges::contains(lesson.runs, index, &LessonRun::page)) return;
+    const LessonRun& run = *lesson.run(lesson.pages[static_cast<std::size_t>(revealing)].run);
+    if (run.recording.empty() && question.awaitsRun) return;
+    if (!run.recording.empty()) question.run = run.name;
+    question.awaitsRun = false;
+    question.revealedOn = revealing;
+}
+
+/// A page that cannot quote numbers depends only on the run that it shows, and a missing recording blocks
+/// only the pages that use it.
+void assignNeeds(Lesson& lesson, int index) {
+    LessonPage& page = lesson.pages[static_cast<std::size_t>(index)];
+    const std::vector<std::string> used =
+        lesson.isLecture() ? runsUsedBy(lesson, page) : std::vector<std::string>();
+    for (const LessonRun& run : lesson.runs) {
+        if (run.page == kNone || run.page > index || (lesson.isConverted() && run.name != page.run)) continue;
+        if (run.recording.empty() || run.page == index || std::ranges::contains(used, run.name))
+            page.needs.push_back(run.name);
+    }
+}
+
 }  // namespace
 
 void assignRuns(Lesson& lesson, const std::vector<PageSetup>& setups, LineProblems& problems) {
@@ -145,11 +174,11 @@ void assignRuns(Lesson& lesson, const std::vector<PageSetup>& setups, LineProble
         if (!page.view && !page.code && !setups[i].show.empty())
             page.view = panelView(page.line, setups[i].show);
         fillInRuns(page);
-        // A page that cannot quote numbers depends only on the run that it shows.
-        for (const LessonRun& run : lesson.runs)
-            if (run.page != kNone && run.page <= static_cast<int>(i) &&
-                (!lesson.isConverted() || run.name == page.run))
-                page.needs.push_back(run.name);
+    }
+    for (int i = 0; i < std::ssize(lesson.pages); ++i) {
+        if (lesson.isLecture() && lesson.pages[static_cast<std::size_t>(i)].question)
+            assignRevealingPage(lesson, i);
+        assignNeeds(lesson, i);
     }
 }
 

@@ -11,6 +11,7 @@
 #include "engine/preview/step_preview.h"
 #include "engine/results/metrics.h"
 #include "engine/results/predicted_report.h"
+#include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -94,6 +95,16 @@ RunPreview previewFromTheory(const ResolvedRun& run) {
     return preview;
 }
 
+/// A predicted report has each rank's compute time, but not its phases.
+void addPipelineMetrics(boost::json::object& metrics, const Report& predicted) {
+    MeasuredInterval whole{.seconds = predicted.seconds, .steps = predicted.steps};
+    for (const TimeSplit& split : predicted.timeSplit) whole.computing.push_back(split.compute);
+    if (const auto bubble = timeSharesOf(predicted.spec, whole, predicted.timeSplit).bubble)
+        metrics[infoOf(Metric::Bubble).key] = *bubble;
+    if (const auto stored = infoOf(Metric::Activations).measured(predicted))
+        metrics[infoOf(Metric::Activations).key] = *stored;
+}
+
 RunPreview previewFromTrace(const ResolvedRun& run) {
     auto predicted = predictReport(run);
     if (!predicted) return {{}, metricsOf(run)};
@@ -103,6 +114,7 @@ RunPreview previewFromTrace(const ResolvedRun& run) {
          {"steps", "seconds", "samples_per_second", "traffic", "time_split", "staleness", "bubble_fraction",
           "peak_activations", "second_eigenvalue", "large_model", "predicted"})
         if (const auto* value = all.if_contains(key)) report[key] = *value;
+    if (predicted->report.stages) addPipelineMetrics(report, predicted->report);
     RunPreview preview{std::move(predicted->events), metricsOf(run, report)};
     if (predicted->lengthKnown) return preview;
     boost::json::object& metrics = preview.metrics.as_object();

@@ -34,9 +34,10 @@ boost::json::value metricsOf(const ResolvedRun& run, const boost::json::value& r
 /// The first steps of a simulated run, computed without training and quickly enough to follow a slider.
 ///
 /// Besides the metrics above it has `steps`, `seconds`, `samples_per_second`, `traffic`, `time_split`,
-/// `staleness`, `bubble_fraction`, `peak_activations`, `second_eigenvalue` and `predicted`, but no loss or
-/// accuracy. If the run stops at an accuracy or after a time, the totals of the whole run are missing. A
-/// federated or serving run has one round or batch, and only the metrics that theory predicts.
+/// `staleness`, `bubble_fraction`, `mean_bubble`, `peak_activations`, `max_activations`, `second_eigenvalue`
+/// and `predicted`, but no loss or accuracy. If the run stops at an accuracy or after a time, the totals of
+/// the whole run are missing. A federated or serving run has one round or batch, and only the metrics that
+/// theory predicts.
 struct RunPreview {
     std::vector<Event> events;  ///< empty if these settings have no preview, as with faults
     boost::json::value metrics;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,6 +52,9 @@ const std::vector<ViewKind>& viewKinds();
 const ViewKind* viewKindNamed(std::string_view name);
 /// Word for an unknown option.
 ViewKey::Type typeOf(const LessonView& view, const LessonView::Option& option);
+
+/// The seconds in the `at:` line of a topology, map or timeline; empty without a valid one.
+std::optional<double> momentOf(const LessonView& view);
 
 // The families of kinds, each in a file of views/.
 std::vector<ViewKind> timelineKinds();

@@ -346,7 +346,8 @@ class StepDeriver {
     std::optional<DerivationLine> symbolicLine() const {
         const auto formula = stepFormulaOf(run_, prediction_);
         if (!formula) return std::nullopt;
-        return DerivationLine{"In symbols, with " + formula->values, formula->equation, step_, "s", true};
+        return DerivationLine{formula->values.empty() ? "In symbols" : "In symbols, with " + formula->values,
+                              formula->equation, step_, "s", true};
     }
 
     std::vector<DerivationLine> finish() {

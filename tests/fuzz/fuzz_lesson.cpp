@@ -1,3 +1,5 @@
+#include "engine/lessons/lecture/lesson_source.h"
+#include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/quoted_text.h"
 #include "tests/fuzz/targets.h"
@@ -21,11 +23,22 @@ static void check(Input input) {
         for (const PageText& text : textsOf(page)) require(marksIn(text.text).ok());
     }
     checkResults(*lesson, "lesson.md", {});
+    if (lesson->isConverted()) return;
+    LessonSource source = LessonSource::of(textOf(input));
+    require(source.text().starts_with(textOf(input)) && source.pages.size() == lesson->pages.size());
+    // Whatever is typed stays within its page.
+    source.pages.front().setText(textSource(textOf(input)));
+    source.pages.front().setTitle(lineSource(textOf(input)));
+    require(LessonSource::of(source.text()).pages.size() == lesson->pages.size());
+    for (const LessonPage& page : lesson->pages) textSource(textAsTyped(page.text) + '.', page.text);
 }
 
 static std::vector<std::string> seeds() {
     const std::string head = "# T\nGroup: peers\nMinutes: 1\nLearn: x\n";
     return {
+        "# T\nFormat: 3\n## A\n- *a*\\\n1\\. [b](c)\n```predict q\nask: Q\nchoice: a\nright: b\n```\n"
+        "## B\nOutcome: q\n```open a\npreset: a.json\nrecording: a.rondo\nrepeat: no\n```\n```view map\nat: "
+        "1\n```\n",
         head +
             "## A\nShow: why\n[[0]]\n```open\npreset: p\n```\n```predict q\nask: Q\nthen: a\nthen: b\n```\n"
             "```do\nask: Set\nsetting: workers=2\n```\n## B\nOutcome: q\n```run\nask: Go\n```\n",

@@ -1,4 +1,4 @@
-"""A lecturer makes a demo, and presents it on another machine, as in walkthrough-demo.md. Usage: test_own_demo.py BUILD"""
+"""A lecturer makes a demo, and presents it on another machine, as in demos.md. Usage: test_own_demo.py BUILD"""
 import json
 import re
 import subprocess
@@ -62,7 +62,6 @@ class OwnDemo(Journey):
         for shown, alternative in zip((one, two), json.loads(printed)["alternatives"], strict=False):
             self.assertAlmostEqual(shown / alternative["values"][0], 1, delta=0.006)
         self.find(path="/TimelineView$")
-        self.screenshot("demo-answer")
 
         self.xdotool("key", "F5")
         self.find(re.escape(QUESTION), "slideQuestion")

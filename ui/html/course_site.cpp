@@ -8,10 +8,12 @@
 
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
+#include "engine/base/text_file.h"
 #include "engine/lessons/answers/answers_file.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/results/runs_at_once.h"
 #include "ui/html/lesson_page.h"
+#include "ui/html/lesson_slides.h"
 #include "ui/html/packed_page.h"
 #include "ui/kit/save_file.h"
 #include "ui/pages/home/card_contents.h"
@@ -63,14 +65,25 @@ std::vector<SiteLesson> readSiteLessons(const QStringList& files, const QString&
     return lessons;
 }
 
+/// Qt writes the creator near the start of a PDF, in UTF-16.
+bool isExportedPdf(const QString& file) {
+    using namespace std::string_view_literals;
+    constexpr std::string_view kCreator = "/Creator (\xFE\xFF\0R\0o\0n\0d\0o)"sv;
+    const auto beginning = beginningOf(file.toStdString(), 4096);
+    return beginning && beginning->contains(kCreator);
+}
+
 void checkSiteFolder(const QDir& folder, const std::vector<SiteLesson>& lessons) {
     if (!folder.mkpath(QStringLiteral(".")))
         throw BadInput(Problem{folder.path().toStdString(), "this folder cannot be created"});
     QStringList names{kCourseIndex};
-    for (const SiteLesson& one : lessons) names << one.page;
+    for (const SiteLesson& one : lessons) {
+        names << one.page;
+        if (one.lesson.isLecture()) names << one.slides();
+    }
     for (const QString& name : names) {
         const QString file = folder.filePath(name);
-        if (QFileInfo::exists(file) && !isExportedPage(file))
+        if (QFileInfo::exists(file) && !(name.endsWith(u".pdf") ? isExportedPdf(file) : isExportedPage(file)))
             throw BadInput(Problem{file.toStdString(),
                                    "Rondo did not write this file; move it, or choose another folder"});
         if (const auto why = AtomicFile::whyUnwritable(file.toStdString()))
@@ -83,10 +96,13 @@ QByteArray lessonCardHtml(const SiteLesson& one, int number, const QString& reso
     if (const auto subject = subjectOfLesson(one.source, resources))
         html += "<img alt=\"\" src=\"data:image/svg+xml;base64," +
                 thumbnailSvg(*subject, Theme::light()).toBase64() + "\">";
-    return html + "<span class=\"muted\">" +
-           htmlText(tr("Lesson %1 · %2 min").arg(number).arg(one.lesson.minutes)) + "</span><h2>" +
-           htmlText(one.title()) + "</h2><p class=\"muted\">" +
-           htmlText(tr("Learn %1.").arg(QString::fromStdString(one.lesson.learn))) + "</p></a>\n";
+    const Lesson& lesson = one.lesson;
+    const QString place = lesson.minutes > 0 ? tr("Lesson %1 · %2 min").arg(number).arg(lesson.minutes)
+                                             : tr("Lesson %1").arg(number);
+    const QString aim = lesson.learn.empty() ? QString::fromStdString(counted(lesson.pages.size(), "page"))
+                                             : tr("Learn %1.").arg(QString::fromStdString(lesson.learn));
+    return html + "<span class=\"muted\">" + htmlText(place) + "</span><h2>" + htmlText(one.title()) +
+           "</h2><p class=\"muted\">" + htmlText(aim) + "</p></a>\n";
 }
 
 QByteArray courseIndexPage(const std::vector<SiteLesson>& lessons, const QString& resources) {
@@ -123,8 +139,8 @@ void CourseSite::prepareFolder(const QString& folder) const {
     checkSiteFolder(QDir(folder), lessons_);
 }
 
-QByteArray CourseSite::draw(std::size_t lesson, const LessonRecorder::Parts& parts,
-                            const std::function<void()>& onPage) const {
+CourseSite::Files CourseSite::draw(std::size_t lesson, const LessonRecorder::Parts& parts,
+                                   const std::function<void()>& onPage) const {
     const Glossary glossary = valueOrThrow(Glossary::read(resources_.toStdString() + "/glossary.md"));
     const Entry& one = lessons_.at(lesson);
     int line = 1;
@@ -136,21 +152,24 @@ QByteArray CourseSite::draw(std::size_t lesson, const LessonRecorder::Parts& par
         LessonRecorder recorder(parts, one.lesson);
         const PageContents contents =
             packedLesson(recorder, glossary, placeInCourse(lessons_, lesson, resources_), beginPage);
-        return exportedPage(resources_, "lesson.html", one.title(), contents.parts());
+        return {exportedPage(resources_, "lesson.html", one.title(), contents.parts()),
+                one.lesson.isLecture() ? lessonSlides(recorder, glossary) : QByteArray()};
     } catch (const std::runtime_error& error) {
         throw std::runtime_error(one.source.toStdString() + ", line " + std::to_string(line) + ": " +
                                  error.what());
     }
 }
 
-void CourseSite::write(const QString& folder, const std::vector<QByteArray>& files) const {
+void CourseSite::write(const QString& folder, const std::vector<Files>& files) const {
     const auto save = [&](const QString& name, const QByteArray& html) {
         if (const QString problem = saveFile(QDir(folder).filePath(name), html); !problem.isEmpty())
             throw std::runtime_error(problem.toStdString());
     };
     const QByteArray index = courseIndexPage(lessons_, resources_);
-    for (std::size_t lesson = 0; lesson < lessons_.size(); ++lesson)
-        save(lessons_[lesson].page, files[lesson]);
+    for (std::size_t lesson = 0; lesson < lessons_.size(); ++lesson) {
+        save(lessons_[lesson].page, files[lesson].html);
+        if (!files[lesson].pdf.isEmpty()) save(lessons_[lesson].slides(), files[lesson].pdf);
+    }
     save(kCourseIndex, index);
 }
 

@@ -8,7 +8,7 @@
 
 namespace rondo::ui {
 
-/// Lessons as web pages: index.html and a file for each. Thread: GUI only.
+/// Lessons as web pages: index.html and a file for each. A lecture also gets a PDF. Thread: GUI only.
 class CourseSite {
   public:
     struct Entry {
@@ -18,6 +18,10 @@ class CourseSite {
 
         QString title() const { return QString::fromStdString(lesson.title); }
         QString link() const;
+        QString slides() const { return page.chopped(5) + QStringLiteral(".pdf"); }
+    };
+    struct Files {
+        QByteArray html, pdf;  ///< the PDF may be empty
     };
 
     /// Throws BadInput.
@@ -27,11 +31,12 @@ class CourseSite {
     /// Creates the folder. Throws BadInput if write() would fail, or replace a file that Rondo has not
     /// exported.
     void prepareFolder(const QString& folder) const;
-    /// Makes a lesson's runs, and returns its HTML file. Throws with the line of the page that failed.
-    QByteArray draw(std::size_t lesson, const LessonRecorder::Parts& parts,
-                    const std::function<void()>& onPage) const;
+    /// Makes a lesson's runs, unless it keeps them, and returns its files. Throws with the line of the page
+    /// that failed.
+    Files draw(std::size_t lesson, const LessonRecorder::Parts& parts,
+               const std::function<void()>& onPage) const;
     /// `files` are the results of draw(), in the order of the lessons.
-    void write(const QString& folder, const std::vector<QByteArray>& files) const;
+    void write(const QString& folder, const std::vector<Files>& files) const;
 
   private:
     QString resources_;

@@ -103,17 +103,6 @@ QByteArray lessonPreview(const QJsonArray& pages, const PackedPage& packed) {
     return html;
 }
 
-/// True if the page's view would draw samples that one of its runs keeps private.
-bool showsPrivateSamples(const StageScene& scene) {
-    const QString panel = panelNameFor(QString::fromStdString(scene.view.option("name")));
-    const bool drawsSamples = scene.view.kind == "inversion" ||
-                              (scene.view.kind == "panel" &&
-                               QStringList{"data", "predictions", "curious", "trigger"}.contains(panel));
-    return drawsSamples && std::ranges::any_of(scene.runs, [](const StageRun& run) {
-               return !sharesSamples(run.settings.spec());
-           });
-}
-
 class LessonPageWriter {
   public:
     explicit LessonPageWriter(LessonRecorder& recorder) : recorder_(recorder), player_(recorder.player()) {}
@@ -122,7 +111,9 @@ class LessonPageWriter {
         player_.goTo(index);
         const LessonPage& page = player_.page();
         QJsonObject data = textsOfPage(page);
-        const auto isOpen = [&](const std::string& run) { return !player_.results().finished(run); };
+        const auto isOpen = [&](const std::string& run) {
+            return !player_.results().finished(run) && player_.lesson().run(run)->recording.empty();
+        };
         data["runs"] = std::ranges::any_of(page.needs, isOpen);
         const bool isPrivate = page.view && showsPrivateSamples(player_.scene());
         const bool hasView = page.view && !isPrivate;
@@ -136,7 +127,7 @@ class LessonPageWriter {
         if (hasView && page.question && page.question->kind == Question::Kind::Curve)
             earlierCurves_[page.question->name] = curvesInView(*page.question);
         recorder_.completePage();
-        data["contradictions"] = QJsonArray::fromStringList(player_.contradictions());
+        data["contradictions"] = QJsonArray::fromStringList(player_.obstacles() + player_.contradictions());
         if (!hasView) return data;
         data["picture"] = still();
         data["caption"] = wide_->scene().caption;
@@ -297,6 +288,16 @@ class LessonPageWriter {
 };
 
 }  // namespace
+
+bool showsPrivateSamples(const StageScene& scene) {
+    const QString panel = panelNameFor(QString::fromStdString(scene.view.option("name")));
+    const bool drawsSamples = scene.view.kind == "inversion" ||
+                              (scene.view.kind == "panel" &&
+                               QStringList{"data", "predictions", "curious", "trigger"}.contains(panel));
+    return drawsSamples && std::ranges::any_of(scene.runs, [](const StageRun& run) {
+               return !sharesSamples(run.settings.spec());
+           });
+}
 
 std::size_t controlPositions(const LessonPage& page) {
     std::size_t positions = 1;

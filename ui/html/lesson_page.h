@@ -13,6 +13,9 @@ namespace rondo::ui {
 inline constexpr std::size_t kMaxControlPositions = 256;
 std::size_t controlPositions(const LessonPage& page);
 
+/// True if the page's view would draw samples that one of its runs keeps private.
+bool showsPrivateSamples(const StageScene& scene);
+
 /// Plays the recorder's lesson from its first page, and returns the contents of
 /// resources/web/export/lesson.html. `data` has what the page needs to know about the course. `beginPage` is
 /// called with each page's index. Throws what the recorder throws. Thread: GUI only.

@@ -14,6 +14,7 @@ LessonRecorder::LessonRecorder(const Parts& parts, const Lesson& lesson)
       controller_(live_, parts.engine, parts.scratch),
       player_({controller_, live_, parts.engine.file, parts.resources + QStringLiteral("/runs"), {}}, lesson,
               {}) {
+    player_.results().leaveLectureUnchanged();
     QObject::connect(&player_, &LessonPlayer::problem, &player_, [this](const QString& text) {
         problem_ = controller_.failure().isEmpty() ? text : controller_.failure();
     });
@@ -33,6 +34,7 @@ void LessonRecorder::waitUntil(const std::function<bool()>& done) {
 void LessonRecorder::completePage() {
     using enum LessonPlayer::Step;
     while (player_.step() != Next && player_.step() != Finish) {
+        if (player_.step() == Predict && player_.page().question->revealedOn) break;
         if (player_.step() == Predict)
             player_.skip();
         else if (player_.step() == Inject)
@@ -42,7 +44,7 @@ void LessonRecorder::completePage() {
         waitUntil([this] { return player_.step() != Running; });
     }
     for (const std::string& run : player_.page().needs)
-        if (player_.results().lacksRecording(run))
+        if (player_.results().lacksRecording(run) && player_.obstacles().isEmpty())
             throw std::runtime_error("the run " + run + " was not recorded");
 }
 

@@ -28,6 +28,7 @@ class LessonRecorder {
 
     LessonRecorder(const Parts& parts, const Lesson& lesson);
     LessonPlayer& player() { return player_; }
+    const RunStore& live() const { return live_; }
 
     /// Skips the page's question, and does its task.
     void completePage();

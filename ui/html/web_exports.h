@@ -36,6 +36,8 @@ class WebExports final : public QObject {
     explicit WebExports(const Parts& parts);
     void addRunEntry(QMenu& menu);
     void addCourseEntries(QMenu& menu);
+    /// Asks for a folder. Without files, it exports the built-in course.
+    void exportLessons(const QStringList& files);
 
   private:
     void exportRun();
@@ -45,7 +47,6 @@ class WebExports final : public QObject {
     void drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file);
     void offerPage();
     std::optional<QStringList> askForRunOptions();
-    void exportLessons(const QStringList& files);
     /// `page` is the file to offer when the export has finished.
     void start(const QString& title, const QStringList& arguments, const QString& page);
     void showProgress(const QByteArray& lines);

@@ -16,6 +16,8 @@
 #include "ui/views/curves/kept_runs.h"
 #include "ui/window/settings_files.h"
 
+class QUndoGroup;
+
 namespace rondo {
 struct JobsSpec;
 }
@@ -35,6 +37,7 @@ class LabModes;
 class LabPage;
 class LastRecording;
 class LearnMenu;
+class LectureBuilder;
 class LeftoverRun;
 class LessonGuide;
 class MessageBar;
@@ -133,6 +136,7 @@ class MainWindow final : public QMainWindow {
     void connectRuns();
     void connectFiles();
     void connectLessons();
+    void followPlace();
     void connectClass();
     void openPlan(const RunSpec& settings);
     void connectWindow();
@@ -187,6 +191,8 @@ class MainWindow final : public QMainWindow {
     StatusFigures* figures_ = nullptr;
     Inspector* inspector_ = nullptr;
     Presentation* presentation_ = nullptr;
+    LectureBuilder* lecture_ = nullptr;
+    QUndoGroup* edits_ = nullptr;  ///< of the Lab's settings, or of the lecture on the screen
     ViewMenu* view_ = nullptr;
     std::unique_ptr<TransportKeys> keys_;
     std::unique_ptr<PageSwitcher> pages_;

@@ -2,6 +2,7 @@
 #include <QHBoxLayout>
 #include <QMenuBar>
 #include <QPushButton>
+#include <QUndoGroup>
 
 #include "ui/html/web_exports.h"
 #include "ui/pages/classroom/hosted_class.h"
@@ -21,6 +22,7 @@
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
 #include "ui/window/lab_modes.h"
+#include "ui/window/lecture_builder.h"
 #include "ui/window/main_window.h"
 #include "ui/window/manual_window.h"
 #include "ui/window/menus.h"
@@ -43,7 +45,11 @@ void MainWindow::makeMenus() {
                                 [this] { return modes_->slides(); }, modes_->answers()});
     web->addRunEntry(*file);
     addQuitEntry(*file, *this);
-    auto* edit = new EditMenu(document_.undoStack(), this);
+    edits_ = new QUndoGroup(this);
+    for (QUndoStack* stack : {&document_.undoStack(), &lessons_->editor().undoStack()})
+        edits_->addStack(stack);
+    edits_->setActiveStack(&document_.undoStack());
+    auto* edit = new EditMenu(*edits_, this);
     edit->addSeparator();
     edit->addAction(tr("Make or edit a &demo"), form_, [this] { form_->editDemo(true); });
     menuBar()->addMenu(edit);
@@ -84,10 +90,20 @@ void MainWindow::makeMenus() {
     view_ = new ViewMenu(*this, session_, focus_);
     view_->fill(*view);
     presentation_ = new Presentation(*this, *lab_);
-    view->addAction(&presentation_->action());
+    view->addActions({&presentation_->action(), &presentation_->resumeAction()});
     learn_ = new LearnMenu(*lessons_, glossary_, places_.resources + QStringLiteral("/lessons"), this);
     learn_->addSeparator();
+    lecture_ = new LectureBuilder(
+        {*this,
+         {*modes_, *lab_, *panels_, form_->questionPage(), document_, controller_, focus_, kept_},
+         *lessons_,
+         *files_,
+         session_,
+         *messages_});
+    lecture_->fillMenu(*learn_);
     web->addCourseEntries(*learn_);
+    connect(lessons_.get(), &LessonGuide::exportWanted, web,
+            [web](const QString& lecture) { web->exportLessons({lecture}); });
     menuBar()->addMenu(learn_);
     const auto offerEarlierWork = [this] {
         WorksheetSaver{*this, session_, *messages_}.addEarlierEdition(*learn_, places_.resources,
@@ -101,13 +117,15 @@ void MainWindow::makeMenus() {
     fillHelpMenu(*help, *this);
 }
 
-/// The free end of the menu bar shows the class and the frame times in every place, without taking any room.
+/// The free end of the menu bar shows the class, the frame times and the lecture's buttons, without taking
+/// any room.
 void MainWindow::makeMenuCorner() {
     figures_ = new StatusFigures(store_, this);
     auto* row = new QHBoxLayout(menuBar());
     row->setContentsMargins(0, 0, 8, 0);
     row->addStretch();
-    for (QWidget* part : std::initializer_list<QWidget*>{joined_->link(), hosted_->roster(), figures_})
+    for (QWidget* part : std::initializer_list<QWidget*>{joined_->link(), hosted_->roster(), figures_,
+                                                         lecture_->makeButtons()})
         row->addWidget(part);
     menuBar()->setNativeMenuBar(false);
 }

@@ -1,6 +1,7 @@
 #include <QPushButton>
 #include <QStatusBar>
 #include <QTabBar>
+#include <QUndoGroup>
 
 #include "engine/algorithms/pipeline/schedule_edits.h"
 #include "engine/settings/setting_differences.h"
@@ -43,6 +44,7 @@
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
 #include "ui/window/lab_modes.h"
+#include "ui/window/lecture_builder.h"
 #include "ui/window/main_window.h"
 #include "ui/window/menus.h"
 #include "ui/window/presentation.h"
@@ -175,11 +177,19 @@ void MainWindow::connectLessons() {
     connect(&form_->questionPage(), &QuestionPage::lessonWanted, this, &MainWindow::openLesson);
     connect(home_, &HomePlaces::termChosen, learn_, &LearnMenu::showTerm);
     LessonGuide* lessons = lessons_.get();
-    connect(lessons, &LessonGuide::opened, this, [this] {
-        frame_->setLesson(lessons_->screen());
-        showPlace(Place::Course);
+    for (const auto change : {&LessonGuide::screenReplaced, &LessonGuide::closed})
+        connect(lessons, change, this, [this] {
+            frame_->setLesson(lessons_->screen());
+            if (place() == Place::Course) followPlace();
+        });
+    connect(lessons, &LessonGuide::opened, this, [this] { showPlace(Place::Course); });
+    connect(lecture_, &LectureBuilder::lectureWanted, this, [this] { showPlace(Place::Course); });
+    connect(lessons, &LessonGuide::presentationWanted, &presentation_->action(), &QAction::trigger);
+    connect(lessons, &LessonGuide::presentationFinished, presentation_, &Presentation::end);
+    connect(&presentation_->action(), &QAction::toggled, this, [this](bool on) {
+        if (place() == Place::Course && lessons_->isEditing())
+            edits_->setActiveStack(on ? nullptr : &lessons_->editor().undoStack());
     });
-    connect(lessons, &LessonGuide::closed, this, [this] { frame_->setLesson(nullptr); });
     connect(lessons, &LessonGuide::starting, this, [this] {
         transport_->setLessonRun(true);
         kept_.setRemembers(false);
@@ -238,14 +248,20 @@ void MainWindow::connectClass() {
     connect(figures_, &StatusFigures::refreshed, joined_->watchCard(), &JoinCard::setLost);
 }
 
+void MainWindow::followPlace() {
+    presentation_->followPlace();
+    lecture_->setLabShown(place() == Place::Lab);
+    const bool editsLecture = place() == Place::Course && lessons_->isEditing();
+    edits_->setActiveStack(editsLecture ? &lessons_->editor().undoStack() : &document_.undoStack());
+}
+
 void MainWindow::connectWindow() {
     connect(frame_, &Frame::painted, this, &MainWindow::firstFramePainted, Qt::QueuedConnection);
     connect(this, &MainWindow::firstFramePainted, recordedRuns_, &RecordedRuns::checkSpace);
     connect(this, &MainWindow::firstFramePainted, &controller_, &RunController::warmUp);
     connect(frame_, &Frame::placeChanged, this, [this](Place now) {
-        presentation_->end();
+        followPlace();
         if (now == Place::Home) messages_->dismissAllButOffers();
-        presentation_->action().setEnabled(now == Place::Lab);
         if (now == Place::Lab && focusWidget() != topBar().placeTabs()) topBar().runButton()->setFocus();
     });
     connect(&form_->questionPage(), &QuestionPage::presentationWanted, &presentation_->action(),

@@ -19,10 +19,9 @@
 
 namespace rondo::ui {
 
-EditMenu::EditMenu(QUndoStack& edits, QWidget* parent)
-    : Themed(tr("&Edit"), parent),
-      undo_(edits.createUndoAction(this, tr("Undo"))),
-      redo_(edits.createRedoAction(this, tr("Redo"))) {
+EditMenu::EditMenu(QAction* undo, QAction* redo, QWidget* parent)
+    : Themed(tr("&Edit"), parent), undo_(undo), redo_(redo) {
+    for (QAction* action : {undo_, redo_}) action->setParent(this);
     undo_->setShortcut(QKeySequence::Undo);
     redo_->setShortcuts({QKeySequence(Qt::CTRL | Qt::SHIFT | Qt::Key_Z), QKeySequence(Qt::CTRL | Qt::Key_Y)});
     addActions({undo_, redo_});
@@ -265,7 +264,9 @@ void showShortcuts(QWidget& window) {
         {tr("Lesson: Ctrl+L, Return"), tr("Focus the lesson; predict, run or continue")},
         {tr("Lesson: ←, →, Page Up, Page Down"), tr("Go back or continue, as with a presenter's remote")},
         {tr("F1"), tr("Look up the focused setting or panel in the glossary")},
-        {tr("F5, then Page Down, Page Up"), tr("Present the Lab, and step through the algorithm")},
+        {tr("F5, then Page Down, Page Up"),
+         tr("Present the Lab or a lesson, and step through the algorithm")},
+        {tr("Ctrl+E"), tr("Add what the Lab shows to the lecture")},
         {tr("F11"), tr("Full screen")},
     };
     QString table = QStringLiteral("<table cellspacing='6'>");

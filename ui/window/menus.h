@@ -23,9 +23,13 @@ class RunStarter;
 class EditMenu final : public Themed<QMenu> {
     Q_OBJECT
   public:
-    EditMenu(QUndoStack& edits, QWidget* parent);
+    /// `edits` is a QUndoStack or a QUndoGroup.
+    EditMenu(auto& edits, QWidget* parent)
+        : EditMenu(edits.createUndoAction(nullptr, tr("Undo")), edits.createRedoAction(nullptr, tr("Redo")),
+                   parent) {}
 
   private:
+    EditMenu(QAction* undo, QAction* redo, QWidget* parent);
     void themeChanged() override;
 
     QAction *undo_, *redo_;

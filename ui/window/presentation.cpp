@@ -2,7 +2,9 @@
 
 #include <QMenuBar>
 
+#include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/lab/lab_page.h"
+#include "ui/views/panels/message_bar.h"
 #include "ui/window/main_window.h"
 
 namespace rondo::ui {
@@ -11,13 +13,19 @@ Presentation::Presentation(MainWindow& window, LabPage& lab)
     : QObject(&window),
       window_(window),
       lab_(lab),
-      present_(windowAction(window, tr("Prese&nt"),
-                            {QKeySequence(Qt::Key_F5), QKeySequence(Qt::SHIFT | Qt::Key_F5)},
-                            tr("Show the Lab's picture in full screen, and step through it with Page Down"))),
+      present_(windowAction(
+          window, tr("Prese&nt"), {Qt::Key_F5},
+          tr("Show the Lab's picture or the lesson in full screen, and step through it with Page Down"))),
+      resume_(windowAction(window, tr("Present from this page"), {QKeySequence(Qt::SHIFT | Qt::Key_F5)})),
       leave_(windowAction(window, tr("End the presentation"), {Qt::Key_Escape})) {
     present_->setCheckable(true);
     leave_->setEnabled(false);
     connect(present_, &QAction::toggled, this, &Presentation::show);
+    connect(resume_, &QAction::triggered, this, [this] {
+        resumes_ = true;
+        present_->toggle();
+        resumes_ = false;
+    });
     connect(leave_, &QAction::triggered, this, &Presentation::end);
 }
 
@@ -25,8 +33,16 @@ void Presentation::end() {
     present_->setChecked(false);
 }
 
+void Presentation::followPlace() {
+    end();
+    const bool isOffered =
+        window_.place() == Place::Lab || (window_.place() == Place::Course && window_.inLesson());
+    for (QAction* action : {present_, resume_}) action->setEnabled(isOffered);
+}
+
 void Presentation::show(bool on) {
     if (on) {
+        showsLesson_ = window_.place() == Place::Course;
         themeBefore_ = themeOf(window_).name;
         stateBefore_ = window_.windowState();
     }
@@ -35,6 +51,9 @@ void Presentation::show(bool on) {
     window_.topBar().setVisible(!on);
     window_.setTheme(on ? Theme::projector() : Theme::byName(themeBefore_));
     window_.setWindowState(on ? stateBefore_ | Qt::WindowFullScreen : stateBefore_);
+    if (showsLesson_ && on) window_.messages().dismissAll();
+    if (showsLesson_)
+        return on ? window_.lessons().beginPresentation(!resumes_) : window_.lessons().endPresentation();
     lab_.setPresenting(on);
     if (on) lab_.setFocus();
 }

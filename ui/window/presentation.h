@@ -9,22 +9,27 @@ namespace rondo::ui {
 class LabPage;
 class MainWindow;
 
-/// Gives the Lab the whole screen in the projector theme, and restores the window afterwards. Thread: GUI
-/// only.
+/// Gives the Lab or the open lesson the whole screen in the projector theme, and restores the window
+/// afterwards. Thread: GUI only.
 class Presentation final : public QObject {
     Q_OBJECT
   public:
     Presentation(MainWindow& window, LabPage& lab);
-    /// It is checked during the presentation.
+    /// It is checked during the presentation. A lesson begins with its first page.
     QAction& action() const { return *present_; }
+    /// The same from the page that is shown.
+    QAction& resumeAction() const { return *resume_; }
     void end();
+    /// Ends the presentation, because the window shows something else now.
+    void followPlace();
 
   private:
     void show(bool on);
 
     MainWindow& window_;
     LabPage& lab_;
-    QAction *present_, *leave_;
+    QAction *present_, *resume_, *leave_;
+    bool showsLesson_ = false, resumes_ = false;
     QString themeBefore_;
     Qt::WindowStates stateBefore_;
 };

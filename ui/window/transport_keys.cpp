@@ -54,7 +54,8 @@ bool TransportKeys::eventFilter(QObject* watched, QEvent* event) {
     // been pressed.
     if (key->key() == Qt::Key_Tab || key->key() == Qt::Key_Backtab) reachedByKeys_ = true;
     if (key->modifiers() != Qt::NoModifier || key->text().isEmpty()) return false;
-    if (isInLesson(widget)) {  // the Lab's single keys would control a run that is out of sight
+    if (isInLesson(widget) &&
+        key->key() != Qt::Key_Escape) {  // the Lab's single keys would control a run that is out of sight
         if (asks) event->accept();
         return asks;
     }

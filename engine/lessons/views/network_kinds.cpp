@@ -6,11 +6,18 @@
 //     note server: …          all servers, or the dispatcher of a serving run; `server 1` is one shard
 //     note link 0 1: …        either end may be `server`; `link server` is a parameter server's own link
 //
+//     at: 0.25                the moment to show, in seconds of the run, instead of a summary
+//
+// `map` is the same with the machines in their sites, and `derivation` has the arithmetic of a step's time.
+//
 // `chunks` draws one all-reduce of 2 to 16 workers, with a row of chunks for each worker.
 //     until: reduce-scatter   stops after a phase, or after a number of rounds; the default is `end`
 //     note round 2: …         counted from 1 over both phases
 //     note phase all-gather: …    `reduce-scatter` or `all-gather`; in a tree, `reduce` or `broadcast`
 //     note worker 1: …        its row; `chunk 2` is a column, and `cell 1 2` is chunk 2 of worker 1
+#include <cmath>
+
+#include "engine/base/typed_input.h"
 #include "engine/lessons/view_kinds.h"
 #include "engine/lessons/views/network_targets.h"
 
@@ -59,13 +66,39 @@ std::string whyNoTopologyTarget(const LessonView&, const LessonNote& note, const
     return topologyTargetOf(note, run.spec()).problem;
 }
 
+std::string whyNoTopology(const LessonView& view, const ResolvedRun&) {
+    return view.option("at").empty() || momentOf(view) ? "" : "at: needs a number of seconds";
+}
+
+std::string whyNoMap(const LessonView& view, const ResolvedRun& run) {
+    return hasMap(run.spec()) ? whyNoTopology(view, run) : "serving runs and large models have no map";
+}
+
+std::string whyNoDerivation(const LessonView&, const ResolvedRun& run) {
+    return traitsOf(run.spec()).trains ? "" : "a serving run has no training step";
+}
+
 }  // namespace
+
+bool hasMap(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
+    return traits.trains && !traits.outside && !traits.represented;
+}
+
+std::optional<double> momentOf(const LessonView& view) {
+    const double seconds = typedNumber(view.option("at"), false).value();
+    return std::isfinite(seconds) && seconds >= 0 ? std::optional(seconds) : std::nullopt;
+}
 
 std::vector<ViewKind> networkKinds() {
     return {{.name = "topology",
              .previews = true,
+             .keys = {{.name = "at"}},
              .targets = {"rank", "server", "link"},
+             .whyEmpty = whyNoTopology,
              .whyNoTarget = whyNoTopologyTarget},
+            {.name = "map", .previews = true, .keys = {{.name = "at"}}, .whyEmpty = whyNoMap},
+            {.name = "derivation", .previews = true, .whyEmpty = whyNoDerivation},
             {.name = "chunks",
              .maxRuns = 1,
              .previews = true,

@@ -11,6 +11,9 @@
 
 namespace rondo {
 
+/// True for the runs whose machines have a Map: all training but that of large models, scripts and traces.
+bool hasMap(const RunSpec& spec);
+
 struct TopologyTarget {
     std::string problem = {};  ///< why there is no such target; the other fields are then meaningless
     bool isLink = false;

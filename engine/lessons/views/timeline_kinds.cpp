@@ -28,6 +28,7 @@ std::string whyNoTimeline(const LessonView& view, const ResolvedRun& run) {
     if (!options)
         return "steps must be from 1 to " + std::to_string(kMaxTimelineSteps) +
                ", and from_step must be a whole number";
+    if (!view.option("at").empty() && !momentOf(view)) return "at: needs a number of seconds";
     if (!traits.trains || traits.hasClients()) return "a timeline cannot show federated learning or serving";
     if (timelineLanes(*options, spec) > kMaxTimelineLanes)
         return "a timeline has room for " + std::to_string(kMaxTimelineLanes) + " ranks";
@@ -118,6 +119,7 @@ std::vector<ViewKind> timelineKinds() {
              .previews = true,
              .keys = {{.name = "steps"},
                       {.name = "from_step"},
+                      {.name = "at"},
                       {.name = "memory", .words = {"yes", "no"}},
                       {.name = "servers", .words = {"yes", "no"}}},
              .targets = {"waiting", "compute", "transfer", "forward", "backward", "step", "memory", "dropped",

@@ -12,6 +12,7 @@ namespace rondo {
 //     steps: N         how many steps of the slower run it shows, from 1 to 8; 2 by default
 //     from_step: N     the first of them, counted from 0; by default a step in the steady state, or the step
 //                      before the first fault
+//     at: SECONDS      marks this moment of the run, and begins with its step instead
 //     memory: yes      adds the activations that each pipeline stage stores
 //     servers: no      leaves out the lanes of parameter servers
 //

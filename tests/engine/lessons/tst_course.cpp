@@ -43,7 +43,7 @@ class TestCourse final : public QObject {
     void everyNoteHasATarget_andEveryComparisonAClaim_data() { test::addCourseRows(); }
     void everyNoteHasATarget_andEveryComparisonAClaim() {
         const Lesson lesson = lessonOfRow();
-        QCOMPARE(lesson.format, kLessonFormat);
+        QCOMPARE(lesson.format, 2);  // a lecture would be exported with a PDF of its answers
         static const Glossary glossary = *Glossary::read(test::sourcePath("resources/glossary.md"));
         QCOMPARE(textOf(checkStage(lesson, lesson.name, kPresets, glossary)), std::string());
         QCOMPARE(textOf(uncheckedComparisons(lesson, lesson.name)), std::string());

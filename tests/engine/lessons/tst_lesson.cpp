@@ -183,8 +183,8 @@ class TestLesson final : public QObject {
     }
 
     void newerFormat_isRefusedWithoutFurtherErrors() {
-        QCOMPARE(errorOf("Format: 3\nSomething: new\n"),
-                 std::string("two.md, line 6: format \"3\"; this version of Rondo reads formats 1 to 2"));
+        QCOMPARE(errorOf("Format: 4\nSomething: new\n"),
+                 std::string("two.md, line 6: format \"4\"; this version of Rondo reads formats 1 to 3"));
     }
 
     void verdict_picksTheMostSpecificReply() {

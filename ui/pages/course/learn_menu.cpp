@@ -24,6 +24,7 @@ LearnMenu::LearnMenu(LessonGuide& lessons, const Glossary& glossary, QString fol
     back_->setEnabled(false);
     addAction(back_);
     restart_ = addAction(tr("&Restart lesson"), &lessons_, &LessonGuide::restart);
+    addAction(lessons_.editAction());
     worksheet_ = addAction(tr("Save wor&ksheet…"), &lessons_, &LessonGuide::saveWorksheet);
     worksheet_->setToolTip(tr("Save your predictions, results and explanations from the latest lesson"));
     answers_ = addAction(tr("Save &answers for grading…"), &lessons_, &LessonGuide::saveAnswers);
@@ -33,7 +34,7 @@ LearnMenu::LearnMenu(LessonGuide& lessons, const Glossary& glossary, QString fol
                                   tr("Explain the setting or panel that has the focus"));
     addAction(terms);
     connect(back_, &QAction::triggered, this, &LearnMenu::lessonWanted);
-    for (const auto change : {&LessonGuide::opened, &LessonGuide::closed})
+    for (const auto change : {&LessonGuide::screenReplaced, &LessonGuide::closed})
         connect(&lessons_, change, this, [this] { back_->setEnabled(lessons_.isOpen()); });
     connect(this, &QMenu::aboutToShow, this, &LearnMenu::refresh);
     connect(terms, &QAction::triggered, this, &LearnMenu::explain);

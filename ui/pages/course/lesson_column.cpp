@@ -6,7 +6,12 @@
 #include <QScrollArea>
 #include <algorithm>
 
+#include "engine/base/plain_number.h"
+#include "engine/lessons/lecture/typed_text.h"
+#include "engine/lessons/quoted_text.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/course/editor/lecture_editor.h"
+#include "ui/pages/course/editor/typed_field.h"
 #include "ui/pages/course/lesson_text.h"
 #include "ui/pages/course/outcome_card.h"
 #include "ui/pages/course/question_edit.h"
@@ -54,22 +59,71 @@ void LessonColumn::rebuild(const Content& content) {
     body->hide();
 
     const LessonPage& page = player_.page();
-    addLabel(player_.plain(page.title), TextStyle::Heading, *body_)
-        ->setObjectName(QStringLiteral("pageTitle"));
-    body_->addWidget(makeText(page.text));
+    const bool edits = content.mode == LessonMode::Editing;
+    edits ? addTypedWords(*content.editor) : addWords();
     for (const LessonOutcome& outcome : player_.outcomes())
         body_->addWidget(new OutcomeCard(outcome, {content.curves, content.compact}, theme(), body));
-    if (const QStringList contradictions = player_.contradictions(); !contradictions.isEmpty())
-        addLabel(contradictions.join(u'\n'), TextStyle::Caption, addWell(true))->setProperty("problem", true);
-    if (page.question) addQuestion(content.compact);
+    if (const QStringList warnings = player_.obstacles() + player_.contradictions(); !warnings.isEmpty())
+        addLabel(warnings.join(u'\n'), TextStyle::Caption, addWell(true))->setProperty("problem", true);
+    if (page.question) edits ? addEditableQuestion() : addQuestion(content.compact);
     addTakeaways();
     if (page.task) addTask();
     addPapers();
     if (content.controls)
         body_->addWidget(controls_ = new TrialControls(player_, Qt::Vertical, theme(), body));
     body_->addStretch(1);
-    if (&page == &player_.lesson().pages.back()) addEnding(content);
+    if (&page == &player_.lesson().pages.back() && content.mode == LessonMode::Studying) addEnding(content);
     body->show();
+}
+
+void LessonColumn::addWords() {
+    addLabel(player_.plain(player_.page().title), TextStyle::Heading, *body_)
+        ->setObjectName(QStringLiteral("pageTitle"));
+    body_->addWidget(makeText(player_.page().text));
+}
+
+/// Each key is saved. A text that is refused stays in its field, with the reason, until the field is left.
+void LessonColumn::addTypedWords(LectureEditor& editor) {
+    const int page = player_.progress().page;
+    for (const bool isTitle : {true, false}) {
+        const auto saved = [this, page, isTitle] {
+            const LessonPage& own = player_.lesson().pages[static_cast<std::size_t>(page)];
+            return QString::fromStdString(isTitle ? lineAsTyped(own.title) : textAsTyped(own.text));
+        };
+        auto* field = new TypedField(isTitle ? TypedField::Part::Title : TypedField::Part::Text, saved(),
+                                     body_->parentWidget());
+        body_->addWidget(field);
+        connect(field, &TypedField::textChanged, this, [this, &editor, field, page, isTitle] {
+            if (!field->hasFocus()) return;
+            showHint(isTitle ? editor.setTitle(page, field->toPlainText())
+                             : editor.setText(page, field->toPlainText()));
+        });
+        connect(field, &TypedField::left, this, [this, &editor, field, saved] {
+            editor.endTyping();
+            if (!hint_->isHidden()) field->setPlainText(saved());
+        });
+    }
+}
+
+/// The right answer is left to the dialog, since the window may be on a projector.
+void LessonColumn::addEditableQuestion() {
+    const Question question = player_.question()->question;
+    QVBoxLayout& well = addPoll(question);
+    if (!question.hasOptions())
+        addLabel(tr("A number from %1 to %2 %3")
+                     .arg(QString::fromStdString(plainNumber(question.low)),
+                          QString::fromStdString(plainNumber(question.high)),
+                          QString::fromStdString(question.unit))
+                     .trimmed(),
+                 TextStyle::Body, well);
+    if (const int page = player_.lesson().pageOfOutcome(player_.page().question->name); page != kNone)
+        addLabel(tr("The page “%1” reveals the answer.")
+                     .arg(QString::fromStdString(
+                         withoutQuotes(player_.lesson().pages[static_cast<std::size_t>(page)].title))),
+                 TextStyle::Caption, *body_);
+    QPushButton* edit = styledButton(tr("Edit the question…"), ButtonStyle::Secondary);
+    body_->addWidget(edit, 0, Qt::AlignLeft);
+    connect(edit, &QPushButton::clicked, this, &LessonColumn::questionEditWanted);
 }
 
 void LessonColumn::refresh() {
@@ -125,12 +179,12 @@ void LessonColumn::addQuestion(bool compact) {
         return body_->addWidget(
             new OutcomeCard(outcome, {.compact = compact}, theme(), body_->parentWidget()));
     }
-    if (outcome.poll) return addPoll(outcome.question);
+    if (outcome.poll) return void(addPoll(outcome.question));
     if (outcome.question.kind == Question::Kind::Curve) return;
     body_->addWidget(question_ = new QuestionEdit(outcome.question));
 }
 
-void LessonColumn::addPoll(const Question& question) {
+QVBoxLayout& LessonColumn::addPoll(const Question& question) {
     QVBoxLayout& well = addWell();
     addLabel(QString::fromStdString(question.ask), TextStyle::Title, well);
     for (const std::string& option : question.options) {
@@ -140,6 +194,7 @@ void LessonColumn::addPoll(const Question& question) {
         addLabel(QString::fromStdString(option), TextStyle::Body, *row);
         row->setStretch(1, 1);
     }
+    return well;
 }
 
 void LessonColumn::addTask() {

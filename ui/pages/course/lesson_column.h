@@ -4,6 +4,7 @@
 
 #include "engine/lessons/glossary.h"
 #include "ui/kit/themed.h"
+#include "ui/pages/course/lesson_mode.h"
 #include "ui/pages/course/player/lesson_player.h"
 
 class QBoxLayout;
@@ -13,6 +14,7 @@ class QVBoxLayout;
 
 namespace rondo::ui {
 
+class LectureEditor;
 class QuestionEdit;
 class TrialControls;
 
@@ -28,6 +30,8 @@ class LessonColumn final : public Themed<QFrame> {
         bool compact = false;  ///< smaller type in the cards
         QString nextLesson;    ///< its title; empty if there is none
         QStringList examples;  ///< the questions of those that belong to this lesson
+        LessonMode mode = LessonMode::Studying;
+        LectureEditor* editor = nullptr;  ///< needed for editing
     };
     LessonColumn(LessonPlayer& player, const Glossary& glossary, QWidget* parent);
 
@@ -47,6 +51,7 @@ class LessonColumn final : public Themed<QFrame> {
 
   Q_SIGNALS:
     void termChosen(const QString& term);
+    void questionEditWanted();
     void worksheetWanted();
     void answersWanted();
     void nextLessonWanted();
@@ -56,8 +61,11 @@ class LessonColumn final : public Themed<QFrame> {
     QLabel* addLabel(const QString& text, TextStyle style, QBoxLayout& column);
     QWidget* makeText(const std::string& text);
     QVBoxLayout& addWell(bool warning = false);
+    void addWords();
+    void addTypedWords(LectureEditor& editor);
     void addQuestion(bool compact);
-    void addPoll(const Question& question);
+    void addEditableQuestion();
+    QVBoxLayout& addPoll(const Question& question);
     void addTask();
     void addTakeaways();
     void addPapers();

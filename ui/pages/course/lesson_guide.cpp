@@ -32,7 +32,11 @@ void moveRunsFolder(const QString& from, const QString& to) {
 }  // namespace
 
 LessonGuide::LessonGuide(const Parts& parts)
-    : parts_(parts), header_(new LessonHeader(&parts.window)), named_(tr("Ask with &names")) {
+    : parts_(parts),
+      header_(new LessonHeader(&parts.window)),
+      named_(tr("Ask with &names")),
+      edit_(tr("&Edit this lesson")),
+      editor_(parts.resources + QStringLiteral("/runs")) {
     header_->hide();
     named_.setCheckable(true);
     connect(&named_, &QAction::toggled, this, [this](bool on) {
@@ -43,6 +47,22 @@ LessonGuide::LessonGuide(const Parts& parts)
                 tr("This question already has votes. The change applies to the next "
                    "question, or when you ask again."));
     });
+    edit_.setCheckable(true);
+    edit_.setEnabled(false);
+    connect(&edit_, &QAction::triggered, this, [this](bool on) {
+        if (!read(parts_.session.text(kOpenLesson), on)) return edit_.setChecked(edits_);
+        Q_EMIT opened();
+    });
+    // Queued, because it deletes the widget that has made the edit.
+    connect(&editor_, &LectureEditor::restructured, this, &LessonGuide::showEdited, Qt::QueuedConnection);
+    connect(&editor_, &LectureEditor::retyped, this, [this](int page) {
+        player_->retype(page, editor_.lecture().lesson().pages[static_cast<std::size_t>(page)]);
+    });
+    connect(&editor_, &LectureEditor::undoFailed, this,
+            [this](const QString& why) { parts_.messages.show(Severity::Warning, why); });
+    connect(header_, &LessonHeader::preparationWanted, this, [this] { player_->prepare(); });
+    connect(header_, &LessonHeader::presentationWanted, this, &LessonGuide::presentationWanted);
+    connect(header_, &LessonHeader::exportWanted, this, [this] { Q_EMIT exportWanted(editor_.file()); });
     connect(header_, &LessonHeader::listWanted, this, &LessonGuide::close);
     connect(&header_->progress(), &PageProgress::pageChosen, this, [this](int page) { player_->goTo(page); });
     connect(&parts_.room.store(), &RoomStore::roomChanged, this, &LessonGuide::followClass);
@@ -67,37 +87,64 @@ void LessonGuide::open(const QString& lesson) {
             if (sameName(one.name.toStdString(), lesson.toStdString())) file = one.file;
     if (file.isEmpty())
         return parts_.messages.show(Severity::Error, tr("There is no lesson \"%1\".").arg(lesson));
-    if (!read(file) || !player_->progress().finished) return;
+    if (!read(file)) return;
+    Q_EMIT opened();
+    if (edits_ || !player_->progress().finished) return;
     undoOffer_ = tr("You have completed this lesson. Your answers are saved.");
     parts_.messages.offer(
         undoOffer_, tr("Restart lesson"), [this] { restart(); }, Severity::Information);
 }
 
 void LessonGuide::restore() {
-    if (const QString file = parts_.session.text(kOpenLesson); QFileInfo::exists(file)) read(file);
+    if (const QString file = parts_.session.text(kOpenLesson); QFileInfo::exists(file) && read(file))
+        Q_EMIT opened();
 }
 
-bool LessonGuide::read(const QString& file) {
+bool LessonGuide::isOwnFile(const QString& file) const {
+    return QFileInfo(file).dir() != QDir(parts_.resources + QStringLiteral("/lessons"));
+}
+
+bool LessonGuide::read(const QString& file, std::optional<bool> edits) {
     auto lesson = readLesson(file.toStdString(), (parts_.resources + QStringLiteral("/runs")).toStdString());
-    if (!lesson) {
-        parts_.messages.show(Severity::Error, QString::fromStdString(lesson.error()));
+    QString problem = lesson ? QString() : QString::fromStdString(lesson.error());
+    if (lesson && !edits) edits = lesson->isLecture() && lesson->group.empty() && isOwnFile(file);
+    if (lesson && *edits) problem = editor_.open(file);
+    if (!problem.isEmpty()) {
+        parts_.messages.show(Severity::Error, problem);
         return false;
     }
-    blankAnswers_ =
-        blankAnswers(*lesson, isBuiltInLesson(file.toStdString(), parts_.resources.toStdString()));
-    // Other people's files can have the same name as each other, or as a lesson of the course.
-    if (const QFileInfo info(file);
-        !lesson->isConverted() && info.dir() != QDir(parts_.resources + QStringLiteral("/lessons")))
-        lesson.value().name +=
-            "-" + QCryptographicHash::hash(info.canonicalFilePath().toUtf8(), QCryptographicHash::Sha256)
-                      .toHex()
-                      .left(8)
-                      .toStdString();
-    const QString stored = parts_.session.text(progressKeyOf(lesson->name, lesson->format).c_str());
-    makePlayer(std::move(lesson).value(), LessonProgress::from(stored));
-    parts_.session.keep(kOpenLesson, file);
-    show();
+    edits_ = *edits;
+    play(std::move(lesson).value(), file);
     return true;
+}
+
+void LessonGuide::showEdited(int page) {
+    const bool hadFocus = screen_ && screen_->isAncestorOf(parts_.window.focusWidget());
+    edits_ = true;
+    play(editor_.lecture().lesson(), editor_.file(), page);
+    if (hadFocus) screen_->takeFocus();
+}
+
+void LessonGuide::play(Lesson lesson, const QString& file, std::optional<int> page) {
+    blankAnswers_ = blankAnswers(lesson, isBuiltInLesson(file.toStdString(), parts_.resources.toStdString()));
+    const bool isEditable = !lesson.isConverted() && isOwnFile(file);
+    // Other people's files can have the same name as each other, or as a lesson of the course.
+    if (isEditable)
+        lesson.name += "-" + QCryptographicHash::hash(QFileInfo(file).canonicalFilePath().toUtf8(),
+                                                      QCryptographicHash::Sha256)
+                                 .toHex()
+                                 .left(8)
+                                 .toStdString();
+    LessonProgress progress =
+        LessonProgress::from(parts_.session.text(progressKeyOf(lesson.name, lesson.format).c_str()));
+    progress.page = page.value_or(progress.page);
+    makePlayer(std::move(lesson), std::move(progress));
+    parts_.session.keep(kOpenLesson, file);
+    if (edits_) parts_.session.addRecent(file);
+    if (edits_) parts_.session.keep(kLectureKey, file);
+    edit_.setEnabled(isEditable);
+    edit_.setChecked(edits_);
+    show();
 }
 
 QString LessonGuide::runsFolder(const Lesson& lesson) const {
@@ -108,10 +155,13 @@ QString LessonGuide::runsFolder(const Lesson& lesson) const {
 void LessonGuide::makePlayer(Lesson lesson, LessonProgress progress) {
     parts_.messages.withdraw(std::exchange(undoOffer_, {}));
     delete screen_;
-    player_.reset();
+    beforePresentation_.reset();
     const LessonPlayer::Parts parts{parts_.controller, parts_.store, parts_.engine,
                                     parts_.resources + QStringLiteral("/runs"), runsFolder(lesson)};
-    player_ = std::make_unique<LessonPlayer>(parts, std::move(lesson), std::move(progress));
+    const std::unique_ptr<LessonPlayer> earlier =
+        std::exchange(player_, std::make_unique<LessonPlayer>(parts, std::move(lesson), std::move(progress)));
+    if (earlier) earlier->disconnect(this);
+    if (earlier) player_->results().takeEventsFrom(earlier->results());
     connect(player_.get(), &LessonPlayer::changed, this, &LessonGuide::keep);
     connect(player_.get(), &LessonPlayer::starting, this, &LessonGuide::starting);
     connect(player_.get(), &LessonPlayer::problem, this,
@@ -127,24 +177,32 @@ void LessonGuide::show() {
     });
     const LessonEntry next = course.end() - here > 1 ? here[1] : LessonEntry();
     header_->setLesson(here == course.end() ? 0 : static_cast<int>(here - course.begin()) + 1,
-                       QString::fromStdString(player_->lesson().title));
+                       QString::fromStdString(player_->lesson().title), edits_);
     QStringList questions, files;
     for (const Preset& example : findPresets(parts_.resources + QStringLiteral("/runs"))) {
         if (here == course.end() || example.lesson != here->name || !example.partOf.isEmpty()) continue;
         questions << QString::fromStdString(example.question.text);
         files << example.file;
     }
-    screen_ = new LessonScreen({*player_, parts_.store, parts_.glossary, next.title,
-                                [this](const LessonView& view) { return makePanel(view); }, questions},
-                               &parts_.window);
+    screen_ = new LessonScreen(
+        {*player_, parts_.store, parts_.glossary, next.title,
+         [this](const LessonView& view) { return makePanel(view); }, questions, edits_ ? &editor_ : nullptr},
+        &parts_.window);
     screen_->stage().inviteTo(parts_.room.store());
     LessonColumn* column = &screen_->column();
     connect(screen_, &LessonScreen::labWanted, this, [this] {
-        if (const Experiment settings = player_->labSettings(); settings.cluster())
+        if (edits_ && std::ranges::contains(player_->lesson().runs, true, [this](const LessonRun& run) {
+                return run.page == player_->progress().page && !run.recording.empty();
+            }))
+            Q_EMIT pageInLabWanted();
+        else if (const Experiment settings = player_->labSettings(); settings.cluster())
             Q_EMIT clusterWanted(settings.cluster()->spec);
         else
             Q_EMIT labWanted(settings.run().spec());
     });
+    connect(screen_, &LessonScreen::presentationFinished, this, &LessonGuide::presentationFinished);
+    connect(screen_, &LessonScreen::refused, this,
+            [this](const QString& why) { parts_.messages.show(Severity::Warning, why); });
     connect(&screen_->stage(), &LessonStage::askAgainWanted, this, &LessonGuide::askAgain);
     connect(column, &LessonColumn::termChosen, this, &LessonGuide::termChosen);
     connect(column, &LessonColumn::worksheetWanted, this, &LessonGuide::saveWorksheet);
@@ -158,7 +216,30 @@ void LessonGuide::show() {
         column, &LessonColumn::exampleWanted, this,
         [this, files](int index) { Q_EMIT exampleWanted(files[index]); }, Qt::QueuedConnection);
     followClass();
-    Q_EMIT opened();
+    Q_EMIT screenReplaced();
+}
+
+void LessonGuide::beginPresentation(bool fromStart) {
+    if (fromStart) {
+        beforePresentation_ = player_->progress();
+        restoresAnswers_ = !edits_ && parts_.room.store().state() == RoomStore::State::Closed;
+        player_->startAfresh();
+    }
+    screen_->setMode(LessonMode::Presenting);
+}
+
+void LessonGuide::endPresentation() {
+    if (!screen_) return;
+    screen_->setMode(edits_ ? LessonMode::Editing : LessonMode::Studying);
+    const std::optional<LessonProgress> before = std::exchange(beforePresentation_, std::nullopt);
+    if (!before) return;
+    const auto restore = [this, before] { player_->restore(*before); };
+    if (restoresAnswers_) return restore();
+    const auto hasAnswers = [](const LessonProgress::Answer& answer) {
+        return !answer.given.isEmpty() || (answer.asked && !answer.asked->votes.empty());
+    };
+    if (std::ranges::any_of(before->answers, hasAnswers))
+        offerUndo(tr("The presentation has replaced the earlier answers."), restore);
 }
 
 StageView* LessonGuide::makePanel(const LessonView& view) {
@@ -173,8 +254,12 @@ StageView* LessonGuide::makePanel(const LessonView& view) {
 
 void LessonGuide::keep() {
     const Lesson& lesson = player_->lesson();
-    parts_.session.keep(progressKeyOf(lesson.name, lesson.format).c_str(), player_->progress().text());
+    const LessonProgress& lasting =
+        beforePresentation_ && restoresAnswers_ ? *beforePresentation_ : player_->progress();
+    parts_.session.keep(progressKeyOf(lesson.name, lesson.format).c_str(), lasting.text());
     if (!screen_) return;
+    const auto [repeatable, others] = player_->unprepared();
+    header_->setUnprepared(static_cast<int>(repeatable.size()), others, isRunning());
     header_->progress().setPage(player_->progress().page, static_cast<int>(lesson.pages.size()));
     parts_.room.showPoll(player_->poll());
 }
@@ -200,6 +285,8 @@ void LessonGuide::closeWith(LessonProgress progress) {
     keep();
     parts_.room.showPoll({});
     parts_.session.keep(kOpenLesson, QString());
+    edit_.setEnabled(false);
+    edit_.setChecked(false);
     Q_EMIT closed();
 }
 
@@ -211,10 +298,12 @@ void LessonGuide::restart() {
     moveRunsFolder(runs, aside);
     makePlayer(player_->lesson(), {.student = before.student});
     show();
+    Q_EMIT opened();
     offerUndo(tr("The lesson was restarted and your answers were cleared."), [this, runs, aside, before] {
         moveRunsFolder(aside, runs);
         makePlayer(player_->lesson(), before);
         show();
+        Q_EMIT opened();
     });
 }
 

@@ -9,6 +9,7 @@
 #include "engine/lessons/answers/answers_file.h"
 #include "engine/lessons/glossary.h"
 #include "engine/shared_cluster/jobs_spec.h"
+#include "ui/pages/course/editor/lecture_editor.h"
 #include "ui/pages/course/player/lesson_list.h"
 #include "ui/pages/course/player/lesson_player.h"
 #include "ui/pages/session.h"
@@ -16,6 +17,9 @@
 #include "ui/views/classroom/room_keeper.h"
 
 namespace rondo::ui {
+
+/// The session's key for the lecture that was edited last, which gets the pages that are added in the Lab.
+inline constexpr const char* kLectureKey = "lecture";
 
 class LessonHeader;
 class LessonScreen;
@@ -56,7 +60,8 @@ class LessonGuide final : public QObject {
     void restore();
     /// Stops the lesson's run, if there is one.
     void close();
-    /// Clears the answers and runs of the open lesson. A message offers to undo that.
+    /// Clears the answers of the open lesson, and the runs that the student has made. A message offers to
+    /// undo that.
     void restart();
     bool isOpen() const { return screen() != nullptr; }
     /// True while the run in progress is the lesson's.
@@ -68,12 +73,29 @@ class LessonGuide final : public QObject {
     /// The same for its answers file, which `rondo-cli lesson grade` reads.
     void saveAnswers();
     LessonProgress progressOf(const LessonEntry& lesson) const;
+    /// From the start, it asks every question afresh. A student's own answers return afterwards.
+    void beginPresentation(bool fromStart);
+    void endPresentation();
+
+    /// It keeps its lecture while other lessons are open. An edit opens that lecture, but not the Course
+    /// place.
+    LectureEditor& editor() { return editor_; }
+    bool isEditing() const { return isOpen() && edits_; }
+    /// While it is checked, the open lesson is edited. It is enabled for the user's own files.
+    QAction* editAction() { return &edit_; }
     /// While it is checked, questions without votes ask for names. It is never stored.
     QAction* namesAction() { return &named_; }
 
   Q_SIGNALS:
-    /// There is a new screen().
+    /// There is a new screen(), which opened() may follow.
+    void screenReplaced();
+    /// The user has asked for a lesson, which should now be shown.
     void opened();
+    void presentationWanted();
+    void presentationFinished();
+    void exportWanted(const QString& file);
+    /// The lecturer wants to see the runs of the edited page in the Lab.
+    void pageInLabWanted();
     void closed();
     /// A run of the lesson is about to start.
     void starting();
@@ -83,7 +105,11 @@ class LessonGuide final : public QObject {
     void termChosen(const QString& term);
 
   private:
-    bool read(const QString& file);
+    /// Without `edits`, a lecture that is no part of a course is edited.
+    bool read(const QString& file, std::optional<bool> edits = {});
+    bool isOwnFile(const QString& file) const;
+    void play(Lesson lesson, const QString& file, std::optional<int> page = {});
+    void showEdited(int page);
     void makePlayer(Lesson lesson, LessonProgress progress);
     void show();
     StageView* makePanel(const LessonView& view);
@@ -97,7 +123,11 @@ class LessonGuide final : public QObject {
 
     const Parts parts_;
     LessonHeader* header_;
-    QAction named_;
+    QAction named_, edit_;
+    LectureEditor editor_;
+    bool edits_ = false;
+    std::optional<LessonProgress> beforePresentation_;  ///< if it was begun from the start
+    bool restoresAnswers_ = false;                      ///< at the end of that presentation
     std::unique_ptr<LessonPlayer> player_;
     AnswersFile blankAnswers_;  ///< of the player's lesson
     QPointer<LessonScreen> screen_;

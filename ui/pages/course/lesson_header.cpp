@@ -6,6 +6,7 @@
 #include <QToolTip>
 #include <algorithm>
 
+#include "engine/base/text.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/panels/fitting_label.h"
 
@@ -100,10 +101,43 @@ LessonHeader::LessonHeader(QWidget* parent) : QWidget(parent), title_(new Fittin
     row->addWidget(list);
     row->addWidget(title_, 1);
     row->addWidget(progress_);
+    row->addWidget(lectureButtons_ = new QWidget(this));
+    auto* buttons = new QHBoxLayout(lectureButtons_);
+    buttons->setContentsMargins({});
+    buttons->addWidget(stored_ = styledLabel({}, TextStyle::Caption));
+    const auto add = [&](const QString& text, const QString& tip, ButtonStyle style,
+                         void (LessonHeader::*signal)()) {
+        QPushButton* button = styledButton(text, style);
+        button->setToolTip(tip);
+        button->setFocusPolicy(Qt::TabFocus);
+        buttons->addWidget(button);
+        connect(button, &QPushButton::clicked, this, signal);
+        return button;
+    };
+    prepare_ = add({}, tr("Make the simulated runs whose recordings are missing"), ButtonStyle::Secondary,
+                   &LessonHeader::preparationWanted);
+    add(tr("Present"), tr("Present from the first page (F5). Shift+F5 continues on this page."),
+        ButtonStyle::Primary, &LessonHeader::presentationWanted);
+    add(tr("Export…"), tr("Write the lecture as a web page and as a PDF"), ButtonStyle::Secondary,
+        &LessonHeader::exportWanted);
     connect(list, &QPushButton::clicked, this, &LessonHeader::listWanted);
 }
 
-void LessonHeader::setLesson(int number, const QString& title) {
+void LessonHeader::setUnprepared(int repeatable, int others, bool isPreparing) {
+    prepare_->setVisible(repeatable > 0);
+    prepare_->setEnabled(!isPreparing);
+    prepare_->setText(isPreparing ? tr("Preparing…")
+                                  : tr("Prepare %1").arg(QString::fromStdString(counted(repeatable, "run"))));
+    stored_->setVisible(repeatable == 0);
+    stored_->setText(others == 0
+                         ? tr("All results are stored")
+                         : tr("Missing: %1").arg(QString::fromStdString(counted(others, "recording"))));
+}
+
+void LessonHeader::setLesson(int number, const QString& title, bool isEdited) {
+    progress_->setVisible(!isEdited);
+    lectureButtons_->setVisible(isEdited);
+    if (isEdited) return title_->setWordings({title, title.section(u':', 0, 0), tr("Lecture")});
     const QString lesson = number > 0 ? tr("Lesson %1").arg(number) : tr("Lesson");
     const QString prefix = lesson + QStringLiteral(" · "), subject = title.section(u':', 0, 0);
     title_->setWordings({prefix + title, prefix + subject, subject, lesson});

@@ -4,6 +4,9 @@
 
 #include "ui/kit/themed.h"
 
+class QLabel;
+class QPushButton;
+
 namespace rondo::ui {
 
 class FittingLabel;
@@ -35,21 +38,30 @@ class PageProgress final : public Themed<QWidget> {
     int page_ = 0, pages_ = 1;
 };
 
-/// The top bar's part of an open lesson: the way back to the list, the title and the progress.
+/// The top bar's part of an open lesson: the way back to the list, the title and the progress. A lecture
+/// that is edited has its buttons instead of the progress.
 class LessonHeader final : public QWidget {
     Q_OBJECT
   public:
     explicit LessonHeader(QWidget* parent = nullptr);
     /// `number` is 0 for a lesson that is not part of the course.
-    void setLesson(int number, const QString& title);
+    void setLesson(int number, const QString& title, bool isEdited);
+    /// The recordings that Prepare would make, and those that are missing for good.
+    void setUnprepared(int repeatable, int others, bool isPreparing);
     PageProgress& progress() const { return *progress_; }
 
   Q_SIGNALS:
     void listWanted();
+    void preparationWanted();
+    void presentationWanted();
+    void exportWanted();
 
   private:
     FittingLabel* title_;
     PageProgress* progress_;
+    QWidget* lectureButtons_;
+    QLabel* stored_;
+    QPushButton* prepare_;
 };
 
 }  // namespace rondo::ui

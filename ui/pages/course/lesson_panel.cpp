@@ -127,6 +127,7 @@ void LessonPanel::replacePanel(std::shared_ptr<const RunStore> store) {
 QString LessonPanel::heading() const {
     const StageRun& run = scene().runs.front();
     QString title = scene().title.isEmpty() ? run.label : scene().title;
+    if (!run.headline.isEmpty()) title = tr("%1 · %2").arg(title, run.headline);
     const std::string path = scene().view.option("setting");
     if (path.empty()) return title;
     const RunSpec& spec = run.settings.spec();

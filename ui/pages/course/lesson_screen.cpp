@@ -4,12 +4,14 @@
 #include <QHBoxLayout>
 #include <QKeyEvent>
 #include <QPlainTextEdit>
+#include <QScopedValueRollback>
 #include <QTextBrowser>
 #include <algorithm>
 #include <array>
 #include <utility>
 
 #include "ui/kit/widgets.h"
+#include "ui/pages/course/editor/page_strip.h"
 #include "ui/pages/course/lesson_column.h"
 #include "ui/pages/course/outcome_card.h"
 #include "ui/pages/course/question_edit.h"
@@ -23,6 +25,8 @@ LessonScreen::LessonScreen(const Parts& parts, QWidget* parent)
       player_(parts.player),
       nextLesson_(parts.nextLesson),
       examples_(parts.examples),
+      editor_(parts.editor),
+      mode_(editor_ ? LessonMode::Editing : LessonMode::Studying),
       column_(new LessonColumn(parts.player, parts.glossary, this)),
       stage_(nullptr) {
     setObjectName(QStringLiteral("lessonScreen"));
@@ -33,9 +37,16 @@ LessonScreen::LessonScreen(const Parts& parts, QWidget* parent)
     stage_ = new LessonStage(parts.player, parts.live, parts.makeView, this);
     auto* row = new QHBoxLayout(this);
     row->setSizeConstraint(QLayout::SetNoConstraint);
+    if (editor_) {
+        row->addWidget(strip_ = new PageStrip(player_, *editor_, this));
+        connect(strip_, &PageStrip::refused, this, &LessonScreen::refused);
+        connect(column_, &LessonColumn::questionEditWanted, strip_, &PageStrip::editQuestion);
+    }
     row->addWidget(column_);
     row->addWidget(stage_, 1);
-    connect(&player_, &LessonPlayer::changed, this, &LessonScreen::present);
+    connect(&player_, &LessonPlayer::changed, this, [this] {
+        if (isVisible()) scale();
+    });
     connect(qApp, &QApplication::focusChanged, this, [this](QWidget* old, QWidget* now) {
         if (old) old->removeEventFilter(this);
         if (now && now != this && isAncestorOf(now)) now->installEventFilter(this);
@@ -63,6 +74,15 @@ void LessonScreen::makeButtons() {
     column_->addButtons(row);
 }
 
+void LessonScreen::setMode(LessonMode mode) {
+    mode_ = mode;
+    if (strip_) strip_->setVisible(mode == LessonMode::Editing);
+    form_.clear();
+    if (!isVisible()) return;
+    scale();
+    takeFocus();
+}
+
 QuestionEdit* LessonScreen::question() const {
     return stage_->question() ? stage_->question() : column_->question();
 }
@@ -80,13 +100,25 @@ void LessonScreen::showEvent(QShowEvent*) {
     takeFocus();
 }
 
+/// The strip takes room, and a short question has a whole slide to itself.
+double LessonScreen::enlargement() const {
+    constexpr std::size_t kMaxShortQuestion = 260, kMaxShortOptions = 4;
+    const LessonPage& page = player_.page();
+    if (mode_ == LessonMode::Editing) return 0.9;
+    if (mode_ == LessonMode::Studying || !page.question || page.view || page.code || player_.question()->poll)
+        return 1;
+    std::size_t letters = page.text.size() + page.question->ask.size();
+    for (const std::string& option : page.question->options) letters += option.size();
+    return letters <= kMaxShortQuestion && page.question->options.size() <= kMaxShortOptions ? 1.4 : 1;
+}
+
 void LessonScreen::scale() {
     // The type has these sizes in a window of 1366×768, and keeps its proportion to the page.
     constexpr double kPixels = 17, kProjectorPixels = 19, kWidth = 1340, kHeight = 650;
     const double factor = std::min(width() / kWidth, height() / kHeight);
     Theme scaled = theme();
-    scaled.fontPixels = std::max(Theme::light().fontPixels,
-                                 static_cast<int>(factor * (scaled.sparse ? kProjectorPixels : kPixels)));
+    const double pixels = factor * (scaled.sparse ? kProjectorPixels : kPixels) * enlargement();
+    scaled.fontPixels = std::max(Theme::light().fontPixels, static_cast<int>(pixels));
     if (scaled.name != scaled_.name || scaled.fontPixels != scaled_.fontPixels) {
         scaled_ = scaled;
         setStyleSheet(windowSheet(scaled));
@@ -104,8 +136,9 @@ void LessonScreen::scale() {
 /// Everything that decides which widgets the page has, and their fixed texts.
 QString LessonScreen::form() const {
     const LessonProgress& progress = player_.progress();
-    const LessonPage& page = player_.page();
-    QStringList parts = player_.contradictions();
+    LessonPage page = player_.page();
+    if (mode_ == LessonMode::Editing) page.title = page.text = {};  // their fields have them already
+    QStringList parts = player_.obstacles() + player_.contradictions();
     parts << QString::number(progress.page) << QString::number(progress.done.contains(progress.page));
     for (const std::string& run : page.needs) parts << QString::number(player_.results().finished(run));
     for (const PageText& text : textsOf(page))
@@ -122,9 +155,14 @@ QString LessonScreen::form() const {
     return parts.join(u'\n');
 }
 
+/// Replacing widgets can resize the screen, which must then wait until they are complete.
 void LessonScreen::present() {
-    if (!isVisible()) return;
-    if (const QString now = form(); std::exchange(form_, now) != now) rebuild();
+    if (!isVisible() || isRebuilding_) return;
+    for (QString now = form(); form_ != now; now = form()) {
+        form_ = now;
+        const QScopedValueRollback rebuilding(isRebuilding_, true);
+        rebuild();
+    }
     column_->refresh();
     stage_->refresh();
     refreshButtons();
@@ -133,11 +171,12 @@ void LessonScreen::present() {
 void LessonScreen::rebuild() {
     const bool samePage = std::exchange(page_, player_.progress().page) == player_.progress().page;
     const AnswerValues entered = samePage && question() ? question()->value() : AnswerValues();
-    const bool focused = this == window()->focusWidget() || isAncestorOf(window()->focusWidget());
+    QWidget* const focus = window()->focusWidget();
+    const bool focused = (this == focus || isAncestorOf(focus)) && !(strip_ && strip_->isAncestorOf(focus));
     if (focused) setFocus();
     warned_ = false;
     column_->showHint({});
-    stage_->rebuild(theme());
+    stage_->rebuild(theme(), mode_);
     stage_->setVisible(!stage_->isEmpty());
     refreshButtons();
     fitColumn();
@@ -153,7 +192,10 @@ void LessonScreen::rebuild() {
 void LessonScreen::fitColumn() {
     const int usual = scaled_.space(stage_->isEmpty() ? 150 : scaled_.sparse ? 76 : 74);
     const auto fitsInto = [this](int pixels) {
-        column_->setFixedWidth(std::min(pixels, stage_->isEmpty() ? width() * 9 / 10 : width() * 9 / 20));
+        const int room = width() - (mode_ == LessonMode::Editing ? strip_->width() : 0);
+        const bool fills = mode_ == LessonMode::Editing && stage_->isEmpty();
+        column_->setFixedWidth(fills ? room - 3 * layout()->spacing()
+                                     : std::min(pixels, room * 9 / (stage_->isEmpty() ? 10 : 20)));
         layout()->invalidate();
         layout()->activate();
         return std::ranges::any_of(std::array{5, 4, 3, 2}, [this](int steps) {
@@ -161,10 +203,13 @@ void LessonScreen::fitColumn() {
             return column_->overflow() == 0;
         });
     };
-    LessonColumn::Content content{.controls = !player_.page().controls.empty(),
-                                  .curves = !stage_->showsCurves(),
-                                  .nextLesson = nextLesson_,
-                                  .examples = examples_};
+    LessonColumn::Content content{
+        .controls = !player_.page().controls.empty() && mode_ != LessonMode::Printing,
+        .curves = !stage_->showsCurves(),
+        .nextLesson = nextLesson_,
+        .examples = examples_,
+        .mode = mode_,
+        .editor = editor_};
     const auto fitsWithSomeCards = [&] {
         return std::ranges::any_of(std::array{false, true}, [&](bool compact) {
             content.compact = compact;
@@ -186,13 +231,14 @@ void LessonScreen::refreshButtons() {
     const auto text = [&] {
         switch (step) {
             case LessonStep::Predict:
+                if (passesQuestion()) return tr("Next");
                 return player_.page().question->awaitsRun ? tr("Predict and run") : tr("Predict");
             case LessonStep::Vote:
                 return tr("Reveal votes");
             case LessonStep::Apply:
                 return tr("Apply setting");
             case LessonStep::Run:
-                return tr("Run");
+                return player_.obstacles().isEmpty() ? tr("Run") : tr("Prepare");
             case LessonStep::Inject:
                 return tr("Inject fault");
             case LessonStep::Running:
@@ -211,18 +257,31 @@ void LessonScreen::refreshButtons() {
         step == LessonStep::Vote && !player_.progress()
                                          .answers.value(QString::fromStdString(player_.page().question->name))
                                          .asked->votes.empty();
-    main_->setEnabled(step == LessonStep::Predict ? question() && !question()->value().empty()
-                      : step == LessonStep::Vote  ? hasVotes
-                                                  : step != LessonStep::Running);
+    main_->setEnabled(step == LessonStep::Predict
+                          ? passesQuestion() || (question() && !question()->value().empty())
+                      : step == LessonStep::Vote ? hasVotes
+                                                 : step != LessonStep::Running);
     back_->setEnabled(page_ > 0);
-    lab_->setVisible(done);
+    const bool edits = mode_ == LessonMode::Editing, prints = mode_ == LessonMode::Printing;
+    back_->setVisible(!edits && !prints);
+    main_->setVisible(!prints && (!edits || step == LessonStep::Run));
+    lab_->setVisible(edits ? player_.page().view && step != LessonStep::Running
+                           : done && mode_ == LessonMode::Studying);
     lab_->setText(player_.labSettings().cluster() ? tr("Open in Cluster") : tr("Open in Lab"));
     stop_->setVisible(step == LessonStep::Running);
-    skip_->setVisible(!done && !hasVotes && step != LessonStep::Running &&
-                      (!last || player_.page().question));
+    skip_->setVisible(!edits && !prints && !passesQuestion() && !done && !hasVotes &&
+                      step != LessonStep::Running && (!last || player_.page().question));
+}
+
+/// A presenter without a class asks for a show of hands, and enters no answer.
+bool LessonScreen::passesQuestion() const {
+    return mode_ == LessonMode::Presenting && player_.step() == LessonStep::Predict &&
+           player_.page().question->revealedOn && (!question() || question()->value().empty());
 }
 
 void LessonScreen::takeFocus() {
+    if (mode_ == LessonMode::Editing) return strip_->takeFocus();
+    if (mode_ == LessonMode::Presenting) return setFocus();
     if (QuestionEdit* edit = question()) return edit->setFocus(Qt::OtherFocusReason);
     auto* explanation = column_->findChild<QPlainTextEdit*>();
     explanation ? explanation->setFocus() : setFocus();
@@ -230,6 +289,8 @@ void LessonScreen::takeFocus() {
 
 void LessonScreen::pressMain() {
     const LessonStep step = player_.step();
+    if (passesQuestion()) return player_.skip();
+    if (step == LessonStep::Finish && mode_ != LessonMode::Studying) return Q_EMIT presentationFinished();
     if (step != LessonStep::Predict) {
         if (step == LessonStep::Vote || step == LessonStep::Run) stage_->showVotes(step == LessonStep::Vote);
         return player_.advance();
@@ -247,7 +308,15 @@ void LessonScreen::startRun() {
         column_->showHint(tr("Let the class vote and reveal the votes before you run."));
 }
 
+void LessonScreen::goBack() {
+    if (!stage_->narrate(false)) player_.goTo(page_ - 1);
+}
+
 void LessonScreen::goForward() {
+    if (mode_ == LessonMode::Editing) return player_.goTo(page_ + 1);
+    const bool isDone = player_.step() == LessonStep::Next || player_.step() == LessonStep::Finish;
+    if (isDone && stage_->narrate(true)) return;
+    if (mode_ == LessonMode::Presenting && player_.step() == LessonStep::Finish) return;
     if (main_->isEnabled()) return pressMain();
     if (player_.step() == LessonStep::Running) return;
     if (std::exchange(warned_, true)) return player_.skip();
@@ -261,6 +330,10 @@ bool LessonScreen::turnsPage(const QWidget& focused, const QKeyEvent& key) const
     if ((key.modifiers() & ~Qt::KeypadModifier) != Qt::NoModifier) return false;
     if (key.key() == Qt::Key_PageUp || key.key() == Qt::Key_PageDown) return true;
     if (key.key() == Qt::Key_Space) return &focused == this;
+    const bool types = focused.inherits("QLineEdit") || focused.inherits("QAbstractSpinBox") ||
+                       focused.inherits("QPlainTextEdit");
+    if (mode_ == LessonMode::Presenting && !types)
+        return key.key() >= Qt::Key_Left && key.key() <= Qt::Key_Down;
     if (key.key() != Qt::Key_Left && key.key() != Qt::Key_Right) return false;
     if (const auto* text = qobject_cast<const QPlainTextEdit*>(&focused)) return text->document()->isEmpty();
     return &focused == this || qobject_cast<const QPushButton*>(&focused) ||
@@ -278,7 +351,8 @@ bool LessonScreen::eventFilter(QObject* watched, QEvent* event) {
     if (!turnsPage(*static_cast<QWidget*>(watched), *key)) return false;
     key->accept();
     if (event->type() == QEvent::ShortcutOverride || key->isAutoRepeat()) return true;
-    key->key() == Qt::Key_PageUp || key->key() == Qt::Key_Left ? player_.goTo(page_ - 1) : goForward();
+    key->key() == Qt::Key_PageUp || key->key() == Qt::Key_Left || key->key() == Qt::Key_Up ? goBack()
+                                                                                           : goForward();
     return true;
 }
 
@@ -287,7 +361,7 @@ void LessonScreen::keyPressEvent(QKeyEvent* event) {
     if (event->key() != Qt::Key_Return && event->key() != Qt::Key_Enter) return QWidget::keyPressEvent(event);
     if (event->isAutoRepeat()) return;
     auto* focused = qobject_cast<QPushButton*>(focusWidget());
-    (focused ? focused : main_)->click();
+    if (focused || main_->isVisible()) (focused ? focused : main_)->click();
 }
 
 }  // namespace rondo::ui

@@ -11,6 +11,7 @@
 #include "ui/kit/widgets.h"
 #include "ui/pages/course/curve_sketch.h"
 #include "ui/pages/course/outcome_card.h"
+#include "ui/pages/course/page_narration.h"
 #include "ui/pages/course/poll_chart.h"
 #include "ui/pages/course/question_edit.h"
 #include "ui/pages/course/trial_controls.h"
@@ -64,6 +65,7 @@ LessonStage::LessonStage(LessonPlayer& player, const RunStore& live, ViewMaker m
     card_->addWidget(problem_);
     card_->addLayout(stack_, 1);
     stack_->addWidget(chart_ = new PollChart(this));
+    card_->addWidget(narration_ = new PageNarration(this));
     card_->addWidget(bar_ = makeBar());
     connect(&live_, &RunStore::changed, this, [this] { progress_->setValue(percentDone(live_)); });
 }
@@ -102,7 +104,10 @@ QWidget* LessonStage::makeBar() {
     return bar;
 }
 
-void LessonStage::rebuild(const Theme& unscaled) {
+void LessonStage::rebuild(const Theme& unscaled, LessonMode mode) {
+    mode_ = mode;
+    narration_->reset(view_);
+    narration_->reset(nullptr);
     const int padding = theme().space(theme().sparse ? 2 : 3);
     card_->setContentsMargins(padding, padding, padding, theme().space(2));
     card_->setSpacing(theme().space(1));
@@ -170,6 +175,7 @@ QString LessonStage::sceneKey() const {
 void LessonStage::refresh() {
     if (const QString key = sceneKey(); view_ && std::exchange(sceneKey_, key) != key) {
         replay_->reset([this] { return view_ ? view_->replaySeconds() : 0; });
+        narration_->reset(view_);
         view_->setScene(player_.scene());
     }
     if (question_ && view_) showEarlierCurves();
@@ -177,6 +183,15 @@ void LessonStage::refresh() {
     problem_->setText(player_.trial().problem());
     problem_->setVisible(!problem_->text().isEmpty());
     refreshBar();
+}
+
+bool LessonStage::isNarrated() const {
+    return mode_ == LessonMode::Presenting && view_ && view_->showsMoments();
+}
+
+bool LessonStage::narrate(bool forwards) {
+    if (!isNarrated() || stack_->currentWidget() != view_) return false;
+    return (forwards && player_.results().loading()) || narration_->step(forwards);
 }
 
 /// The sketch takes the place of the view, so it shows the view's runs.
@@ -229,13 +244,15 @@ void LessonStage::refreshBar() {
                           run, tr("Running")});
     status_->setVisible(running);
     progress_->setVisible(running);
-    const bool replays = view_ && view_->replaySeconds() > 0;
+    narration_->setVisible(isNarrated());
+    const bool replays = view_ && view_->replaySeconds() > 0 && !isNarrated();
     replay_->setVisible(replays && stack_->currentWidget() == view_ && !running &&
                         step != LessonPlayer::Step::Vote);
     // While it may be needed, the bar keeps its room, so that the picture keeps its size.
     const LessonPage& page = player_.page();
     const bool offersRun = !page.controls.empty() && page.controls.front().needsRun;
-    bar_->setVisible(running || replays || page.question || page.task || offersRun || shownPoll());
+    bar_->setVisible(mode_ != LessonMode::Printing &&
+                     (running || replays || page.question || page.task || offersRun || shownPoll()));
 }
 
 void LessonStage::setRespondents(int present) {

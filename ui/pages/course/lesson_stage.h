@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "ui/kit/themed.h"
+#include "ui/pages/course/lesson_mode.h"
 #include "ui/pages/course/player/lesson_player.h"
 #include "ui/pages/course/views/stage_view.h"
 
@@ -16,6 +17,7 @@ class QVBoxLayout;
 namespace rondo::ui {
 
 class FittingLabel;
+class PageNarration;
 class PollChart;
 class QuestionEdit;
 class ReplayBar;
@@ -36,11 +38,13 @@ class LessonStage final : public Themed<QFrame> {
 
     /// Shows the picture of the player's page. A view stays for as long as its page is shown.
     /// A view scales its own type, so it gets `unscaled`.
-    void rebuild(const Theme& unscaled);
+    void rebuild(const Theme& unscaled, LessonMode mode);
     /// Puts the page's controls under the picture, until the next rebuild().
     void addControls();
     /// Follows changes of the player that need no other widgets.
     void refresh();
+    /// Goes to the next or previous stop of a presented picture. False if there is none.
+    bool narrate(bool forwards);
     /// True if the page has nothing to show here.
     bool isEmpty() const { return !picture_ && !shownPoll(); }
     /// True if it shows the curves of a question or an outcome.
@@ -64,6 +68,7 @@ class LessonStage final : public Themed<QFrame> {
     QWidget* makePicture();
     std::optional<Poll> shownPoll() const;
     QString sceneKey() const;
+    bool isNarrated() const;
     void showEarlierCurves();
     void refreshVotes();
     void refreshBar();
@@ -72,6 +77,7 @@ class LessonStage final : public Themed<QFrame> {
     const RunStore& live_;
     const ViewMaker makeView_;
     int page_ = kNone, respondents_ = kNone;
+    LessonMode mode_ = LessonMode::Studying;
     QString sceneKey_;  ///< of the scene in the view
     QVBoxLayout* card_;
     QStackedLayout* stack_;
@@ -79,6 +85,7 @@ class LessonStage final : public Themed<QFrame> {
     StageView* view_ = nullptr;
     QuestionEdit* question_ = nullptr;
     TrialControls* controls_ = nullptr;
+    PageNarration* narration_ = nullptr;
     PollChart* chart_ = nullptr;
     VoteInvitation* invitation_ = nullptr;
     ReplayBar* replay_ = nullptr;

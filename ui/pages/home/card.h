@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "ui/kit/themed.h"
-#include "ui/pages/home/thumbnail.h"
+#include "ui/kit/thumbnail.h"
 
 namespace rondo::ui {
 

@@ -356,6 +356,14 @@ void LabPage::showRightColumn(bool curvesInCentre) {
     why_->setText(derives ? tr("‹ Curves") : tr("Where the time goes ›"));
 }
 
+bool LabPage::showsDerivation() const {
+    return why_->isChecked() && !derivationCard_->isHidden();
+}
+
+void LabPage::showDerivation() {
+    why_->setChecked(true);
+}
+
 void LabPage::showNarration(bool on) {
     if (on && !narrationCard_) {
         narrationCard_ = cardAround("narrationCard", parts_.makeNarration());

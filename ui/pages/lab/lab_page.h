@@ -67,6 +67,9 @@ class LabPage final : public Themed<QWidget> {
     /// topology or the curves does the same.
     void enlarge(std::optional<PanelPlace> place);
     bool enlarged() const { return enlarged_.has_value(); }
+    /// The derivation of a finished run, which the user opens in the place of the curves.
+    bool showsDerivation() const;
+    void showDerivation();
     /// Leaves only the question, the main view and the narration.
     void setPresenting(bool on);
     bool isPresenting() const { return presents_; }

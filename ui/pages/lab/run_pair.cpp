@@ -2,27 +2,10 @@
 
 #include <algorithm>
 
-#include "engine/events/recording_ends.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
-
-namespace {
-
-/// Its file is empty if none of `files` holds the run.
-ComparedRecording recordingOf(const KeptRuns::Entry& entry, const QStringList& files,
-                              const std::stop_token& stop) {
-    for (const QString& file : files) {
-        if (stop.stop_requested()) break;
-        const auto ends = readEnds(file.toStdString());
-        if (ends && ends->started && ends->started->unixMilliseconds == entry.run->begun)
-            return {file, entry.name, entry.slot};
-    }
-    return {{}, entry.name};
-}
-
-}  // namespace
 
 RunPair::RunPair(QWidget& lab, const KeptRuns& kept, const RecordingsFolder& folder, const Focus& focus,
                  MessageBar& messages)
@@ -71,8 +54,11 @@ void RunPair::showKept(int a, int b) {
                second = std::ranges::find(entries, b, &KeptRuns::Entry::id);
     if (first == entries.end() || second == entries.end()) return;
     search_.start(
-        [one = *first, other = *second, files = folder_.newestFirst()](const std::stop_token& stop) {
-            return std::array{recordingOf(one, files, stop), recordingOf(other, files, stop)};
+        [one = *first, other = *second, folder = folder_](const std::stop_token& stop) {
+            const auto recordingOf = [&](const KeptRuns::Entry& entry) {
+                return ComparedRecording{folder.fileOf(entry.run->begun, stop), entry.name, entry.slot};
+            };
+            return std::array{recordingOf(one), recordingOf(other)};
         },
         [this](const std::array<ComparedRecording, 2>& found) {
             for (const ComparedRecording& recording : found)

@@ -24,6 +24,8 @@ class RunPair final : public LabMode {
     /// Looks for the recordings of two kept runs, which are given by their IDs.
     void showKept(int a, int b);
 
+    /// Null unless it is active.
+    const SideBySide* shown() const { return isShown_ ? view_ : nullptr; }
     bool isActive() const override { return isShown_; }
     void describe(LabLook& look) const override;
     void leave() override;

@@ -12,6 +12,7 @@
 
 #include "engine/base/random.h"
 #include "engine/events/event_blocks.h"
+#include "engine/events/recording_ends.h"
 #include "engine/stored/runs/stored_epsilon.h"
 #include "engine/stored/runs/stored_events.h"
 
@@ -97,6 +98,15 @@ QStringList RecordingsFolder::newestFirst() const {
     for (const QFileInfo& file : folder.entryInfoList({QStringLiteral("*.rondo")}, QDir::Files, QDir::Time))
         if (file.size() > 0) files << file.absoluteFilePath();
     return files;
+}
+
+QString RecordingsFolder::fileOf(qint64 begun, const std::stop_token& stop) const {
+    for (const QString& file : newestFirst()) {
+        if (stop.stop_requested()) break;
+        const auto ends = readEnds(file.toStdString());
+        if (ends && ends->started && ends->started->unixMilliseconds == begun) return file;
+    }
+    return {};
 }
 
 qint64 RecordingsFolder::bytes() const {

@@ -29,7 +29,9 @@ class RecordingsFolder {
     /// The caller removes it if its run never begins. Empty if the folder cannot be written.
     QString newFile(const QString& runName) const;
     QStringList newestFirst() const;  ///< full paths, without files that are only reserved
-    qint64 bytes() const;             ///< of all recordings and their weights
+    /// The recording of the run that began at this time; empty if there is none.
+    QString fileOf(qint64 begun, const std::stop_token& stop = {}) const;
+    qint64 bytes() const;  ///< of all recordings and their weights
     /// Notes which experiment the run that began at this time belongs to, in a text file beside the
     /// recordings. A later note on the same run replaces it.
     void noteExperiment(qint64 begun, const ExperimentLabel& experiment) const;

@@ -37,6 +37,7 @@ class RunColumn final : public Themed<QWidget> {
     Focus& focus() { return focus_; }
     TimelineView& timeline() const { return *timeline_; }
 
+    QString file() const { return source_.file; }
     std::optional<int> slot() const { return source_.slot; }
 
   Q_SIGNALS:

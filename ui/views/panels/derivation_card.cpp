@@ -2,55 +2,16 @@
 
 #include <QPainter>
 #include <QPushButton>
-#include <QRegularExpression>
-#include <numeric>
 
 #include "engine/results/speed_remedies.h"
 #include "engine/results/verdict_remedies.h"
 #include "ui/kit/chart_text.h"
-#include "ui/kit/number_text.h"
-#include "ui/kit/phases.h"
-#include "ui/kit/strokes.h"
+#include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/sources/preview_job.h"
-#include "ui/run/store/run_forks.h"
+#include "ui/views/panels/derivation_picture.h"
 
 namespace rondo::ui {
-
-namespace {
-
-/// The samples of each client; empty for other runs, and if some client does not tell them.
-std::vector<std::int64_t> clientAmountsIn(const RunStore& store) {
-    std::vector<std::int64_t> amounts;
-    for (int client = 0; client < store.clients().count(); ++client) {
-        const std::span<const std::int32_t> byLabel = store.clients().samplesOf(client);
-        amounts.push_back(std::accumulate(byLabel.begin(), byLabel.end(), std::int64_t{0}));
-        if (amounts.back() <= 0) return {};
-    }
-    return amounts;
-}
-
-/// Arithmetic wraps only before an operator, and never within a unit.
-QString breakable(const std::string& arithmetic) {
-    static const QRegularExpression kAfterOperator(QStringLiteral("(?<=[=×÷+−]) "));
-    return QString::fromStdString(arithmetic)
-        .replace(kAfterOperator, QStringLiteral("\u00a0"))
-        .replace(u'/', QStringLiteral("/\u2060"));
-}
-
-/// Returns the bottom of the text.
-double paintParagraph(QPainter* painter, const QRectF& area, double top, const QString& text,
-                      const QFont& font, const QColor& colour) {
-    const double height = wrappedHeight(text, font, area.width());
-    if (painter) {
-        painter->setFont(font);
-        painter->setPen(colour);
-        painter->drawText(QRectF(area.left(), top, area.width(), height), Qt::TextWordWrap, text);
-    }
-    return top + height;
-}
-
-}  // namespace
 
 DerivationCard::DerivationCard(const RunStore& store, const Focus& focus, QWidget* parent)
     : Themed(parent),
@@ -90,11 +51,9 @@ bool DerivationCard::hasSubject() const {
 }
 
 QString DerivationCard::title() const {
-    const bool hasRounds = spec() && clientsOf(*spec());
-    if (!parts_) return hasRounds ? tr("The time of a round") : tr("The time of a step");
-    if (predicted_) return QString::fromStdString(derivationTitle(predicted_->run.spec(), parts_->step));
-    return (hasRounds ? tr("Why a round takes %1") : tr("Why a step takes %1"))
-        .arg(durationText(parts_->step));
+    if (parts_ && predicted_)
+        return QString::fromStdString(derivationTitle(predicted_->run.spec(), parts_->step));
+    return measuredStepTitle(spec(), parts_);
 }
 
 void DerivationCard::selectSite(std::optional<int> site) {
@@ -117,8 +76,7 @@ void DerivationCard::showEvent(QShowEvent* /*event*/) {
 
 void DerivationCard::predict() {
     isOutdated_ = false;
-    const bool leftItsSettings =
-        showsRun() && (store_.faults().size() > store_.spec().faults.size() || isBranch(store_));
+    const bool leftItsSettings = showsRun() && !followsItsSettings(store_);
     if (!hasSubject() || !hasModelledTimes(*spec()) || leftItsSettings) return show(nullptr);
     const auto done = [this](std::shared_ptr<const Predicted> predicted) { show(std::move(predicted)); };
     if (showsRun()) {
@@ -222,82 +180,13 @@ QString DerivationCard::hint() const {
                           : tr("Select a link or a worker to see its time.");
 }
 
-double DerivationCard::paintParts(QPainter* painter, const QRectF& area) const {
-    const Theme& style = theme();
-    const StepParts& parts = *parts_;
-    const QRectF bar(area.left(), area.top(), area.width(), style.space(5));
-    const auto piece = [&](double from, double seconds) {
-        return QRectF(bar.left() + bar.width() * from / parts.step, bar.top(),
-                      bar.width() * seconds / parts.step, bar.height());
-    };
-    if (painter) {
-        paintPhaseGround(*painter, bar, Phase::Wait, style);
-        painter->fillRect(piece(parts.compute, parts.communication - parts.hidden()), style.communication);
-        painter->fillRect(piece(0, parts.compute), style.forward);
-        // Communication that overlap hides runs below the compute.
-        painter->fillRect(
-            piece(parts.compute - parts.hidden(), parts.hidden()).adjusted(0, bar.height() / 2, 0, 0),
-            style.communication);
-    }
-    const double visible = 0.005 * parts.step;
-    QString communication = tr("Communication %1").arg(durationText(parts.communication));
-    if (parts.hidden() > visible)
-        communication += tr(", %1 of it overlapped").arg(durationText(parts.hidden()));
-    std::vector<std::pair<Phase, QString>> entries{
-        {Phase::Forward, tr("Compute %1").arg(durationText(parts.compute))}};
-    if (parts.communication > 0) entries.emplace_back(Phase::Synchronise, communication);
-    if (parts.waiting() > visible)
-        entries.emplace_back(Phase::Wait, tr("Waiting %1").arg(durationText(parts.waiting())));
-    const QFontMetricsF metrics(captionFont(style));
-    const double swatch = 0.7 * metrics.height(), indent = swatch + style.space(1);
-    QPointF at(area.left(), bar.bottom() + style.space(1));
-    double bottom = at.y();
-    for (const auto& [phase, text] : entries) {
-        const double width = indent + metrics.horizontalAdvance(text) + 2;
-        if (at.x() > area.left() && at.x() + width > area.right()) at = {area.left(), bottom};
-        if (painter)
-            paintPhaseGround(*painter,
-                             QRectF(at.x(), at.y() + (metrics.height() - swatch) / 2, swatch, swatch), phase,
-                             style);
-        const QRectF room(at.x() + indent, at.y(), std::min(width, area.right() - at.x()) - indent, 1);
-        bottom = paintParagraph(painter, room, at.y(), text, captionFont(style), style.text);
-        at.rx() += width + style.space(3);
-    }
-    return bottom;
-}
-
-double DerivationCard::paintLines(QPainter* painter, const QRectF& area, const Fit& fit) const {
-    const Theme& style = theme();
-    const double gap = style.space(fit.hasHint ? 3 : 1);
-    double bottom = area.top();
-    for (const DerivationLine& line : lines_) {
-        if (line.isSymbolic && !fit.hasSymbols) continue;
-        const QFont font = fontOf(style, line.isSymbolic ? TextStyle::Caption : fit.arithmetic);
-        bottom = paintParagraph(painter, area, bottom + gap, QString::fromStdString(line.label),
-                                captionFont(style), style.mutedText);
-        bottom = paintParagraph(painter, area, bottom, breakable(line.arithmetic), font, style.text);
-    }
-    if (fit.hasHint || lines_.empty())
-        bottom = paintParagraph(painter, area, bottom + gap, hint(), captionFont(style), style.mutedText);
-    return bottom;
-}
-
 void DerivationCard::paintEvent(QPaintEvent* /*event*/) {
     const Theme& style = theme();
     QPainter painter(this);
     const int margin = style.space(3);
     QRectF area = QRectF(rect()).adjusted(margin, style.space(2), -margin, -style.space(1));
     if (!remedyButton_->isHidden()) area.setBottom(remedyButton_->y() - style.space(1));
-    area.setTop(paintParagraph(&painter, area, area.top(), title(), titleFont(style), style.text) +
-                style.space(2));
-    if (parts_) area.setTop(paintParts(&painter, area));
-    using enum TextStyle;
-    for (const Fit fit : {Fit{true, true, Heading}, Fit{true, true, Title}, Fit{true, false, Title},
-                          Fit{false, false, Title}, Fit{false, false, Body}, Fit{false, false, Caption}}) {
-        if (paintLines(nullptr, area, fit) > area.bottom()) continue;
-        paintLines(&painter, area, fit);
-        return;
-    }
+    DerivationPicture{title(), parts_, lines_, hint()}.paint(painter, area, style);
 }
 
 }  // namespace rondo::ui

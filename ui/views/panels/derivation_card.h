@@ -54,11 +54,6 @@ class DerivationCard final : public Themed<QWidget> {
         std::optional<StepWork> work;
         MinorDelay cause;
     };
-    /// How much of the card there is room for.
-    struct Fit {
-        bool hasSymbols = true, hasHint = true;
-        TextStyle arithmetic = TextStyle::Title;
-    };
 
     bool showsRun() const;
     const RunSpec* spec() const;
@@ -68,9 +63,6 @@ class DerivationCard final : public Themed<QWidget> {
     void derive();
     void placeRemedy();
     QString hint() const;
-    /// These return the bottom of what they paint. Without a painter, they only measure.
-    double paintParts(QPainter* painter, const QRectF& area) const;
-    double paintLines(QPainter* painter, const QRectF& area, const Fit& fit) const;
 
     const RunStore& store_;
     const Focus& focus_;

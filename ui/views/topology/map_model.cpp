@@ -16,11 +16,6 @@
 
 namespace rondo::ui {
 
-bool hasMap(const RunSpec& spec) {
-    const AlgorithmTraits traits = traitsOf(spec);
-    return traits.trains && !traits.outside && !traits.represented;
-}
-
 MapModel::MapModel(const DiagramScene& scene)
     : scene_(scene),
       clients_(clientsOf(scene.spec()) ? static_cast<int>(clientsOf(scene.spec())->clients) : 0),

@@ -8,9 +8,6 @@
 
 namespace rondo::ui {
 
-/// True for the runs whose machines have a Map: all training but that of large models, scripts and traces.
-bool hasMap(const RunSpec& spec);
-
 /// A site, a rack, or the machines that are directly on the switch.
 struct MapSite {
     int index = kNone;  ///< among the sites or racks; kNone for the switch

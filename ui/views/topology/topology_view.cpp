@@ -4,6 +4,7 @@
 #include <QToolButton>
 #include <algorithm>
 
+#include "engine/lessons/views/network_targets.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/topology/diagram_painting.h"

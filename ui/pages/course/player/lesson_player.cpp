@@ -3,9 +3,21 @@
 #include <algorithm>
 
 #include "engine/lessons/lesson_check.h"
+#include "engine/lessons/page_recording.h"
 #include "engine/lessons/quoted_text.h"
 
 namespace rondo::ui {
+
+namespace {
+
+void closeAnswer(LessonProgress::Answer& answer) {
+    if (answer.asked && !answer.asked->votes.empty())
+        answer.asked->poll.revealed = true;
+    else
+        answer = {.skipped = true};
+}
+
+}  // namespace
 
 LessonPlayer::LessonPlayer(const Parts& parts, Lesson lesson, LessonProgress progress, QObject* parent)
     : QObject(parent),
@@ -26,7 +38,7 @@ LessonPlayer::LessonPlayer(const Parts& parts, Lesson lesson, LessonProgress pro
             [this](const std::string& name, const boost::json::value& report, const QString& recording) {
                 if (const LessonRun* run = lesson_.run(name)) {
                     const auto& task = lesson_.pages[static_cast<std::size_t>(run->page)].task;
-                    if (task->kind == LessonTask::Kind::Fault && run->page == progress_.page &&
+                    if (task && task->kind == LessonTask::Kind::Fault && run->page == progress_.page &&
                         awaits(task->kind))
                         return Q_EMIT problem(tr(
                             "The run ended before you injected the fault. Run it again, or skip this page."));
@@ -56,10 +68,37 @@ bool LessonPlayer::awaits(LessonTask::Kind kind) const {
 std::vector<std::string> LessonPlayer::missingRuns() const {
     std::vector<std::string> missing;
     for (const std::string& run : page().needs) {
+        if (const LessonRun& one = *lesson_.run(run);
+            isUnprepared(one) && !whyNotRepeatable(one, results_.settings(run)).empty())
+            continue;
         const bool drawn = page().view && std::ranges::count(page().view->runs, run) > 0;
         if (!results_.finished(run) || (drawn && results_.lacksRecording(run))) missing.push_back(run);
     }
     return missing;
+}
+
+bool LessonPlayer::isUnprepared(const LessonRun& run) const {
+    return !run.recording.empty() && (!results_.finished(run.name) || results_.lacksRecording(run.name));
+}
+
+std::pair<std::vector<std::string>, int> LessonPlayer::unprepared() const {
+    std::pair<std::vector<std::string>, int> runs;
+    for (const LessonRun& run : lesson_.runs) {
+        if (!isUnprepared(run)) continue;
+        if (whyNotRepeatable(run, results_.settings(run.name)).empty())
+            runs.first.push_back(run.name);
+        else
+            ++runs.second;
+    }
+    return runs;
+}
+
+QStringList LessonPlayer::obstacles() const {
+    QStringList sentences;
+    for (const std::string& name : page().needs)
+        if (const LessonRun& run = *lesson_.run(name); isUnprepared(run) && runner_.remaining() == 0)
+            sentences << QString::fromStdString(missingRecordingText(run, results_.settings(name)));
+    return sentences;
 }
 
 /// Later runs, and those of an unanswered question, would give the answer away.
@@ -118,18 +157,31 @@ void LessonPlayer::advance() {
     }
 }
 
+/// Before its revealing page, a question has no result and cannot have been skipped. On that page, it is
+/// closed.
+void LessonPlayer::followRevealingPages() {
+    for (const LessonPage& one : lesson_.pages) {
+        if (!one.question || !one.question->revealedOn) continue;
+        LessonProgress::Answer& answer = progress_.answers[QString::fromStdString(one.question->name)];
+        if (progress_.page >= *one.question->revealedOn) {
+            if (!answer.settled()) closeAnswer(answer);
+            continue;
+        }
+        answer = {.given = answer.given, .asked = answer.asked};
+        if (!answer.asked) continue;
+        answer.asked->poll.outcome.clear();
+        answer.asked->poll.theory.reset();
+    }
+}
+
 /// A student who has jumped ahead is about to see their results.
 void LessonPlayer::closeEarlierQuestions() {
     for (int index = 0; index < progress_.page; ++index) {
         const auto& question = lesson_.pages[static_cast<std::size_t>(index)].question;
-        if (!question || answerTo(*question).settled() ||
+        if (!question || question->revealedOn || answerTo(*question).settled() ||
             std::ranges::count(page().needs, question->run) == 0)
             continue;
-        LessonProgress::Answer& answer = progress_.answers[QString::fromStdString(question->name)];
-        if (answer.asked && !answer.asked->votes.empty())
-            answer.asked->poll.revealed = true;
-        else
-            answer = {.skipped = true};
+        closeAnswer(progress_.answers[QString::fromStdString(question->name)]);
     }
 }
 
@@ -178,7 +230,7 @@ void LessonPlayer::answer(const AnswerValues& values) {
 }
 
 void LessonPlayer::skip() {
-    if (!awaitsAnswer()) return goTo(progress_.page + 1);
+    if (!awaitsAnswer() || page().question->revealedOn) return goTo(progress_.page + 1);
     progress_.answers[QString::fromStdString(page().question->name)] = {.skipped = true};
     update();
 }
@@ -191,6 +243,21 @@ void LessonPlayer::explain(const QString& text) {
 void LessonPlayer::setStudent(const QString& name) {
     progress_.student = name;
     Q_EMIT changed();
+}
+
+void LessonPlayer::startAfresh() {
+    progress_.answers.clear();
+    progress_.page = 0;
+    for (auto& [page, trial] : trials_) trial.reset();
+    update();
+}
+
+void LessonPlayer::retype(int page, const LessonPage& typed) {
+    LessonPage& own = lesson_.pages.at(static_cast<std::size_t>(page));
+    own.title = typed.title;
+    own.text = typed.text;
+    own.textLines = typed.textLines;
+    update();
 }
 
 RunReports LessonPlayer::reports() const {
@@ -324,12 +391,13 @@ void LessonPlayer::restore(LessonProgress progress) {
 }
 
 void LessonPlayer::update() {
+    followRevealingPages();
     updatePoll();
     for (int index = 0; index <= progress_.page; ++index) {
         const auto& question = lesson_.pages[static_cast<std::size_t>(index)].question;
         if (!question) continue;
         // Without a run of its own, the result must wait for the page that shows it.
-        if (!question->awaitsRun && index == progress_.page) continue;
+        if (!question->awaitsRun && progress_.page < question->revealedOn.value_or(index + 1)) continue;
         if (const auto answer = progress_.answers.find(QString::fromStdString(question->name));
             answer != progress_.answers.end())
             recordResult(lesson_, *question, results_, *answer);

@@ -51,11 +51,23 @@ class LessonPlayer final : public QObject {
     void goTo(int page);
     /// Ignored unless it is a valid answer to question().
     void answer(const AnswerValues& values);
-    /// Skips the page's question, or else its task.
+    /// Skips the page's question, or else its task. A question stays open until the page that reveals it.
     void skip();
     void explain(const QString& text);
     /// The name on the worksheet.
     void setStudent(const QString& name);
+
+    /// Forgets all answers and what the controls were set to, and shows the first page.
+    void startAfresh();
+    /// Takes the title and the text that this page now has in the lesson's file.
+    void retype(int page, const LessonPage& typed);
+
+    // The runs of a lecture whose recordings are missing.
+    /// Those that prepare() would make, and the number of the others.
+    std::pair<std::vector<std::string>, int> unprepared() const;
+    void prepare() { start(unprepared().first); }
+    /// A sentence for each one that the page needs.
+    QStringList obstacles() const;
 
     // What the page shows.
     /// A text of the page as Markdown with its numbers.
@@ -109,14 +121,16 @@ class LessonPlayer final : public QObject {
     std::vector<std::string> hiddenRuns() const;
     RunReports reports() const;
     void start(const std::vector<std::string>& runs);
+    bool isUnprepared(const LessonRun& run) const;
     void closeEarlierQuestions();
+    void followRevealingPages();
     void inject();
     void onLive(const RunStore::Changes& changes);
     void updatePoll();
     void update();
 
     const Parts parts_;
-    const Lesson lesson_;
+    Lesson lesson_;
     LessonProgress progress_;
     LessonResults results_;
     LessonRunner runner_;

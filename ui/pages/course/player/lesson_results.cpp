@@ -4,7 +4,9 @@
 #include <QFile>
 #include <boost/json/serialize.hpp>
 
+#include "engine/base/atomic_file.h"
 #include "engine/lessons/lesson_settings.h"
+#include "engine/lessons/page_recording.h"
 #include "engine/lessons/stored_run.h"
 #include "ui/kit/save_file.h"
 #include "ui/run/sources/recordings.h"
@@ -17,7 +19,13 @@ LessonResults::LessonResults(const Lesson& lesson, const std::string& presets, Q
     for (const LessonRun& one : lesson.runs) {
         declare(one.name, *experimentOf(one, presets));
         Run& run = runs_.at(one.name);
-        run.stored = !folder_.isEmpty();
+        run.placeInLecture = QString::fromStdString(one.recording);
+        if (const auto recorded = readPageRecording(one.recording)) {
+            run.finished = true;
+            run.recording = run.placeInLecture;
+            reports_.set(one.name, run.settings.metrics(recorded->report));
+        }
+        run.stored = !folder_.isEmpty() && one.recording.empty();
         const auto report = run.stored ? storedReport(folder_.toStdString(), one.name) : std::nullopt;
         // Answers to a converted lesson may have changed settings, and no recordings.
         const QString recording = QString::fromStdString(recordingFileOf(folder_.toStdString(), one.name));
@@ -27,6 +35,16 @@ LessonResults::LessonResults(const Lesson& lesson, const std::string& presets, Q
         run.finished = true;
         run.recording = recorded ? recording : QString();
         reports_.set(one.name, run.settings.metrics(*report));
+    }
+}
+
+void LessonResults::takeEventsFrom(const LessonResults& earlier) {
+    for (auto& [name, run] : runs_) {
+        const auto read = earlier.runs_.find(name);
+        if (run.recording.isEmpty() || read == earlier.runs_.end()) continue;
+        if (read->second.recording != run.recording || !read->second.store->hasRun()) continue;
+        run.store = read->second.store;
+        run.requested = true;
     }
 }
 
@@ -74,6 +92,18 @@ void LessonResults::readNext() {
     });
 }
 
+/// A damaged recording is kept under another name.
+QString LessonResults::putIntoLecture(Run& run) {
+    QDir().mkpath(QFileInfo(run.placeInLecture).path());
+    if (QFile::exists(run.placeInLecture))
+        QFile::rename(run.placeInLecture,
+                      QString::fromStdString(newFileName(run.placeInLecture.toStdString(), ".damaged")));
+    QFile made(run.recording);
+    if (!made.copy(run.placeInLecture)) return run.placeInLecture + QStringLiteral(": ") + made.errorString();
+    run.recording = run.placeInLecture;
+    return {};
+}
+
 QString LessonResults::add(const std::string& name, const boost::json::value& report,
                            const QString& recording) {
     Run& run = runs_.at(name);
@@ -81,6 +111,7 @@ QString LessonResults::add(const std::string& name, const boost::json::value& re
     run.requested = false;
     run.recording = recording;
     reports_.set(name, run.settings.metrics(report));
+    if (!run.placeInLecture.isEmpty() && preparesLecture_) return putIntoLecture(run);
     if (!run.stored) return {};
     const std::string folder = folder_.toStdString();
     const QString copy = QString::fromStdString(recordingFileOf(folder, name));

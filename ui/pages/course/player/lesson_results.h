@@ -14,7 +14,8 @@ namespace rondo::ui {
 
 /// The runs of one lesson: their settings, and the metrics and events of those that have finished. They are
 /// stored in a folder (engine/lessons/stored_run.h), so that every page can show its own run, also after a
-/// restart. Thread: GUI only.
+/// restart. A lecture's runs are in its own folder instead (engine/lessons/page_recording.h). Thread: GUI
+/// only.
 class LessonResults final : public QObject {
     Q_OBJECT
   public:
@@ -22,6 +23,11 @@ class LessonResults final : public QObject {
     /// is empty, nothing is stored. The lesson must come from readLesson().
     LessonResults(const Lesson& lesson, const std::string& presets, QString folder,
                   QObject* parent = nullptr);
+
+    /// Shares the events of the recordings that `earlier` has read already.
+    void takeEventsFrom(const LessonResults& earlier);
+    /// From now on, add() writes nothing into a lecture's folder.
+    void leaveLectureUnchanged() { preparesLecture_ = false; }
 
     /// Adds a run that is not in the lesson's file. Its result lasts only as long as this object.
     void declare(const std::string& run, const Experiment& settings);
@@ -48,14 +54,17 @@ class LessonResults final : public QObject {
         Experiment settings;
         bool stored = false, finished = false, requested = false;
         QString recording;
+        QString placeInLecture;  ///< where its recording belongs, if the lesson names one
         std::shared_ptr<RunStore> store = std::make_shared<RunStore>();
     };
     void readNext();
+    static QString putIntoLecture(Run& run);
 
     const QString folder_;
     std::map<std::string, Run> runs_;
     RunReports reports_;
     std::deque<std::string> waiting_;  ///< the first one is being read
+    bool preparesLecture_ = true;
     SideJob reader_;
 };
 

@@ -3,6 +3,7 @@
 #include <QPainter>
 #include <utility>
 
+#include "engine/lessons/view_kinds.h"
 #include "ui/pages/course/views/stage_paint.h"
 
 namespace rondo::ui {
@@ -37,7 +38,7 @@ QRectF StageView::stageArea() const {
 
 std::vector<PlacedNote> StageView::placedNotes() const {
     std::vector<PlacedNote> notes;
-    if (replayPosition_ < 1) return notes;
+    if (replayPosition_ < 1 || narrated_) return notes;
     for (const StageNote& note : scene_.notes)
         if (const QRectF anchor = anchorOf(note.note); !anchor.isEmpty())
             notes.push_back({note.text, anchor, markOf(note.note)});
@@ -67,6 +68,20 @@ void StageView::setReplayPosition(double fraction) {
     replayPosition_ = fraction;
     replayMoved();
     update();
+}
+
+void StageView::narrate(std::optional<NarratedMoment> moment) {
+    narrated_ = moment;
+    changed();
+}
+
+std::optional<double> StageView::momentIn(std::size_t index) const {
+    if (narrated_) return narrated_->run == index ? std::optional(narrated_->seconds) : std::nullopt;
+    const StageRun& run = scene_.runs.at(index);
+    const std::optional<double> named = momentOf(scene_.view);
+    const bool hasIt =
+        run.state == StageRun::State::Measured && run.changes.isEmpty() && named <= run.store->duration();
+    return hasIt ? named : std::nullopt;
 }
 
 void StageView::resizeEvent(QResizeEvent*) {

@@ -45,7 +45,17 @@ class StageView : public Themed<QWidget> {
     void setReplayPosition(double fraction);
     double replayPosition() const { return replayPosition_; }
 
+    /// True if it can show a moment of a run.
+    virtual bool showsMoments() const { return false; }
+    struct NarratedMoment {
+        std::size_t run = 0;  ///< among those of the scene
+        double seconds = 0;
+    };
+    void narrate(std::optional<NarratedMoment> moment);
+
   protected:
+    /// The moment of this run of the scene that is narrated, or else the one that the view names.
+    std::optional<double> momentIn(std::size_t run) const;
     void themeChanged() override;
 
     /// The scene, the theme or the size has changed, or events have arrived in one of the scene's stores.
@@ -64,6 +74,7 @@ class StageView : public Themed<QWidget> {
     Theme stageTheme_ = theme();
     QWidget* noteLayer_;
     double replayPosition_ = 1;
+    std::optional<NarratedMoment> narrated_;
     std::vector<QMetaObject::Connection> storeConnections_;
 };
 

@@ -1,12 +1,14 @@
 #include "ui/pages/course/views/network/run_diagram.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "engine/lessons/views/network_targets.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
+#include "ui/views/topology/map_diagram.h"
 #include "ui/views/topology/scene_metrics.h"
 
 namespace rondo::ui {
@@ -43,15 +45,20 @@ Bottleneck bottleneckToMark(const DiagramScene& scene) {
 
 }  // namespace
 
-RunDiagram::RunDiagram(const StageRun& run)
+RunDiagram::RunDiagram(const StageRun& run, bool asMap)
     : store_(run.store),
       state_(run.state),
+      isMap_(asMap),
       scene_{.focus = focus_,
              .preview = run.settings,
              .showsPredictions = run.state == StageRun::State::Predicted,
              .onStage = true} {
     focus_.hideLiars(state_ == StageRun::State::Missing);
-    diagram_ = makeDiagram(scene_);
+    replaceDiagram();
+}
+
+void RunDiagram::replaceDiagram() {
+    diagram_ = isMap_ && hasMap(scene_.spec()) ? std::make_unique<MapDiagram>(scene_) : makeDiagram(scene_);
 }
 
 bool RunDiagram::shows(const StageRun& run) const {
@@ -74,10 +81,10 @@ void RunDiagram::takeEvents() {
             scene_.timeSplit = timeSplitIn(*store_, intervalToMeasure(*store_, std::nullopt));
         replayed_ = intervalToReplay(*store_);
     }
-    scene_.bottleneck = bottleneckToMark(scene_);
+    if (!isMap_) scene_.bottleneck = bottleneckToMark(scene_);
     const bool complete = state_ == StageRun::State::Predicted || store_->over();
     scene_.traffic = complete ? StepTraffic(*store_) : StepTraffic();
-    diagram_ = makeDiagram(scene_);
+    replaceDiagram();
     focus_.setCursor(cursor);
 }
 
@@ -89,6 +96,15 @@ void RunDiagram::layOut(const QRectF& area, const Theme& theme) {
     area_ = area;
     scene_.theme = theme;
     takeEvents();
+    diagram_->layOut(pictureArea());
+    if (!isMap_ || diagram_->layout().nodes.empty()) return;
+    // The sites of the Lab's Map have room for more machines, which a page does not need.
+    const double lowest =
+        std::ranges::max(diagram_->layout().nodes |
+                         std::views::transform([](const DiagramNode& node) { return node.box.bottom(); }));
+    const double spare = pictureArea().bottom() - lowest - 3 * scene_.unit();
+    if (spare <= 0) return;
+    area_.adjust(0, spare / 2, 0, -spare / 2);
     diagram_->layOut(pictureArea());
 }
 
@@ -106,7 +122,12 @@ double RunDiagram::stepSeconds() const {
 void RunDiagram::showReplay(double fraction, double longestStep) {
     const double length = store_->faults().empty() ? longestStep : replayed_.end - replayed_.begin;
     const double moment = std::min(replayed_.begin + fraction * length, replayed_.end);
-    focus_.setCursor(canReplay() && fraction < 1 ? std::optional(moment) : std::nullopt);
+    showMoment(canReplay() && fraction < 1 ? std::optional(moment) : std::nullopt);
+}
+
+void RunDiagram::showMoment(std::optional<double> seconds) {
+    if (focus_.cursor() == seconds) return;
+    focus_.setCursor(seconds);
     diagram_->layOut(pictureArea());  // workers may have joined or left
 }
 
@@ -114,6 +135,7 @@ QStringList RunDiagram::captions() const {
     const RunSpec& spec = scene_.spec();
     const AlgorithmTraits traits = traitsOf(spec);
     const QString name = diagram_->title().last();
+    if (isMap_) return diagram_->title();
     QString detail;
     if (traits.hasClients() && !scene_.traffic.empty())
         detail = tr("server traffic: %1 per round").arg(bytesText(scene_.traffic.total()));

@@ -12,7 +12,8 @@ namespace rondo::ui {
 /// settings alone, and never reveals an attack. Thread: GUI only.
 class RunDiagram {
   public:
-    explicit RunDiagram(const StageRun& run);
+    /// `asMap` draws the machines in their sites instead of the strategy.
+    RunDiagram(const StageRun& run, bool asMap);
 
     /// False if `run` needs a new RunDiagram.
     bool shows(const StageRun& run) const;
@@ -29,6 +30,9 @@ class RunDiagram {
     /// shows the whole run.
     void showReplay(double fraction, double longestStep);
 
+    /// Without a moment, it shows the whole run.
+    void showMoment(std::optional<double> seconds);
+
     /// Returns the boxes of the nodes and labels.
     std::vector<QRectF> paint(QPainter& painter) const;
     /// Small boxes along the links, unless there are too many links to avoid.
@@ -40,11 +44,13 @@ class RunDiagram {
 
   private:
     void takeEvents();
+    void replaceDiagram();
     QStringList captions() const;
     QRectF pictureArea() const;
 
     const std::shared_ptr<const RunStore> store_;
     const StageRun::State state_;
+    const bool isMap_;
     Focus focus_;
     DiagramScene scene_;
     std::unique_ptr<Diagram> diagram_;

@@ -52,7 +52,7 @@ void TopologyStage::refresh() {
     panels_.resize(runs.size());
     for (std::size_t i = 0; i < runs.size(); ++i)
         if (!panels_[i].diagram || !panels_[i].diagram->shows(runs[i]))
-            panels_[i].diagram = std::make_unique<RunDiagram>(runs[i]);
+            panels_[i].diagram = std::make_unique<RunDiagram>(runs[i], isMap());
 
     const Theme& theme = stageTheme();
     QRectF area = stageArea();
@@ -69,11 +69,12 @@ void TopologyStage::refresh() {
     double widest = 0;
     for (const Panel& panel : panels_) widest = std::max(widest, panel.diagram->widestLinkBytes());
     for (const Panel& panel : panels_) panel.diagram->setWidestLinkBytes(widest);
-    if (replayPosition() < 1) replayMoved();
+    replayMoved();
 }
 
 void TopologyStage::arrangePanels(const QRectF& area) {
-    const bool two = panels_.size() > 1, wide = std::ranges::any_of(scene().runs, isDrawnLeftToRight);
+    const bool two = panels_.size() > 1,
+               wide = isMap() || std::ranges::any_of(scene().runs, isDrawnLeftToRight);
     const bool beside = two && !wide && width() > height();
     const double gap = stageTheme().space(6);
     const QSizeF size(beside ? (area.width() - gap) / 2 : area.width(),
@@ -83,7 +84,8 @@ void TopologyStage::arrangePanels(const QRectF& area) {
     double heading = 0;
     for (const StageRun& run : scene().runs)
         heading = std::max(heading, runHeadingHeight(stageTheme(), run, size.width()));
-    const QSizeF ems(wide ? 50 : two ? 23 : 42, two && wide ? 17 : 26);
+    QSizeF ems(wide ? 50 : two ? 23 : 42, two && wide ? 17 : 26);
+    if (isMap()) ems = {36, 18};
     QPointF corner = area.topLeft();
     for (Panel& panel : panels_) {
         panel.heading = QRectF(corner, QSizeF(size.width(), heading));
@@ -102,7 +104,11 @@ double TopologyStage::replaySeconds() const {
 void TopologyStage::replayMoved() {
     double longest = 0;
     for (const Panel& panel : panels_) longest = std::max(longest, panel.diagram->stepSeconds());
-    for (const Panel& panel : panels_) panel.diagram->showReplay(replayPosition(), longest);
+    for (std::size_t i = 0; i < panels_.size(); ++i) {
+        RunDiagram& diagram = *panels_[i].diagram;
+        replayPosition() < 1 ? diagram.showReplay(replayPosition(), longest)
+                             : diagram.showMoment(momentIn(i));
+    }
 }
 
 QRectF TopologyStage::anchorOf(const LessonNote& note) const {

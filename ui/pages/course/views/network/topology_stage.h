@@ -9,14 +9,15 @@
 
 namespace rondo::ui {
 
-/// The view `topology`: the diagrams of one or two runs, whose line widths share one scale. Its replay shows
-/// one step of each on a shared clock, or the steps around a fault. Thread: GUI only.
+/// The views `topology` and `map`: the diagrams of one or two runs, whose line widths share one scale. Its
+/// replay shows one step of each on a shared clock, or the steps around a fault. Thread: GUI only.
 class TopologyStage final : public StageView {
   public:
     QRectF anchorOf(const LessonNote& note) const override;
     bool isBlank() const override;
     int stackedPanels() const override { return std::max(1, static_cast<int>(panels_.size())); }
     double replaySeconds() const override;
+    bool showsMoments() const override { return true; }
 
   protected:
     void refresh() override;
@@ -30,6 +31,7 @@ class TopologyStage final : public StageView {
         std::unique_ptr<RunDiagram> diagram;
         QRectF heading;
     };
+    bool isMap() const { return scene().view.kind == "map"; }
     void arrangePanels(const QRectF& area);
 
     std::vector<Panel> panels_;  ///< one for each of the scene's runs

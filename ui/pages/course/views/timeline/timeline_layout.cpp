@@ -181,8 +181,10 @@ std::vector<StageLegendEntry> timelineLegendOf(const TimelinePicture& picture, c
     return legend;
 }
 
-TimelinePicture timelinePictureOf(const StageScene& scene, const QRectF& area, const Theme& theme) {
+TimelinePicture timelinePictureOf(const StageScene& scene, const QRectF& area, const Theme& theme,
+                                  std::optional<int> fromStep) {
     TimelinePicture picture{.options = timelineOptionsOf(scene.view).value_or(TimelineOptions{})};
+    if (fromStep) picture.options.fromStep = fromStep;
     for (const StageRun& run : scene.runs) picture.runs.push_back(namedRowsOf(run, picture.options));
     chooseTimeScales(picture, std::ranges::any_of(scene.runs, [](const StageRun& run) {
                          return !run.store->faults().empty();

@@ -265,7 +265,8 @@ void paintTimelinePicture(QPainter& painter, const TimelinePicture& picture, con
     for (std::size_t i = 0; i < picture.runs.size(); ++i) {
         const TimelineRun& run = picture.runs[i];
         // The earlier run keeps its colours until there is a later one to look at.
-        const bool before = i + 1 < picture.runs.size() && picture.runs.back().start;
+        const bool before =
+            picture.fadesEarlierRun && i + 1 < picture.runs.size() && picture.runs.back().start;
         paintRunHeading(painter, run.heading, scene.runs[i], before, theme);
         TimelineRunPainter runPainter(painter, picture, run, before, replay, theme);
         runPainter.paintNames();

@@ -49,10 +49,13 @@ struct TimelinePicture {
     double maxBytes = 0;  ///< the length of a full memory bar
     /// Only every nth row is labelled if the rows are too short for a label each.
     int nameStride = 1;
+    bool fadesEarlierRun = true;
 };
 
-/// `theme` is the stage's. The cost is in proportion to the spans up to the last step that is shown.
-TimelinePicture timelinePictureOf(const StageScene& scene, const QRectF& area, const Theme& theme);
+/// `theme` is the stage's, and `fromStep` overrides the view's option. The cost is in proportion to the spans
+/// up to the last step that is shown.
+TimelinePicture timelinePictureOf(const StageScene& scene, const QRectF& area, const Theme& theme,
+                                  std::optional<int> fromStep = {});
 
 /// `replay`: the fraction of the time axis to show.
 void paintTimelinePicture(QPainter& painter, const TimelinePicture& picture, const StageScene& scene,

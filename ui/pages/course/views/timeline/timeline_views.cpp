@@ -128,14 +128,39 @@ class StageTimeline final : public StageView {
     }
 
     double replaySeconds() const override { return isBlank() ? 0 : 5; }
+    bool showsMoments() const override { return true; }
 
   private:
-    void refresh() override { picture_ = timelinePictureOf(scene(), stageArea(), stageTheme()); }
+    void refresh() override {
+        std::optional<int> step;
+        for (std::size_t i = 0; i < scene().runs.size(); ++i) {
+            const auto& steps = scene().runs[i].store->steps();
+            if (const auto moment = momentIn(i); moment && !steps.empty())
+                step = steps[*stepIndexAt(steps, *moment)].step;
+        }
+        picture_ = timelinePictureOf(scene(), stageArea(), stageTheme(), step);
+        picture_.fadesEarlierRun = !momentIn(0);
+    }
+
+    void paintPlayhead(QPainter& painter, std::size_t index) const {
+        const TimelineRun& run = picture_.runs[index];
+        const std::optional<double> moment = momentIn(index);
+        if (!moment || !run.start || *moment < run.start->origin || *moment > run.start->origin + run.seconds)
+            return;
+        const double x = run.xOf(*moment - run.start->origin), overhang = stageTheme().space(1);
+        const QLineF line(x, run.tracks.top() - overhang, x, run.tracks.bottom() + overhang);
+        painter.setPen(QPen(stageTheme().panel, 3 * stageTheme().lineWidth));
+        painter.drawLine(line);
+        painter.setPen(QPen(stageTheme().text, 1.5 * stageTheme().lineWidth));
+        painter.drawLine(line);
+    }
 
     void paintEvent(QPaintEvent*) override {
         QPainter painter(this);
         paintStageTitle(painter, stageArea(), scene().title, stageTheme());
         paintTimelinePicture(painter, picture_, scene(), replayPosition(), stageTheme());
+        for (std::size_t i = 0; replayPosition() >= 1 && i < picture_.runs.size(); ++i)
+            paintPlayhead(painter, i);
     }
 
     /// Durations in the last row get a bracket, which leaves the outline to waiting and faults.

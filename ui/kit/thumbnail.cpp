@@ -1,4 +1,4 @@
-#include "ui/pages/home/thumbnail.h"
+#include "ui/kit/thumbnail.h"
 
 #include <QCoreApplication>
 #include <QDir>

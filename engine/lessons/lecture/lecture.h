@@ -1,0 +1,92 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/lessons/lecture/lesson_source.h"
+#include "engine/lessons/lecture/page_draft.h"
+#include "engine/lessons/lecture/page_measures.h"
+
+namespace rondo {
+
+/// The title with which the page of a new question begins.
+inline constexpr std::string_view kQuestionTitle = "Vote";
+
+/// A question as a lecturer enters it. Its texts are as typed.
+struct QuestionDraft {
+    std::string ask;
+    std::vector<std::string> options = {};  ///< none for a number
+    int right = kNone;
+    std::string figure = {}, unit = {};  ///< of a number, whose range begins at 0
+    double high = 0;
+    int revealedOn = kNone;  ///< a page of the lecture before the edit
+};
+
+/// A lesson's file that the window edits. Each edit is saved at once, and only if `lesson check` would accept
+/// the result. Otherwise nothing changes, and the problem is a sentence for the lecturer. An edit rewrites
+/// only the lines that it concerns, and never deletes or replaces a run's files, so every earlier text()
+/// stays valid.
+class Lecture {
+  public:
+    /// Takes lessons of format 2 and later.
+    static Result<Lecture> open(const std::string& file, const std::string& presets);
+    /// Nothing is written before its first page.
+    static Lecture create(const std::string& file, const std::string& title, const std::string& presets);
+
+    const std::string& file() const { return file_; }
+    const std::string& text() const { return text_; }
+    const Lesson& lesson() const { return lesson_; }
+    /// True if another program has changed the file. Edits are then refused.
+    bool isOutdated() const;
+
+    Problems restore(const std::string& text);
+    /// These two take the texts as they are typed, and read no other file.
+    Problems setTitle(int page, const std::string& typed);
+    Problems setText(int page, const std::string& typed);
+    /// Afterwards, the page has the index `to`.
+    Problems movePage(int from, int to);
+    Problems removePage(int page);
+
+    // lecture_runs.cpp. These return sentences that name what the page has left out.
+    Result<std::vector<std::string>> addPage(PageSubject subject);
+    /// Replaces the page's runs. A single run replaces only the last of several.
+    Result<std::vector<std::string>> updatePage(int page, PageSubject subject);
+
+    // lecture_questions.cpp
+    /// The new page gets the index `page`.
+    Problems addQuestion(int page, const QuestionDraft& question);
+    Problems changeQuestion(int page, const QuestionDraft& question);
+    /// Empty if the page has no question, or one with parts that a draft lacks.
+    std::optional<QuestionDraft> questionOn(int page) const;
+    struct AskableMeasure {
+        std::string label;
+        EstimatedMeasure estimate;
+    };
+    /// The measures of the runs that this page keeps.
+    std::vector<AskableMeasure> measuresOn(int page) const;
+
+  private:
+    struct Edit {
+        LessonSource source;
+        std::vector<int>
+            origins;          ///< for each page, its index before the edit; used only if none is `changed`
+        int changed = kNone;  ///< the page whose runs, picture or question are new
+    };
+    Lecture(std::string file, std::string presets) : file_(std::move(file)), presets_(std::move(presets)) {}
+
+    const LessonPage& pageAt(int page) const { return lesson_.pages.at(static_cast<std::size_t>(page)); }
+    /// "“A ring instead”", or "4" for a page without a title.
+    static std::string nameOfPage(const Lesson& lesson, int page);
+    Edit beginEdit() const;
+    Problems commit(const Edit& edit);
+    Problems commitWords(const Edit& edit);
+    Problems whyBroken(const Lesson& next, const Edit& edit) const;
+    Problems save(const std::string& text);
+
+    std::string file_, presets_, text_;
+    std::optional<std::string> bytes_;  ///< of the file, when it was last read or written
+    Lesson lesson_;
+};
+
+}  // namespace rondo

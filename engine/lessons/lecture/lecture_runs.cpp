@@ -1,0 +1,157 @@
+// The edits of a lecture that bring runs from the Lab.
+#include <algorithm>
+#include <ranges>
+
+#include "engine/base/plain_number.h"
+#include "engine/lessons/lecture/lecture.h"
+#include "engine/lessons/lecture/run_files.h"
+#include "engine/lessons/lecture/typed_text.h"
+#include "engine/lessons/lesson_settings.h"
+#include "engine/lessons/page_recording.h"
+#include "engine/lessons/view_kinds.h"
+#include "engine/results/run_names.h"
+
+namespace rondo {
+
+namespace {
+
+/// Takes each run's settings from its recording, and labels it. `beside` are other runs on the same page,
+/// whose labels are returned.
+Result<std::vector<std::string>> describeRuns(PageSubject& subject, std::span<const DraftRun> beside) {
+    std::vector<RunSpec> specs;
+    for (const DraftRun& run : beside) specs.push_back(run.settings.run().spec());
+    for (PageSubject::Run& run : subject.runs) {
+        if (run.recording.empty() && run.spec.runOn != RunOn::Virtual)
+            return Problem{{}, "Run these settings first. A lecture can make only simulated runs by itself."};
+        if (run.recording.empty()) {
+            specs.push_back(run.spec);
+            continue;
+        }
+        const auto recorded = readPageRecording(run.recording);
+        if (!recorded) return recorded.problems();
+        run.spec = recorded->spec;
+        specs.push_back(recorded->specAsRun);
+    }
+    for (RunSpec& spec : specs) spec.name.clear();
+    std::vector<std::string> labels = labelsFor(specs, subject.question);
+    for (std::size_t i = 0; i < subject.runs.size(); ++i)
+        if (subject.runs[i].label.empty()) subject.runs[i].label = labels[beside.size() + i];
+    labels.resize(beside.size());
+    return labels;
+}
+
+/// `names` are those of the first runs. The others get new ones.
+Result<std::vector<DraftRun>> addRuns(const PageSubject& subject, std::vector<std::string> names,
+                                      const Lesson& lesson, NewRunFiles& files) {
+    auto taken = lesson.runs | std::views::transform(&LessonRun::name) | std::ranges::to<std::vector>();
+    std::vector<DraftRun> added;
+    for (const PageSubject::Run& run : subject.runs) {
+        if (names.size() == added.size()) taken.push_back(names.emplace_back(runNameFor(run.label, taken)));
+        auto draft = files.add(run, names[added.size()]);
+        if (!draft) return draft.problems();
+        added.push_back(*std::move(draft));
+    }
+    return added;
+}
+
+std::vector<Experiment> settingsOfDrafts(std::span<const DraftRun> runs) {
+    return runs | std::views::transform(&DraftRun::settings) | std::ranges::to<std::vector>();
+}
+
+void setPicture(PageSource& page, const PagePicture& picture) {
+    page.setBlock("view", {}, picture.view);
+    page.removeBlocks("control");
+    for (const std::string& control : picture.controls) page.addBlock(control);
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
+    if (const auto described = describeRuns(subject, {}); !described) return described;
+    NewRunFiles files(file_, presets_);
+    const auto runs = addRuns(subject, {}, lesson_, files);
+    if (!runs) return runs.problems();
+    const auto picture = pictureFor(subject, *runs, presets_);
+    if (!picture) return picture.problems();
+
+    PageSource page(lineSource(firstTitleOf(settingsOfDrafts(*runs))));
+    page.setText(textSource(firstTextOf(settingsOfDrafts(*runs))));
+    for (const DraftRun& one : *runs)
+        page.addBlock(fencedBlock("open " + one.run.name, files.linesOf(one.run)));
+    setPicture(page, *picture);
+    page.endWithEmptyLine();
+    Edit edit = beginEdit();
+    edit.source.useNewestFormat();
+    edit.source.pages.push_back(std::move(page));
+    edit.changed = static_cast<int>(lesson_.pages.size());
+    if (Problems problems = commit(edit); !problems.empty()) return problems;
+    files.keep();
+    return picture->leftOut;
+}
+
+Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subject) {
+    const LessonPage old = pageAt(index);
+    std::vector<DraftRun> before;
+    for (const LessonRun& run : lesson_.runs)
+        if (run.page == index && !run.recording.empty()) before.push_back(draftRunOf(run, presets_));
+    if (before.empty()) return Problem{{}, "This page keeps no run of its own. Add a new page instead."};
+    const auto names = before | std::views::transform([](const DraftRun& one) { return one.run.name; }) |
+                       std::ranges::to<std::vector>();
+    const bool replacesLast = subject.runs.size() == 1 && before.size() > 1;
+    std::vector<DraftRun> runs(before.begin(), replacesLast ? before.end() - 1 : before.begin());
+    const auto labels = describeRuns(subject, runs);
+    if (!labels) return labels;
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+        runs[i].run.label = lineSource((*labels)[i]);
+        runs[i].settings = *experimentOf(runs[i].run, presets_);
+    }
+    NewRunFiles files(file_, presets_);
+    const auto added = addRuns(subject, {names.begin() + std::ssize(runs), names.end()}, lesson_, files);
+    if (!added) return added.problems();
+    std::ranges::copy(*added, std::back_inserter(runs));
+
+    Edit edit = beginEdit();
+    edit.changed = index;
+    PageSource& page = edit.source.pages[static_cast<std::size_t>(index)];
+    for (const std::string& name : names | std::views::drop(runs.size())) page.removeBlocks("open", name);
+    for (const DraftRun& one : runs)
+        page.setBlock("open", one.run.name, fencedBlock("open " + one.run.name, files.linesOf(one.run)));
+    // Words that the lecturer has not changed follow the new settings.
+    if (lineAsTyped(old.title) == firstTitleOf(settingsOfDrafts(before)))
+        page.setTitle(lineSource(firstTitleOf(settingsOfDrafts(runs))));
+    if (textAsTyped(old.text) == firstTextOf(settingsOfDrafts(before)))
+        page.setText(textSource(firstTextOf(settingsOfDrafts(runs))));
+    page.setLines("view", {}, {"at:"}, {});
+
+    const bool isHandWritten = old.view && (!old.view->notes.empty() || !old.view->title.empty() ||
+                                            !old.view->caption.empty() || old.view->runs != names);
+    const auto picture = pictureFor(subject, runs, presets_);
+    const bool keepsView = isHandWritten || (old.view && runs.size() == before.size() &&
+                                             (replacesLast || !picture || picture->kind == old.view->kind));
+    if (!keepsView && !picture) return picture.problems();
+    if (!keepsView) page.setBlock("view", {}, picture->view);
+    if (keepsView && subject.moment &&
+        std::ranges::contains(viewKindNamed(old.view->kind)->keys, "at", &ViewKey::name))
+        page.setLines("view", {}, {}, "at: " + plainNumber(*subject.moment) + '\n');
+
+    // The page keeps as much as still fits its new runs.
+    std::vector<std::string> leftOut;
+    const bool bringsControls = picture && !isHandWritten && !replacesLast && !picture->controls.empty();
+    if (bringsControls) setPicture(page, *picture);
+    if (bringsControls || !keepsView) leftOut = picture->leftOut;
+    Problems problems = commit(edit);
+    if (!problems.empty() && !isHandWritten && !old.controls.empty()) {
+        page.removeBlocks("control");
+        leftOut.emplace_back("The page's controls were left out, because they do not fit its new run.");
+        problems = commit(edit);
+    }
+    if (!problems.empty() && !isHandWritten && picture) {
+        setPicture(page, *picture);
+        problems = commit(edit);
+    }
+    if (!problems.empty()) return problems;
+    files.keep();
+    return leftOut;
+}
+
+}  // namespace rondo

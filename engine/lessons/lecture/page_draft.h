@@ -1,0 +1,51 @@
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "engine/lessons/experiment.h"
+#include "engine/lessons/lesson.h"
+#include "engine/results/example_question.h"
+
+namespace rondo {
+
+/// What the Lab shows.
+struct PageSubject {
+    struct Run {
+        RunSpec spec;                ///< ignored if there is a recording
+        std::string recording = {};  ///< empty if these settings have not run
+        std::string label = {};      ///< empty unless the user has named the run
+    };
+    std::vector<Run> runs;
+    /// The name of the Lab's large panel; "map" or "derivation"; or "pair" for two runs side by side.
+    std::string picture;
+    std::optional<double> moment = {};  ///< in seconds, if the user has placed the playhead
+    ExampleQuestion question = {};      ///< has the pinned controls and the measures
+};
+
+/// A run of a new page, with the name and the files that it has in the lecture.
+struct DraftRun {
+    LessonRun run;
+    Experiment settings;
+    boost::json::value metrics;  ///< measured, or else predicted
+};
+
+/// A name for each run that tells it from the others, or else names its alternative of the question.
+std::vector<std::string> labelsFor(std::span<const RunSpec> runs, const ExampleQuestion& question);
+// The first words of a page, as they would be typed. They follow from the settings, and never give a result.
+std::string firstTitleOf(std::span<const Experiment> runs);
+std::string firstTextOf(std::span<const Experiment> runs);
+
+struct PagePicture {
+    std::string kind;
+    std::string view;                   ///< its block
+    std::vector<std::string> controls;  ///< their blocks
+    std::vector<std::string> leftOut;   ///< sentences that name what the Lab shows and the page does not
+};
+/// Predicts each value of each control, which takes some milliseconds for a small cluster.
+Result<PagePicture> pictureFor(const PageSubject& subject, std::span<const DraftRun> runs,
+                               const std::string& presets);
+
+}  // namespace rondo

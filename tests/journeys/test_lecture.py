@@ -1,0 +1,152 @@
+"""A lecturer builds a lecture with the mouse and takes it to another computer, as in walkthrough-demo.md.
+
+Usage: test_lecture.py BUILD
+"""
+import json
+import re
+import shutil
+import subprocess
+import unittest
+
+from journey import BUILD, Journey
+
+MAX_GESTURES = 60
+VOTE = "Does the order of a ring matter?"
+TITLES = ["Parameter server with 8 workers", "A ring instead", f"Vote: {VOTE}", "Ring all-reduce: Alternating sites",
+          "Ring all-reduce: Each site visited once", "GPipe vs. 1F1B", "FedAvg: IID data vs. Non-IID data"]
+
+
+class Lecture(Journey):
+    gestures = 0
+
+    def xdotool(self, *arguments):
+        """A click, a drag and a key each count as a gesture, unless they are part of typing."""
+        keys = arguments[1:] if arguments[0] == "key" else ()
+        self.gestures += arguments.count("click") + arguments.count("mouseup") + len([key for key in keys if key != "ctrl+a"])
+        super().xdotool(*arguments)
+
+    def tiles(self):
+        return self.widgets(".+", "pageTile")
+
+    def await_titles(self, titles):
+        self.until(lambda: [tile["text"] for tile in self.tiles()] == titles, f"the pages {titles}")
+
+    def add(self, page):
+        self.click("Add to lecture", "lectureButton")
+        if page == 1:
+            self.choose_file("Name the lecture", self.home / "Week 6")
+        return self.find(f"Added page {page} to “Week 6”.*", "messageBar")["text"]
+
+    def add_pages(self):
+        self.open_example("server or ring", "Is a server or a ring faster?")
+        self.add(1)
+        self.screenshot("review-added")
+        self.click("Ring", "AlternativeBars")
+        self.find("The ring is .* faster.*", "PresetHint")
+        self.add(2)
+        self.open_example("ring order", "In which order should a ring visit three sites?")
+        self.add(3)
+        self.click("Site by site", "AlternativeBars")
+        self.add(4)
+        self.open_example("FedAvg", "How much does non-IID data hurt FedAvg?")
+        self.find("Finished.*", "TopBar")
+        self.click("IID", "AlternativeBars")
+        self.click("Answer", "viewSwitch")
+        self.assertIn("leaves out the controls “Data”, “Correction” and “Client fraction”", self.add(5))
+        self.open_example("1F1B", "Does 1F1B shrink the pipeline bubble?")
+        self.find("Finished.*", "TopBar")
+        self.click("1F1B", "AlternativeBars")
+        self.find(r"No\. The bubble.*", "PresetHint")
+        self.click(r"Compare \(2\)", "Tab$")
+        self.click("Side by side")
+        self.find("B · 1F1B.*", "SideBySide")
+        self.add(6)
+        self.click("Show the page")
+
+    def edit_pages(self):
+        last, before = self.find(TITLES[5], "pageTile"), self.find("FedAvg.*", "pageTile")
+        _, x, y = self.point(before)
+        self.xdotool(*self.point(last), "mousedown", 1, "mousemove", x, y, "mousemove", x, y - 20, "mouseup", 1)
+        self.until(lambda: [tile["text"] for tile in self.tiles()][-2:] == TITLES[-2:], "the new order")
+        self.click("Ring all-reduce with 8 workers", "pageTile")
+        self.click(".*", "typedTitle$")
+        self.xdotool("type", TITLES[1] + "\rNobody is in the middle. Each worker sends only to the next one.")
+        self.click(r"\+ Question")
+        self.focus("Add a question")
+        self.xdotool("type", VOTE)
+        self.click(".*", "answerText")
+        self.xdotool("type", "No, every worker sends the same bytes\tYes, by a factor of two")
+        self.click("Add", "QuestionDialog")
+        self.find("Tick the right answer.", "questionProblem")
+        self.xdotool(*self.point(self.widgets(path="rightAnswer")[1]), "click", 1)
+        self.click(".*", "revealingPage$")
+        self.xdotool("key", "Down", "Return")
+        self.screenshot("review-question")
+        self.click("Add", "QuestionDialog")
+        self.focus("Rondo")
+        self.await_titles(TITLES)
+        self.screenshot("review-vote")
+        self.click(TITLES[3], "pageTile")
+        self.screenshot("lecture-editor")
+
+    def present(self):
+        """Returns what each slide says, with the narration under its title."""
+        self.xdotool("key", "F5")
+        self.find(TITLES[0], "pageTitle")
+        self.assertEqual(self.widgets(path="TopBar|pageTile"), [])
+        slides, last = {}, None
+        while (texts := [each["text"] for each in self.widgets(".+", "lessonScreen")]) != last:
+            said = slides.setdefault(self.find(".+", "pageTitle")["text"], [])
+            if not said:
+                self.screenshot("lecture-slide" if len(slides) == 5 else f"review-slide-{len(slides)}")
+            said.append(" ".join(texts))
+            last = texts
+            self.xdotool("key", "Next")
+        self.xdotool("key", "Escape")
+        return slides
+
+    def test_from_the_examples_to_the_lecture_hall(self):
+        self.start()
+        self.add_pages()
+        self.edit_pages()
+        print(f"{self.gestures} gestures")
+        self.assertLessEqual(self.gestures, MAX_GESTURES)
+        self.click("Home", "Tab$")
+        self.find("Week 6", "Hero")
+        self.rondo.terminate()
+        self.rondo.wait()
+        self.probe.unlink()
+
+        folder = self.folder / "stick/Vorlesung für morgen"
+        shutil.copytree(self.home / "Week 6", folder)
+        shutil.rmtree(self.home)
+        self.home.mkdir()
+        files = {file: file.read_bytes() for file in folder.rglob("*.*")}
+        checked = subprocess.run([BUILD / "app/rondo-cli", "lesson", "check", folder / "Week 6.md", "--run", "--json"],
+                                 check=True, capture_output=True)
+        self.assertEqual(json.loads(checked.stdout)["pages"], len(TITLES))
+        self.start()
+        self.xdotool("key", "ctrl+o")
+        self.choose_file("Open settings", folder / "Week 6.md")
+        self.await_titles(TITLES)
+        self.find("All results are stored")
+        slides = self.present()
+        self.assertEqual(list(slides), [title.removesuffix(f": {VOTE}") for title in TITLES])
+        self.assertIn("Push", " ".join(slides[TITLES[0]]))
+        self.assertRegex(" ".join(slides["GPipe vs. 1F1B"]), "GPipe · .*1F1B · ")
+        self.assertEqual([title for title, said in slides.items() if "Answer: Yes" in said[0]], [TITLES[4]])
+
+        self.click("Export…")
+        self.choose_file("Choose a folder", self.home)
+        self.find("Exported .*", "messageBar")
+        text = subprocess.run(["pdftotext", self.home / "week-6.pdf", "-"], check=True, capture_output=True, text=True).stdout
+        pages = [" ".join(page.split()) for page in text.split("\f")[:-1]]
+        self.assertEqual([bool(re.search("Answer: Yes", page)) for page in pages], [title == TITLES[4] for title in TITLES])
+        self.assertIn(VOTE, pages[2])
+        self.assertTrue((self.home / "week-6.html").exists())
+        self.assertEqual(self.recordings(), [])
+        self.assertEqual({file: file.read_bytes() for file in folder.rglob("*.*")}, files)
+
+
+if __name__ == "__main__":
+    unittest.main()

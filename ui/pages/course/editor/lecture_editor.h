@@ -1,0 +1,59 @@
+#pragma once
+
+#include <QObject>
+#include <functional>
+#include <optional>
+
+#include "engine/lessons/lecture/lecture.h"
+#include "ui/kit/undo_history.h"
+
+namespace rondo::ui {
+
+/// The lecture that the window edits, with its undo history. The functions that return a text return why
+/// nothing was changed, or an empty one. Thread: GUI only.
+class LectureEditor final : public QObject {
+    Q_OBJECT
+  public:
+    explicit LectureEditor(const QString& presets);
+
+    /// Keeps the history if this file is open already and no other program has changed it.
+    QString open(const QString& file);
+    /// The file is written with the first page.
+    void create(const QString& file, const QString& title);
+    const Lecture& lecture() const { return lecture_.value(); }
+    QString file() const { return lecture_ ? QString::fromStdString(lecture_->file()) : QString(); }
+    QUndoStack& undoStack() { return history_.stack(); }
+
+    /// Typing in one field is one step, until endTyping().
+    QString setTitle(int page, const QString& typed);
+    QString setText(int page, const QString& typed);
+    void endTyping() { history_.endGesture(); }
+    QString movePage(int from, int to);
+    QString removePage(int page);
+    QString addQuestion(int page, const QuestionDraft& question);
+    QString changeQuestion(int page, const QuestionDraft& question);
+    /// `leftOut` gets a sentence for each part of the subject that the page does not have.
+    QString addPage(const PageSubject& subject, QStringList& leftOut);
+    QString updatePage(int page, const PageSubject& subject, QStringList& leftOut);
+
+  Q_SIGNALS:
+    /// Only the title or the text of this page has changed.
+    void retyped(int page);
+    /// Anything may have changed. `page` is the one to show.
+    void restructured(int page);
+    void undoFailed(const QString& why);
+
+  private:
+    struct State {
+        std::string text;
+        int page = 0;
+    };
+    /// `before` and `after` are the pages to show for undo and redo.
+    QString edit(const UndoStep& step, int before, int after, const std::function<Problems()>& change);
+
+    const std::string presets_;
+    std::optional<Lecture> lecture_;
+    UndoHistory<State> history_;
+};
+
+}  // namespace rondo::ui

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "engine/lessons/lecture/page_draft.h"
+
+namespace rondo::ui {
+
+class Focus;
+class KeptRuns;
+class LabModes;
+class LabPage;
+class PanelTabs;
+class QuestionPage;
+class RunController;
+class SettingsDocument;
+
+struct LabSubjectParts {
+    LabModes& modes;
+    LabPage& page;
+    PanelTabs& panels;
+    const QuestionPage& question;
+    const SettingsDocument& document;
+    RunController& controller;
+    Focus& focus;
+    const KeptRuns& kept;
+};
+
+/// What the Lab shows, for a page of a lecture. That is the two runs side by side; the alternatives in a
+/// demo's answer; the ticked runs; or else the one run. The Lab ticks the previous run by itself, so that
+/// counts only in the large chart, and in the large curves of a new page. Thread: GUI only.
+Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage);
+
+}  // namespace rondo::ui
