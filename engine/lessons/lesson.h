@@ -65,6 +65,9 @@ struct LessonPage {
     std::optional<LessonView> view;
     std::optional<LessonCode> code;
     std::vector<LessonControl> controls;
+    /// The labels of controls that readLesson() has taken away, because they would show a later page's
+    /// answer.
+    std::vector<std::string> withheldControls;
     std::optional<LessonQuestion> question;
     std::optional<LessonTask> task;
     std::vector<std::string> outcomes;  ///< earlier questions whose results it shows

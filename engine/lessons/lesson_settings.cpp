@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <ranges>
 #include <set>
 
 #include "engine/base/json/read_json.h"
@@ -13,6 +14,7 @@
 #include "engine/lessons/quoted_text.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/lessons/trimmed.h"
+#include "engine/results/example_question.h"
 #include "engine/settings/form.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_examples.h"
@@ -119,6 +121,34 @@ void findStart(const Lesson& lesson, LessonControl& control, const std::string& 
                      "exactly one value of the control must match the settings of " + listed(control.runs));
 }
 
+/// A control must not predict the run that a later page reveals as the answer to a question.
+void withholdAnswer(Lesson& lesson, const LessonQuestion& question, const std::string& presets) {
+    std::vector<RunSpec> answers;
+    for (const LessonRun& run : lesson.runs)
+        if (run.page == question.revealedOn && !run.isCluster)
+            answers.push_back(experimentOf(run, presets)->run().spec());
+    const auto predictsAnswer = [&](const LessonControl& control) {
+        for (const std::string& name : control.runs)
+            for (std::size_t stop = 0; stop < control.stops.size(); ++stop) {
+                if (stop == control.start) continue;
+                LessonRun changed = *lesson.run(name);
+                std::ranges::copy(control.stops[stop].changes, std::back_inserter(changed.changes));
+                changed.label.clear();
+                const RunSpec spec = experimentOf(changed, presets)->run().spec();
+                if (std::ranges::any_of(answers,
+                                        [&](const RunSpec& answer) { return isSameRun(answer, spec); }))
+                    return true;
+            }
+        return false;
+    };
+    for (LessonPage& page : lesson.pages | std::views::take(question.revealedOn.value_or(0)))
+        std::erase_if(page.controls, [&](const LessonControl& control) {
+            const bool predicts = predictsAnswer(control);
+            if (predicts) page.withheldControls.push_back(control.label);
+            return predicts;
+        });
+}
+
 /// Settings may be written with their released names. `settings` has the paths that the lesson's runs have.
 void useStandardPaths(LessonPage& page, const RunSpec& spec, const std::set<std::string>& settings,
                       LineProblems& problems) {
@@ -208,6 +238,8 @@ Result<Lesson> readLessonText(std::string_view text, const std::string& file, co
         for (LessonControl& control : page.controls) findStart(*lesson, control, presets, problems);
     }
     if (!problems.empty()) return problems.in(file);
+    for (const LessonPage& page : lesson->pages)
+        if (page.question && page.question->revealedOn) withholdAnswer(*lesson, *page.question, presets);
     return lesson;
 }
 

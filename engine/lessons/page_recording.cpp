@@ -4,6 +4,8 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <filesystem>
+#include <map>
+#include <mutex>
 
 #include "engine/base/json/read_json.h"
 #include "engine/events/recording_ends.h"
@@ -24,10 +26,7 @@ bool differOnlyInPaths(const RunSpec& a, const RunSpec& b) {
     });
 }
 
-}  // namespace
-
-Result<PageRecording> readPageRecording(const std::string& recording) {
-    if (recording.empty()) return Problem{{}, "the run has no recording"};
+Result<PageRecording> readEndsOfPage(const std::string& recording) {
     const auto ends = readEnds(recording);
     if (!ends) return ends.problems();
     if (!ends->started || !ends->ended) return Problem{recording, "this recording is incomplete"};
@@ -42,6 +41,26 @@ Result<PageRecording> readPageRecording(const std::string& recording) {
     const bool followed =
         report->status != RunState::Stopped && !report->branch && !report->signs.resumed && asRun == *spec;
     return PageRecording{*std::move(spec), std::move(asRun), std::move(json), followed};
+}
+
+}  // namespace
+
+/// Every edit of a lecture asks for all of its runs again.
+Result<PageRecording> readPageRecording(const std::string& recording) {
+    using Stamp = std::pair<std::uintmax_t, std::filesystem::file_time_type>;
+    static std::mutex mutex;
+    static std::map<std::string, std::pair<Stamp, PageRecording>> known;
+    if (recording.empty()) return Problem{{}, "the run has no recording"};
+    std::error_code missing;
+    const Stamp stamp{std::filesystem::file_size(recording, missing),
+                      std::filesystem::last_write_time(recording, missing)};
+    const std::scoped_lock lock(mutex);
+    if (const auto found = known.find(recording); found != known.end() && found->second.first == stamp)
+        return found->second.second;
+    Result<PageRecording> read = readEndsOfPage(recording);
+    if (known.size() > 2 * kMaxLessonRuns) known.clear();
+    if (read) known.insert_or_assign(recording, std::pair(stamp, *read));
+    return read;
 }
 
 void followRecording(LessonRun& run, const Result<Experiment>& declared) {

@@ -87,6 +87,8 @@ class Lecture(Journey):
         self.await_titles(TITLES)
         self.screenshot("review-vote")
         self.click(TITLES[3], "pageTile")
+        self.find("The control “Order” is hidden.*")
+        self.click(TITLES[4], "pageTile")
         self.screenshot("lecture-editor")
 
     def present(self):

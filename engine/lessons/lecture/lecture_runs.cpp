@@ -140,7 +140,7 @@ Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subj
     if (bringsControls) setPicture(page, *picture);
     if (bringsControls || !keepsView) leftOut = picture->leftOut;
     Problems problems = commit(edit);
-    if (!problems.empty() && !isHandWritten && !old.controls.empty()) {
+    if (!problems.empty() && !isHandWritten && old.controls.size() + old.withheldControls.size() > 0) {
         page.removeBlocks("control");
         leftOut.emplace_back("The page's controls were left out, because they do not fit its new run.");
         problems = commit(edit);

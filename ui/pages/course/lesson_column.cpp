@@ -71,6 +71,10 @@ void LessonColumn::rebuild(const Content& content) {
     addPapers();
     if (content.controls)
         body_->addWidget(controls_ = new TrialControls(player_, Qt::Vertical, theme(), body));
+    for (const std::string& control : edits ? page.withheldControls : std::vector<std::string>())
+        addLabel(tr("The control “%1” is hidden, because it would show the answer to a question.")
+                     .arg(QString::fromStdString(control)),
+                 TextStyle::Caption, *body_);
     body_->addStretch(1);
     if (&page == &player_.lesson().pages.back() && content.mode == LessonMode::Studying) addEnding(content);
     body->show();

@@ -338,6 +338,25 @@ class TestLectureFile final : public QObject {
         QCOMPARE(quotedText(page.view->headline, predicted), quotedText(page.view->headline, measured));
     }
 
+    void aControlThatPredictsAnAnswer_isWithheldBeforeItsPage() {
+        Lecture lecture = Lecture::create(file().toStdString(), "Week 6", kPresets);
+        const ExampleQuestion demo{
+            "?", {{"workers", "Workers", {2, 3, 4}}, {"batch", "Batch", {8, 16}}}, {Metric::StepSeconds}};
+        for (const int workers : {2, 3, 4}) QVERIFY(lecture.addPage({{ring(workers)}, "topology", {}, demo}));
+        const auto controls = [&] {
+            QList<int> counts;
+            for (const LessonPage& page : saved().pages) counts << static_cast<int>(page.controls.size());
+            return counts;
+        };
+        QCOMPARE(
+            said(lecture.addQuestion(1, {.ask = "So?", .options = {"a", "b"}, .right = 0, .revealedOn = 1})),
+            "");
+        QCOMPARE(controls(), (QList{1, 0, 2, 2}));
+        QCOMPARE(saved().pages[0].withheldControls, std::vector<std::string>{"Workers"});
+        QCOMPARE(said(lecture.removePage(1)), "");
+        QCOMPARE(controls(), (QList{2, 2, 2}));
+    }
+
     void everyExample_becomesAPage() {
         const Glossary glossary;
         int count = 0;
