@@ -1,8 +1,45 @@
 #include "app/ssh/ssh_failure.h"
 
+#include <algorithm>
+#include <array>
+#include <string_view>
+
 #include "engine/base/plain_words.h"
 
 namespace rondo::cli {
+
+namespace {
+
+/// Otherwise, the line is taken to be the server's: its banner, or a message of PAM or of the user's shell.
+bool isFromClient(std::string_view line) {
+    static constexpr auto kBeginnings = std::to_array<std::string_view>(
+        {"ssh",
+         "kex_",
+         "mux",
+         "client_loop",
+         "channel ",
+         "packet_write",
+         "banner exchange",
+         "Connection ",
+         "Shared connection",
+         "Control",
+         "Timeout",
+         "Killed by signal",
+         "Warning",
+         "** ",
+         "debug",
+         "OpenSSH_",
+         "Pseudo-terminal",
+         "Load key",
+         "no such identity",
+         "sign_and_send",
+         "Authenticated",
+         "Permission denied",
+         "/"});  // A path begins the complaints about a configuration, a library or a locale.
+    return std::ranges::any_of(kBeginnings, [&](std::string_view words) { return line.starts_with(words); });
+}
+
+}  // namespace
 
 struct SshDiagnosis::Known {
     const char* printed;
@@ -15,6 +52,8 @@ void SshDiagnosis::note(const std::string& line) {
     constexpr const char* kSilent = "it does not answer; check that it is switched on";
     constexpr const char* kRefused =
         "it has refused the login; check the user name, and your key or password";
+    constexpr const char* kNoAccess = "your account may not log in there; ask its administrator";
+    constexpr const char* kOldPassword = "your password there has expired; log in with ssh to change it";
     constexpr const char* kNotForwarded =
         "the gateway cannot reach it; check its name, and that it is switched on";
     constexpr const char* kClosed = "it has closed the connection before the login";
@@ -26,6 +65,14 @@ void SshDiagnosis::note(const std::string& line) {
         {"Host key verification failed", Denied, "its host key is not trusted"},
         {"System is booting up", Unreachable, "it is still starting"},
         {"System is going down", Unreachable, "it is shutting down"},
+        {"Your password has expired", Denied, kOldPassword},
+        {"Password change required", Denied, kOldPassword},
+        {"required to change your password", Denied, kOldPassword},
+        {"Your account has expired", Denied, kNoAccess},
+        {"ccount is locked", Denied, kNoAccess},
+        {"ccount locked", Denied, kNoAccess},
+        {"This account is currently not available", Denied, kNoAccess},
+        {"Access denied", Denied, kNoAccess},
         {"Permission denied (", Denied, kRefused},
         {"Too many authentication failures", Denied, kRefused},
         {"Unable to negotiate", Denied, "its SSH server and your client have no method in common"},
@@ -64,8 +111,12 @@ void SshDiagnosis::note(const std::string& line) {
         knownLine_ = plainWords(line.substr(begin, line.find_last_not_of("@ ") + 1 - begin), 300);
         break;
     }
-    if (!line.empty() && !has("Permanently added") && !has("UNKNOWN port"))
-        lastOutput_ = plainWords(line, 300);
+    if (has("UNKNOWN port")) serverLine_.clear();  // The words may be those of a gateway or a proxy.
+    if (has("Permanently added") || has("UNKNOWN port") || line.starts_with("Disconnected from") ||
+        line.find_first_not_of("@#*=-_ ") == std::string::npos)
+        return;
+    lastOutput_ = plainWords(line, 300);
+    if (!isFromClient(line)) serverLine_ = lastOutput_;
 }
 
 void SshDiagnosis::loggedIn() {
@@ -81,6 +132,11 @@ void SshDiagnosis::checkTunnel(int port) const {
 }
 
 SshEnded SshDiagnosis::failure(bool hasAnswered) const {
+    // A busy server closes the connection before it says anything, so one that has spoken has refused.
+    const bool wasClosed =
+        known_ ? knownLine_.starts_with("Connection closed by") : lastOutput_ == serverLine_;
+    if (!loggedIn_ && wasClosed && !serverLine_.empty())
+        return {"it has ended the login", SshEnded::Cause::Unusable, serverLine_};
     // Some servers close the connection after a wrong password, which must not be tried again.
     if (known_ && !(hasAnswered && known_->cause == SshEnded::Cause::Passing))
         return {known_->reason, known_->cause, knownLine_};

@@ -40,7 +40,7 @@ class SshDiagnosis {
   private:
     struct Known;
     const Known* known_ = nullptr;
-    std::string knownLine_, lastOutput_;
+    std::string knownLine_, lastOutput_, serverLine_;
     std::vector<std::string> refusedTunnels_;
     bool loggedIn_ = false;
 };

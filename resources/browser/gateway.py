@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
-from websockify.websocket import WebSocketWantReadError
+from websockify.websocket import WebSocket, WebSocketWantReadError
 from websockify.websocketserver import WebSocketRequestHandlerMixIn
 
 TYPES = {".js": "text/javascript", ".css": "text/css"}
@@ -41,7 +41,14 @@ class Gateway(ThreadingHTTPServer):
         """A tab may close at any moment."""
 
 
+class ViewerSocket(WebSocket):  # type: ignore[misc]
+    def select_subprotocol(self, protocols: list[str]) -> str:
+        """The noVNC of Ubuntu 22.04 asks for "binary", and later ones for nothing."""
+        return next((name for name in protocols if name.strip() == "binary"), "")
+
+
 class Request(WebSocketRequestHandlerMixIn, BaseHTTPRequestHandler):  # type: ignore[misc]
+    SocketClass = ViewerSocket
     server: Gateway
     timeout = 20
 

@@ -13,6 +13,7 @@ import os
 import secrets
 import shutil
 import signal
+import socket
 import struct
 import subprocess
 import sys
@@ -24,12 +25,13 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 NOVNC = Path("/usr/share/novnc")
+X_SERVER = shutil.which("Xtigervnc") or shutil.which("Xvnc") or ""  # Only Debian and Ubuntu rename it.
 DEFAULT_PORT = 6080
 PR_SET_PDEATHSIG = 1
 
 
 def require_packages() -> None:
-    present = {"tigervnc-standalone-server": shutil.which("Xtigervnc"), "novnc": (NOVNC / "core/rfb.js").exists(),
+    present = {"tigervnc-standalone-server": X_SERVER, "novnc": (NOVNC / "core/rfb.js").exists(),
                "python3-websockify": importlib.util.find_spec("websockify"), "openbox": shutil.which("openbox")}
     if missing := " ".join(package for package, found in present.items() if not found):
         sys.exit(f"--browser needs packages that are not installed. On Debian or Ubuntu, install them with:\n"
@@ -37,7 +39,7 @@ def require_packages() -> None:
 
 
 def write_authority(file: Path) -> None:
-    """A random cookie that is valid for any display, because the X server has yet to choose its number."""
+    """A random cookie that is valid for any display."""
     any_family = b"\xff\xff"
     fields = b"", b"", b"MIT-MAGIC-COOKIE-1", secrets.token_bytes(16)
     file.write_bytes(any_family + b"".join(struct.pack(">H", len(field)) + field for field in fields))
@@ -62,13 +64,25 @@ def first_line(process: subprocess.Popen[bytes], name: str, log: Path) -> str:
     return line.decode().strip()
 
 
+def free_display() -> str:
+    """It is drawn, so that two starts at the same moment do not choose the same."""
+    while True:
+        number = 100 + secrets.randbelow(50000)
+        path = Path(f"/tmp/.X11-unix/X{number}")
+        with socket.socket(socket.AF_UNIX) as client:
+            if client.connect_ex(f"\0{path}") and not os.path.lexists(path):
+                return f":{number}"
+
+
 @contextlib.contextmanager
 def display(folder: Path) -> Iterator[dict[str, str]]:
     """Yields the variables that its clients need. VNC has no password, because only this user can reach its socket in `folder`."""
     log, authority = folder / "log", folder / "authority"
     write_authority(authority)
-    server = ["Xtigervnc", "-displayfd", "1", "-auth", str(authority), "-nolisten", "tcp", "-noreset", "-geometry", "1366x768",
-              "-depth", "24", "-dpi", "96", "-desktop", "Rondo", "-rfbport", "-1", "-rfbunixpath", str(folder / "vnc"),
+    # It listens only on an abstract socket, because WSL2 mounts /tmp/.X11-unix read-only.
+    server = [X_SERVER, free_display(), "-displayfd", "1", "-auth", str(authority), "-nolisten", "tcp", "-nolisten", "unix", "-noreset",
+              "-geometry", "1366x768", "-depth", "24", "-dpi", "96", "-desktop", "Rondo",
+              "-rfbport", "-1", "-rfbunixpath", str(folder / "vnc"),
               "-SecurityTypes", "None", "-AlwaysShared", "-SendPrimary=0", "-SetPrimary=0", "-MaxCutText=16000000"]
     with child(server, log) as process:
         variables = {"DISPLAY": ":" + first_line(process, "The X server", log), "XAUTHORITY": str(authority)}

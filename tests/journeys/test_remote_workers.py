@@ -164,6 +164,29 @@ class OverSsh(Terminal):
         wait_until(lambda: "silent: ready" in host.text() and "busy: ready" in host.text())
         self.assertEqual(host.text().count("broken: failed: ssh cannot start"), 1)
 
+    def test_a_server_that_refuses_with_a_reason_is_asked_once_and_quoted(self):
+        closed = "\nConnection closed by 192.0.2.11 port 22"
+        refusals = {"expired": ("Your account has expired; please contact your system administrator.", closed),
+                    "password": ("WARNING: Your password has expired.", "\nPassword change required but no TTY available."),
+                    "locked": ("The account is locked due to 3 failed logins.", "\npc: Permission denied (publickey,password)."),
+                    "noshell": ("This account is currently not available.", ""),
+                    "exam": ("Der Raum ist bis 14 Uhr gesperrt.", "\n*****\n" + closed),
+                    "forced": ("This service allows sftp connections only.", "")}
+        for name, lines in refusals.items():
+            (self.folder / f"{name}.says").write_text("".join(lines) + "\n")
+        (self.folder / "busy.says").write_text('/etc/ssh/ssh_config line 5: Unsupported option "rsaauthentication"' + closed + "\n")
+        (self.folder / "behind.says").write_text("Welcome to the gateway.\nConnection closed by UNKNOWN port 65535\n")
+        (self.folder / "ssh").write_text('for word; do [ -f "$word.says" ] && echo >>"$word.tries" && cat "$word.says" >&2 && exit 255\n'
+                                         'done; exec cat >/dev/null\n')
+        self.room.ssh = "sh ssh"
+        host = self.launch(" ".join([*refusals, "busy", "behind", "slow"]), 9)
+
+        def tries(name):
+            return sum(len(file.read_text()) for file in self.folder.glob(f"{name}.tries"))
+
+        wait_until(lambda: min(tries("busy"), tries("behind")) > 6 and all(reason in host.text() for reason, _ in refusals.values()))
+        self.assertEqual({name: tries(name) for name in refusals}, dict.fromkeys(refusals, 1))
+
     def test_the_configuration_cannot_turn_off_what_a_tunnel_needs(self):
         config = self.room.folder / "config"
         config.write_text(f"ClearAllForwardings yes\nLogLevel QUIET\nStdinNull yes\nSessionType none\n{config.read_text()}")

@@ -66,11 +66,25 @@ class ContainerRun(Scripts):
     def setUp(self):
         super().setUp()
         self.stand_in("bin/id", "echo 501")
+        shutil.copy(ROOT / ".dockerignore", self.root)
+        for name in "CMakeLists.txt", "CMakePresets.json", "LICENSE", "engine/a.cpp", "net/a.cpp", "resources/a b.md", "ui/a.cpp":
+            self.stand_in(name, "")
 
-    def start(self, engine, *options, code=0):
+    def start(self, engine, *options, code=0, memory=8 << 30, offline=""):
         """Returns the options of the engine's run command."""
-        self.stand_in(f"bin/{engine}", f'case $1 in --version) echo "{engine} version";; run) printf "%s\\n" "$@";; esac')
+        field = ".Host.MemTotal" if engine == "podman" else ".MemTotal"
+        self.stand_in(f"bin/{engine}", f"""case "$*" in
+            --version) echo "{engine} version";;
+            "info --format {{{{{field}}}}}") echo {memory};;
+            "image inspect "*) cut -d = -f 2 ~/label;;
+            "build "*) [ -z "{offline}" ] && echo "$5" >~/label && echo "has built";;
+            "run "*) printf "%s\\n" "$@";;
+            esac""")
         return self.call("app/container/run", *options, code=code, HOME=str(self.root), RONDO_ENGINE=engine)
+
+    def builds(self):
+        self.assertTrue(self.start("docker"))
+        return "has built" in self.errors
 
     def values(self, words, option):
         return [value for name, value in zip(words, words[1:]) if name == option]
@@ -87,6 +101,34 @@ class ContainerRun(Scripts):
         self.assertEqual(self.values(words, "--publish"), ["7077:7077", "127.0.0.1:7000:7000"])
         self.assertIn("RONDO_ADVERTISE=192.0.2.5", self.values(words, "--env"))
         self.assertEqual(words[-4:], ["--browser", "--port", "7000", "welcome"])
+
+    def test_it_builds_only_after_a_change_of_the_sources(self):
+        self.assertEqual([self.builds(), self.builds()], [True, False])
+        for name in "README.md", "tests/a.py", "ui/.DS_Store", "resources/__pycache__/a.pyc", "ui/a.cpp":  # the last with the same bytes
+            self.stand_in(name, "")
+            self.assertFalse(self.builds(), name)
+        for change in (lambda: self.stand_in("resources/a b.md", "edited"), lambda: self.stand_in("app/container/Containerfile", ""),
+                       lambda: (self.root / "ui/a.cpp").rename(self.root / "ui/b.cpp"), (self.root / "net/a.cpp").unlink):
+            change()
+            self.assertEqual([self.builds(), self.builds()], [True, False])
+
+    def test_offline_it_starts_the_image_that_it_has_and_says_if_that_is_older(self):
+        self.assertEqual(self.start("docker", offline="yes", code=2), [])
+        self.builds()
+        self.assertTrue(self.start("docker", "--port", "7000", offline="yes"))
+        self.assertNotIn("EARLIER", self.errors)
+        self.stand_in("ui/a.cpp", "edited")
+        self.assertTrue(self.start("docker", offline="yes"))
+        self.assertIn("EARLIER", self.errors)
+
+    def test_too_little_memory_stops_a_build_but_not_a_start(self):
+        for engine, remedy in ("podman", "podman machine set --memory 4096"), ("docker", "Settings → Resources"):
+            self.assertEqual(self.start(engine, memory=2050000000, code=2), [])
+            self.assertRegex(self.errors, f"(?s){engine} has 2.0 GB.*{remedy}")
+            self.assertNotIn("has built", self.errors)
+        self.builds()
+        self.assertTrue(self.start("podman", memory=2050000000))
+        self.assertNotIn("GB", self.errors)
 
     def test_wrong_options_start_nothing(self):
         for options in "--class", "--class --port 7000", "--port 80", "--port 7077", "--port 0.0.0.0:7000", "--folder a:b", "welcome":
