@@ -55,6 +55,9 @@ extern const Measurement measurement;
 namespace paced_bench {
 extern const Measurement measurement;
 }
+namespace pipeline_bench {
+extern const Measurement measurement;
+}
 namespace serving_bench {
 extern const Measurement measurement;
 }

@@ -34,6 +34,7 @@ constexpr std::array kMeasurements{
     NamedMeasurement{"join", "", &join_bench::measurement},
     NamedMeasurement{"secure-aggregation", "", &masks_bench::measurement},
     NamedMeasurement{"paced", "", &paced_bench::measurement},
+    NamedMeasurement{"pipeline", "", &pipeline_bench::measurement},
     NamedMeasurement{"serving", "", &serving_bench::measurement},
     NamedMeasurement{"stream", "", &stream_bench::measurement},
     NamedMeasurement{"trace", "", &trace_bench::measurement},

@@ -1,11 +1,9 @@
 #include <cstdio>
-#include <stdexcept>
 
 #include "app/bench/bench.h"
+#include "app/bench/local_processes.h"
 #include "app/bench/python_peer.h"
-#include "app/room/room.h"
 #include "engine/base/platform/cores.h"
-#include "engine/events/event_sink.h"
 
 namespace rondo::cli::training_over_processes_bench {
 
@@ -14,44 +12,15 @@ namespace {
 constexpr int kWorkers = 2;
 const int kRounds = isBrief() ? 1 : 7;
 
-/// Two worker processes of this computer that carry out one run after the other. Their start isn't part of
-/// the rate, as it isn't in PyTorch's.
-class Processes {
-  public:
-    Processes() : room_(options(), nullSink_) {
-        room_.open();
-        room_.dismiss();
-        if (!room_.startLocal(kWorkers, {})) throw std::runtime_error("the workers did not join");
-    }
-    double samplesPerSecond(const BenchModel& model, std::int64_t steps) {
-        RunSpec spec = specOf(model, kWorkers, steps);
-        spec.runOn = RunOn::Processes;
-        RunControl control(kWorkers, false);
-        const TrainingResult result = room_.train(spec, control, {.run = run_++});
-        if (result.report.status != RunState::Finished) throw std::runtime_error(result.report.error);
-        return result.report.samplesPerSecond;
-    }
-
-  private:
-    static Room::Options options() {
-        Room::Options options;
-        options.host.address = "127.0.0.1";
-        return options;
-    }
-    NullSink nullSink_;
-    Room room_;
-    std::uint32_t run_ = 0;
-};
-
-boost::json::object measure(Processes& processes, const BenchModel& model, DdpPeer& ddp) {
+boost::json::object measure(LocalProcesses& processes, const BenchModel& model, DdpPeer& ddp) {
     const std::int64_t steps = isBrief() ? 5 : model.steps;
-    processes.samplesPerSecond(model, steps / 5);
+    processes.samplesPerSecond(specOf(model, kWorkers, steps / 5));
     std::vector<double> rates, peers, ratios;
     for (int round = 0; round < kRounds; ++round) {
         // PyTorch between two of our runs: if the computer becomes slower meanwhile, both lose the same.
-        double rate = processes.samplesPerSecond(model, steps);
+        double rate = processes.samplesPerSecond(specOf(model, kWorkers, steps));
         const double peer = ddp.samplesPerSecond(model, std::max<std::int64_t>(steps / 3, 10));
-        rate = (rate + processes.samplesPerSecond(model, steps)) / 2;
+        rate = (rate + processes.samplesPerSecond(specOf(model, kWorkers, steps))) / 2;
         rates.push_back(rate);
         if (peer <= 0) continue;
         peers.push_back(peer);
@@ -72,7 +41,7 @@ boost::json::object measure(Processes& processes, const BenchModel& model, DdpPe
 
 static boost::json::object run() {
     const std::string script = ddpScript();
-    Processes processes;
+    LocalProcesses processes(kWorkers);
     DdpPeer ddp(script, kWorkers);
     boost::json::array results;
     for (const BenchModel& model : benchModels()) {

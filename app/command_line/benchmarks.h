@@ -33,6 +33,7 @@ inline constexpr std::array kBenchmarks{
     Benchmark{"jobs", "Simulating 100,000 plain jobs on 1,024 devices with each policy, against 10,000 jobs"},
     Benchmark{"join", "Start-up time of 40 local workers, against 40 processes that only load LibTorch"},
     Benchmark{"paced", "The steps of 4 paced and shaped worker processes, against their simulation"},
+    Benchmark{"pipeline", "1F1B on 2 worker processes, against PyTorch's own pipeline"},
     Benchmark{"serving", "Inference throughput at full load, against plain LibTorch loops"},
     Benchmark{"trace",
               "Reading a profiler trace, against Python's json.load, and the memory for a trace of 2 GB"},

@@ -20,6 +20,7 @@ class BrowserDisplay {
 
     /// The address goes to standard output, and the instructions to standard error.
     void printAddress() const;
+    platform::Subprocess& server() { return server_; }
 
   private:
     platform::Subprocess server_;

@@ -16,7 +16,6 @@
 #include "ui/html/course_site.h"
 #include "ui/html/run_slides.h"
 #include "ui/kit/save_file.h"
-#include "ui/pages/course/player/lesson_list.h"
 
 namespace rondo::desktop {
 
@@ -53,11 +52,7 @@ void showCourseProgress(int page, int pages, const QString& lesson) {
 }
 
 void exportCoursePages(const Request& request, const QString& resources) {
-    QStringList files = request.lessons;
-    if (files.isEmpty())
-        for (const ui::LessonEntry& lesson : ui::findLessons(resources + QStringLiteral("/lessons")))
-            files << lesson.file;
-    const ui::CourseSite site(files, resources);
+    const ui::CourseSite site(request.lessons, resources);
     const auto scratch =
         std::make_shared<QTemporaryDir>(QDir::temp().filePath(QStringLiteral("rondo-course-XXXXXX")));
     if (!scratch->isValid())
@@ -92,7 +87,7 @@ void exportCoursePages(const Request& request, const QString& resources) {
         const auto onPage = [&](const QString& lesson) { showCourseProgress(++begun, pages, lesson); };
         site.write(request.course, drawLessons(site, scratch, checkCancelled, onPage));
     }
-    std::cout << "Wrote " << counted(files.size(), "lesson") << ". Open "
+    std::cout << "Wrote " << counted(site.lessons().size(), "lesson") << ". Open "
               << QDir(request.course).filePath(QStringLiteral("index.html")).toStdString()
               << " in a browser.\n";
     for (const ui::CourseSite::Entry& entry : site.lessons())

@@ -112,7 +112,7 @@ int main(int argc, char** argv) {
     window.restoreSession(request->file.isEmpty() && !request->start && !request->watch);
     if (!request->theme.isEmpty()) window.setTheme(rondo::ui::Theme::byName(request->theme));
     if (browser) {
-        new rondo::ui::BrowserTab(window);
+        new rondo::ui::BrowserTab(window, browser->server());
     } else if (request->size.isValid()) {
         window.setWindowState(Qt::WindowNoState);
         window.resize(request->size);

@@ -6,7 +6,6 @@ declare module "*/rfb.js" {
         background: string;
         addEventListener(type: string, listener: (event: CustomEvent) => void): void;
         clipboardPasteFrom(text: string): void;
-        focus(): void;
         sendKey(keysym: number, code: string | null, down?: boolean): void;
     }
 }

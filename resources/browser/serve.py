@@ -1,6 +1,8 @@
 """Provides the display of `rondo --browser`: an X server with VNC, a window manager, and the web server in front of them.
 
 Usage: serve.py [PORT]. Prints the display, its authority file and the page's address as one line of JSON, and runs until its input closes.
+Each later line is a message in JSON. The window sends `exported` (paths), `download` (the latest export), `image` (a PNG in Base64),
+`fullScreen` and `mayPaste`. It receives `dropped` (names), with their `folder` and the point `x`, `y`.
 """
 from __future__ import annotations
 
@@ -124,7 +126,8 @@ def main() -> None:
             port = gateway.server_address[1]
             print(json.dumps({"variables": variables, "address": f"http://127.0.0.1:{port}/?token={gateway.token}",
                               "tunnel": tunnel_line(port)}), flush=True)
-            sys.stdin.buffer.read()
+            for line in sys.stdin.buffer:
+                gateway.hear_window(json.loads(line))
 
 
 if __name__ == "__main__":

@@ -84,6 +84,16 @@ class TestBench : public QObject {
         QVERIFY(runs[1]["paced_bubble"].toDouble() > 0);
     }
 
+    void pipelineBench_namesNoRatioWithoutItsPeer() {
+        const QByteArray python = qgetenv("RONDO_PYTHON");
+        qputenv("RONDO_PYTHON", "/bin/false");
+        const Outcome outcome = call({"bench", "pipeline", "--json"});
+        python.isEmpty() ? qunsetenv("RONDO_PYTHON") : qputenv("RONDO_PYTHON", python);
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonObject row = outcome.json()["results"].toArray().at(0).toObject();
+        QVERIFY(row["samples_per_second"].toDouble() > 0 && !row.contains("ratio_to_pytorch"));
+    }
+
     void zeroBench_showsThatWorkersHoldOnlyTheirShards() {
         const Outcome outcome = call({"bench", "zero", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));

@@ -2,14 +2,17 @@
 import base64
 import contextlib
 import http.client
+import json
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
 import sys
 import tempfile
 import unittest
+import zipfile
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -21,7 +24,7 @@ sys.path.append(str(ROOT / "tests/web"))
 from browser import Browser, Tab  # noqa: E402
 from teacher import wait_for  # noqa: E402
 
-MODIFIERS = {"alt": ("Alt", 18, 1), "ctrl": ("Control", 17, 2), "meta": ("Meta", 91, 4)}
+MODIFIERS = {"alt": ("Alt", 18, 1), "ctrl": ("Control", 17, 2), "meta": ("Meta", 91, 4), "shift": ("Shift", 16, 8)}
 KEYS = {"Return": ("Enter", 13), "Escape": ("Escape", 27), "Left": ("ArrowLeft", 37), "Up": ("ArrowUp", 38), "Right": ("ArrowRight", 39),
         "Down": ("ArrowDown", 40), "F5": ("F5", 116), "F11": ("F11", 122)}
 UPGRADE = {"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg=="}
@@ -43,6 +46,18 @@ class Served(Journey):
         self.assertRegex(self.address, r"^http://127\.0\.0\.1:\d+/\?token=\w{32,}$")
         self.port, self.token = urlsplit(self.address).port, self.address.partition("=")[2]
 
+    def response(self, path, headers={}, body=None):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
+            connection.request("GET" if body is None else "POST", path, body, headers)
+            return connection.getresponse()
+
+    def status(self, *request, **options):
+        return self.response(*request, **options).status
+
+    def uploaded(self):
+        folder = self.home / "rondo-uploads"
+        return {file.relative_to(folder).as_posix().partition("/")[2]: file.read_bytes() for file in folder.rglob("*") if file.is_file()}
+
     def processes(self):
         """The environment and the arguments of each process that has this test's home folder."""
         found = {}
@@ -55,20 +70,50 @@ class Served(Journey):
 
 
 class Access(Served):
-    def status(self, path, headers={}):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
-            connection.request("GET", path, headers=headers)
-            return connection.getresponse().status
+    def upload(self, files, content, token=None):
+        listing = json.dumps({"x": 0, "y": 0, "files": files}).encode()
+        return self.status(f"/{token or self.token}/upload", body=listing + b"\n" + content)
 
     def test_everything_needs_the_token(self):
         self.serve()
         wrong = self.token[:-1] + "x"
-        for path in "/", "/?token=", f"/?token={wrong}", "/?token=%C3%A4", "/page.js", "/core/rfb.js", "/vnc", f"/{wrong}/vnc":
+        for path in "/", "/?token=", f"/?token={wrong}", "/?token=%C3%A4", "/page.js", "/core/rfb.js", "/vnc", f"/{wrong}/vnc", "/news":
             self.assertEqual((self.status(path), self.status(path, UPGRADE)), (403, 403), path)
         for name, status in ("core/rfb.js", 200), ("serve.py", 404), ("../web/page.js", 404):
             self.assertEqual(self.status(f"/{self.token}/{name}"), status, name)
         self.assertEqual(self.status(f"/{self.token}/vnc", UPGRADE), 101)
         self.assertNotIn(self.token, str(self.processes()))
+
+    def test_an_upload_stays_in_its_own_folder_and_is_whole_or_absent(self):
+        self.serve()
+        self.assertEqual(self.upload([["a.txt", 1]], b"a", token=self.token[:-1] + "x"), 403)
+        for name in "../a", "a/../../b", str(self.home / "a"), "", ".", "a//b", "a\0b", "\ud800", "a" * 300, 7, "first", "first/below":
+            self.assertEqual(self.upload([["first", 1], [name, 1]], b"ab"), 400, name)
+        for files in [], [["a", 1]], [["a", 3]], [["a", -1], ["b", 3]], [["a", "2"]], [["a"]], None:
+            self.assertEqual(self.upload(files, b"ab"), 400, files)
+        too_large = json.dumps({"x": 0, "y": 0, "files": [["a", 2_000_000_001]]}).encode() + b"\n"
+        self.assertEqual(self.status(f"/{self.token}/upload", {"Content-Length": len(too_large) + 2_000_000_001}, too_large), 400)
+        self.assertEqual((list((self.home / "rondo-uploads").iterdir()), (self.home / "a").exists()), ([], False))
+        for content in b"ab", b"cd":
+            self.assertEqual(self.upload([["Größe 1.txt", 2], ["empty", 0]], content), 200)
+        self.assertEqual(sorted(file.read_bytes() for file in self.home.glob("rondo-uploads/*/Größe 1.txt")), [b"ab", b"cd"])
+        for name in "export/0", "export/../rondo-uploads", f"export/{self.home}", "upload":
+            self.assertEqual(self.status(f"/{self.token}/{name}"), 404, name)
+
+    def test_an_old_viewer_gets_the_subprotocol_that_it_asks_for(self):
+        self.serve()
+        for wanted in "binary", "binary, base64", "base64, binary":
+            reply = self.response(f"/{self.token}/vnc", {**UPGRADE, "Sec-WebSocket-Protocol": wanted})
+            self.assertEqual((reply.status, reply.getheader("Sec-WebSocket-Protocol")), (101, "binary"))
+
+    def test_the_display_needs_neither_debians_name_nor_a_file_for_its_socket(self):
+        (commands := self.folder / "bin").mkdir()
+        for name, program in ("Xvnc", "Xtigervnc"), ("openbox", "openbox"), ("echo", "echo"):
+            (commands / name).symlink_to(shutil.which(program))
+        self.serve(PATH=str(commands))
+        display = next(variables["DISPLAY"] for variables, arguments in self.processes().values() if arguments[0] == "openbox")
+        self.assertNotEqual(display, ":0")
+        self.assertFalse(Path(f"/tmp/.X11-unix/X{display[1:]}").exists())
 
     def test_the_servers_are_closed_to_others(self):
         self.serve()
@@ -105,13 +150,16 @@ class Access(Served):
 class InChromium(Served):
     picture, place_of, drag, gesture = test_map.Map.picture, test_map.Map.place_of, test_map.Map.drag, test_map.Map.gesture
 
-    def start(self):
+    def start(self, platform="Linux x86_64"):
         self.serve()
         browser = Browser(self.folder / "chromium")
         self.addCleanup(browser.close)
         context = browser.call("Target.createBrowserContext")["browserContextId"]
         browser.call("Browser.grantPermissions", permissions=["clipboardReadWrite", "clipboardSanitizedWrite"], browserContextId=context)
+        self.downloads, self.context = self.folder / "downloads", context
+        browser.call("Browser.setDownloadBehavior", behavior="allow", browserContextId=context, downloadPath=str(self.downloads))
         self.tab, self.mouse, self.gestures = Tab(browser, context, 1366, 768), {"x": 0, "y": 0, "buttons": 0}, 0
+        self.tab.call("Emulation.setUserAgentOverride", userAgent="Chrome", platform=platform)
         self.tab.call("Emulation.setTouchEmulationEnabled", enabled=False)
         self.tab.call("Emulation.setFocusEmulationEnabled", enabled=True)
         self.tab.open(self.address)
@@ -162,6 +210,137 @@ class InChromium(Served):
     def clipboard(self, call):
         return self.tab.call("Runtime.evaluate", expression=f"navigator.clipboard.{call}", awaitPromise=True)["result"].get("value")
 
+    def resize(self, width, height):
+        self.tab.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
+        self.await_picture(width, height)
+
+    def drop(self, *files, on=("mousemove", 683, 400)):
+        for kind in "dragEnter", "dragOver", "drop":
+            self.tab.call("Input.dispatchDragEvent", type=kind, x=on[1], y=on[2],
+                          data={"items": [], "files": list(map(str, files)), "dragOperationsMask": 1})
+
+    def save_as(self, name):
+        self.until(lambda: any(each.get("focus") for each in self.widgets(path="QFileDialog")), "the dialog")
+        self.clipboard(f"writeText({json.dumps(name)})")
+        self.xdotool("key", "ctrl+a", "ctrl+v")
+        self.find(re.escape(name), "QFileDialog.*QLineEdit")
+        self.xdotool("key", "Return")
+
+    def download(self, name):
+        self.tab.sees(f"Download {name}")
+        self.screenshot("browser-download")
+        place = self.tab.point("#offers li:last-child a", 0, 0.5, 0.5)
+        for buttons in 1, 0:
+            self.send_mouse("mousePressed" if buttons else "mouseReleased", buttons=buttons, **place)
+        wait_for((self.downloads / name).exists, f"the download of {name}")
+        wait_for(lambda: "Download" not in self.tab.text(), "the end of the offer")
+        return self.downloads / name
+
+    def test_files_go_in_and_exports_come_out(self):
+        self.start()
+        settings = self.folder / "Größe & co.json"
+        settings.write_text('{"name": "Dropped", "workers": 3, "stop": {"steps": 20}}')
+        self.drop(settings, on=self.point(self.find(path="TopBar.*QLineEdit")))
+        self.click("Run", "TopBar")
+        self.find("Finished.*", "TopBar")
+        self.assertEqual(self.uploaded(), {settings.name: settings.read_bytes()})
+        self.assertEqual(self.replay(*self.recordings())["spec"]["workers"], 3)
+        for menu, entry, name in ("f", "Save run.*", "run #1 ä.rondo"), ("r", "Save model.*", "model.onnx"):
+            self.choose(menu, entry)
+            self.save_as(name)
+            self.assertEqual(self.download(name).read_bytes(), next(self.home.rglob(name)).read_bytes())
+        address = f"/{self.token}/export/1"
+        self.assertEqual((self.status(address), self.status("/export/1")), (200, 403))
+        next(self.home.rglob("model.onnx")).write_text("Another program's")
+        self.assertEqual(self.status(address), 410)
+        self.xdotool("key", "ctrl+shift+p")
+        image = "read().then(([item]) => item.getType('image/png')).then(createImageBitmap).then(image => image.width, () => 0)"
+        self.assertGreater(wait_for(lambda: self.clipboard(image), "the image in the browser's clipboard"), 300)
+
+        (large := self.folder / "large.csv").touch()
+        os.truncate(large, 2_000_000_001)
+        self.drop(large)
+        self.tab.sees("up to 2 GB")
+        self.screenshot("browser-too-large")
+        self.assertNotIn(large.name, self.uploaded())
+
+    def test_a_lecture_comes_as_a_folder_and_leaves_as_an_archive(self):
+        self.start()
+        lecture = ROOT / "tests/ui/lecture-format-3"
+        self.drop(lecture)
+        self.click("Export…")
+        self.assertEqual(self.uploaded(), {str(file.relative_to(lecture.parent)): file.read_bytes()
+                                           for file in lecture.rglob("*") if file.is_file()})
+        (site := self.home / "site").mkdir()
+        (site / "marks.html").write_text("not exported")
+        self.save_as(str(site))
+        with zipfile.ZipFile(self.download("site.zip")) as archive:
+            self.assertEqual({name: archive.read(name) for name in archive.namelist()},
+                             {file.name: file.read_bytes() for file in site.iterdir() if file.stem != "marks"})
+            self.assertEqual(len(archive.namelist()), 3)
+        (self.downloads / "site.zip").unlink()
+        self.click("Open in browser")
+        wait_for((self.downloads / "site.zip").exists, "the second download")
+        self.drop(ROOT / "README.md", ROOT / "LICENSE")
+        self.find(".*File → Open.*rondo-uploads.*", "QMessageBox")
+        self.screenshot("browser-uploaded")
+
+    def test_altgr_on_windows_the_menus_paste_and_full_screen(self):
+        self.start("Win32")
+        self.xdotool("key", "ctrl+k")
+        for alt, code in ("AltGraph", "AltRight"), ("Alt", "AltLeft"):
+            for symbol, digit in "@2", "#3":
+                strokes = [("Control", "ControlLeft", 17, 2), (alt, code, 18, 3), (symbol, f"Digit{digit}", ord(digit), 3)]
+                for kind, order in ("rawKeyDown", strokes), ("keyUp", [strokes[2], *strokes[:2]]):
+                    for key, key_code, number, held in order:
+                        self.tab.call("Input.dispatchKeyEvent", type=kind, key=key, code=key_code, windowsVirtualKeyCode=number,
+                                      modifiers=held)
+        field = self.find("@#@#", "QLineEdit")
+        self.xdotool("key", "ctrl+a", "ctrl+x")
+        wait_for(lambda: self.clipboard("readText()") == "@#@#", "the cut text")
+        self.clipboard("writeText('newer')")
+        self.tab.evaluate("{ const c = navigator.clipboard, read = c.readText.bind(c); "
+                          "c.readText = () => read().finally(() => setTimeout(() => window.hasRead = true)) }")
+        self.xdotool(*self.point(field))
+        for kind, buttons in ("mousePressed", 2), ("mouseReleased", 0):
+            self.tab.call("Input.dispatchMouseEvent", type=kind, button="right", clickCount=1, **{**self.mouse, "buttons": buttons})
+        wait_for(lambda: self.tab.evaluate("window.hasRead"), "the reading of the clipboard")
+        self.click("Paste.*", "QAction")
+        self.find("newer", "QLineEdit")
+        for toggle in (lambda: self.press("F11"), lambda: self.choose("v", "Full screen.*")):
+            for is_on in True, False:
+                toggle()
+                wait_for(lambda: self.tab.evaluate("!!document.fullscreenElement") == is_on, f"full screen: {is_on}")
+
+    def test_dialogs_and_the_manual_follow_the_tab_and_the_tab_outlives_a_larger_one(self):
+        def is_inside(path, width, height):
+            x, y, across, down = self.find(path=path)["box"]
+            return across * down > 0 and min(x, y) >= 0 and x + across <= width and y + down <= height
+
+        self.start()
+        self.click("New experiment.*")
+        self.choose("h", "Manual.*")
+        left, _, width, _ = self.find(path="ManualWindow.*QTextBrowser")["box"]
+        self.assertGreater(width, 300)
+        self.assertTrue(self.widgets(path="Derivation"))
+        self.assertLessEqual(max(each["box"][0] + each["box"][2] for each in self.widgets(path="TopBar|LabPage")), left)
+        self.click("Contents", "ManualWindow")
+        self.screenshot("browser-contents")
+        self.xdotool("key", "Down", "Down", "Return")
+        self.find(".*Back", "ManualWindow")
+        self.screenshot("browser-manual")
+        self.choose("l", "Glossary.*")
+        self.find(path="GlossaryWindow")
+        self.resize(920, 580)
+        for path in "GlossaryWindow[^/]*$", "ManualWindow#manual$":
+            self.until(lambda: is_inside(path, 920, 580), f"the fitting of {path}")
+        self.screenshot("browser-small")
+        second = Tab(self.tab.browser, self.context, 1600, 900)
+        second.open(self.address)
+        self.await_picture(1600, 900)
+        self.tab.browser.call("Target.closeTarget", targetId=second.target)
+        self.await_picture(920, 580)
+
     def test_an_example_the_map_and_a_reload(self):
         self.start()
         self.open_example("server or ring", "Is a server or a ring faster?")
@@ -179,10 +358,7 @@ class InChromium(Served):
         self.place_of("Worker 2, in Attic")
         self.screenshot("browser-map")
         for width, height in (1100, 640), (1600, 900):
-            self.xdotool("key", "F11")
-            self.xdotool("key", "F11")
-            self.tab.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
-            self.await_picture(width, height)
+            self.resize(width, height)
         errors = [each for each in self.tab.browser.seen("Log.entryAdded") if each["entry"]["level"] == "error"]
         self.assertEqual(self.tab.browser.seen("Runtime.exceptionThrown") + errors, [])
 

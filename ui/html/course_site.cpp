@@ -16,6 +16,7 @@
 #include "ui/html/lesson_slides.h"
 #include "ui/html/packed_page.h"
 #include "ui/kit/save_file.h"
+#include "ui/pages/course/player/lesson_list.h"
 #include "ui/pages/home/card_contents.h"
 #include "ui/tr.h"
 
@@ -73,14 +74,9 @@ bool isExportedPdf(const QString& file) {
     return beginning && beginning->contains(kCreator);
 }
 
-void checkSiteFolder(const QDir& folder, const std::vector<SiteLesson>& lessons) {
+void checkSiteFolder(const QDir& folder, const QStringList& names) {
     if (!folder.mkpath(QStringLiteral(".")))
         throw BadInput(Problem{folder.path().toStdString(), "this folder cannot be created"});
-    QStringList names{kCourseIndex};
-    for (const SiteLesson& one : lessons) {
-        names << one.page;
-        if (one.lesson.isLecture()) names << one.slides();
-    }
     for (const QString& name : names) {
         const QString file = folder.filePath(name);
         if (QFileInfo::exists(file) && !(name.endsWith(u".pdf") ? isExportedPdf(file) : isExportedPage(file)))
@@ -132,11 +128,24 @@ QString CourseSite::Entry::link() const {
     return QString::fromLatin1(QUrl::toPercentEncoding(page));
 }
 
-CourseSite::CourseSite(const QStringList& files, QString resources)
-    : resources_(std::move(resources)), lessons_(readSiteLessons(files, resources_)) {}
+CourseSite::CourseSite(QStringList files, QString resources) : resources_(std::move(resources)) {
+    if (files.isEmpty())
+        for (const LessonEntry& lesson : findLessons(resources_ + QStringLiteral("/lessons")))
+            files << lesson.file;
+    lessons_ = readSiteLessons(files, resources_);
+}
 
 void CourseSite::prepareFolder(const QString& folder) const {
-    checkSiteFolder(QDir(folder), lessons_);
+    checkSiteFolder(QDir(folder), fileNames());
+}
+
+QStringList CourseSite::fileNames() const {
+    QStringList names{kCourseIndex};
+    for (const Entry& one : lessons_) {
+        names << one.page;
+        if (one.lesson.isLecture()) names << one.slides();
+    }
+    return names;
 }
 
 CourseSite::Files CourseSite::draw(std::size_t lesson, const LessonRecorder::Parts& parts,

@@ -24,10 +24,12 @@ class CourseSite {
         QByteArray html, pdf;  ///< the PDF may be empty
     };
 
-    /// Throws BadInput.
-    CourseSite(const QStringList& files, QString resources);
+    /// Without files, it has the built-in course. Throws BadInput.
+    CourseSite(QStringList files, QString resources);
     const std::vector<Entry>& lessons() const { return lessons_; }
 
+    /// Of what write() puts into the folder.
+    QStringList fileNames() const;
     /// Creates the folder. Throws BadInput if write() would fail, or replace a file that Rondo has not
     /// exported.
     void prepareFolder(const QString& folder) const;

@@ -11,6 +11,7 @@
 #include <QRegularExpression>
 #include <QSpinBox>
 
+#include "ui/html/course_site.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/themed.h"
 #include "ui/kit/widgets.h"
@@ -155,11 +156,13 @@ void WebExports::drawSlides(const LabSlides& lab, const RunPageOptions& options,
         problem = QString::fromUtf8(bad.what());
     }
     page_ = file;
+    written_ = {file};
     problem.isEmpty() ? offerPage()
                       : parts_.messages.show(Severity::Error, tr("The export failed: %1").arg(problem));
 }
 
 void WebExports::offerPage() {
+    announceExport(written_);
     parts_.messages.offer(
         tr("Exported %1.").arg(page_), page_.endsWith(u".html") ? tr("Open in browser") : tr("Open"),
         [page = page_] { QDesktopServices::openUrl(QUrl::fromLocalFile(page)); }, Severity::Information);
@@ -169,13 +172,23 @@ void WebExports::exportLessons(const QStringList& files) {
     const QString folder = QFileDialog::getExistingDirectory(
         &parts_.window, tr("Choose a folder for the pages"), parts_.session.folder());
     if (folder.isEmpty()) return;
+    QStringList written;
+    try {
+        for (const QString& name : CourseSite(files, parts_.resources).fileNames())
+            written << QDir(folder).filePath(name);
+    } catch (const BadInput& bad) {
+        return parts_.messages.show(Severity::Error,
+                                    tr("The export failed: %1").arg(QString::fromUtf8(bad.what())));
+    }
     QStringList arguments{QStringLiteral("--export-course"), folder};
     for (const QString& file : files) arguments << QStringLiteral("--lesson") << file;
-    start(tr("Exporting the course"), arguments, QDir(folder).filePath(QStringLiteral("index.html")));
+    start(tr("Exporting the course"), arguments, written.front());
+    written_ = written;
 }
 
 void WebExports::start(const QString& title, const QStringList& arguments, const QString& page) {
     page_ = page;
+    written_ = {page};
     delete progress_;
     progress_ = new QProgressDialog({}, tr("Cancel"), 0, 0, &parts_.window);
     progress_->setWindowTitle(title);

@@ -32,6 +32,7 @@ class WebExports final : public QObject {
         /// Empty unless the slides depend on what the Lab shows. They are then drawn in this process.
         std::function<std::optional<LabSlides>()> labSlides;
         ExampleAnswers& answers;
+        QString resources;
     };
     explicit WebExports(const Parts& parts);
     void addRunEntry(QMenu& menu);
@@ -56,6 +57,7 @@ class WebExports final : public QObject {
     ChildProcess process_;
     QPointer<QProgressDialog> progress_;
     QString page_;
+    QStringList written_;  ///< the page, and what belongs to it
 };
 
 }  // namespace rondo::ui

@@ -1,5 +1,6 @@
 #include "ui/kit/save_file.h"
 
+#include <QCoreApplication>
 #include <QFileDialog>
 #include <QFileInfo>
 #include <QMessageBox>
@@ -80,6 +81,13 @@ QString saveFile(const QString& file, const QByteArray& bytes) {
     out.write(std::as_bytes(std::span(bytes.constData(), static_cast<std::size_t>(bytes.size()))));
     const Problems problems = out.finish();
     return problems.empty() ? QString() : file + u' ' + QString::fromStdString(problems.front().what);
+}
+
+const QEvent::Type ExportEvent::kType = static_cast<QEvent::Type>(QEvent::registerEventType());
+
+void announceExport(const QStringList& files) {
+    ExportEvent event(files);
+    QCoreApplication::sendEvent(QCoreApplication::instance(), &event);
 }
 
 QString fileNameFor(const QString& subject, const QString& what) {

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <QByteArray>
+#include <QEvent>
 #include <QObject>
 #include <QString>
+#include <QStringList>
 #include <functional>
 #include <vector>
 
@@ -37,6 +39,17 @@ QString askWhereToSave(QWidget* parent, const QString& title, const QString& pro
 
 /// Empty when the file was written, else why not. A file that can't be written whole stays as it was.
 QString saveFile(const QString& file, const QByteArray& bytes);
+
+/// What the application receives from announceExport().
+struct ExportEvent final : QEvent {
+    static const Type kType;
+    explicit ExportEvent(QStringList written) : QEvent(kType), files(std::move(written)) {}
+    QStringList files;
+};
+
+/// Call it when the files that a user has asked for are complete, so that a browser tab can offer them.
+/// Thread: GUI only.
+void announceExport(const QStringList& files);
 
 /// "ring-of-four-timeline": a name, without suffix, for a file about a run or a schedule.
 QString fileNameFor(const QString& subject, const QString& what = {});

@@ -10,7 +10,6 @@
 #include "ui/pages/home/home_page.h"
 #include "ui/pages/session.h"
 #include "ui/window/frame.h"
-#include "ui/window/manual_window.h"
 
 namespace rondo::ui {
 
@@ -42,11 +41,7 @@ QWidget* HomePlaces::makeHome() {
     connect(home_, &HomePage::recentChosen, this, &HomePlaces::fileChosen);
     connect(home_, &HomePage::termChosen, this, &HomePlaces::termChosen);
     connect(home_, &HomePage::exerciseChosen, this, &HomePlaces::exerciseChosen);
-    connect(home_, &HomePage::sectionChosen, this, [this](const QString& file, const QString& heading) {
-        auto* manual = new ManualWindow(resources_ + QStringLiteral("/manual"), frame_.window());
-        manual->show();
-        manual->showSection(file, heading);
-    });
+    connect(home_, &HomePage::sectionChosen, this, &HomePlaces::sectionChosen);
     connect(home_, &HomePage::classWanted, this, [this] { frame_.showPlace(Place::Class); });
     connect(home_, &HomePage::plannerWanted, this, [this] { frame_.showPlace(Place::Planner); });
     connect(home_, &HomePage::jobsWanted, this, [this] { frame_.showPlace(Place::Cluster); });

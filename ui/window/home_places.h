@@ -32,6 +32,7 @@ class HomePlaces final : public QObject {
     void lessonChosen(const QString& file);
     void fileChosen(const QString& file);
     void termChosen(const QString& name);
+    void sectionChosen(const QString& file, const QString& heading);
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;

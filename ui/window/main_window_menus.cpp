@@ -42,7 +42,7 @@ void MainWindow::makeMenus() {
     pictures_->fillMenu(*file);
     auto* web = new WebExports({*this, controller_, focus_, session_, *messages_,
                                 QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo")),
-                                [this] { return modes_->slides(); }, modes_->answers()});
+                                [this] { return modes_->slides(); }, modes_->answers(), places_.resources});
     web->addRunEntry(*file);
     addQuitEntry(*file, *this);
     edits_ = new QUndoGroup(this);
@@ -113,7 +113,10 @@ void MainWindow::makeMenus() {
     connect(learn_, &LearnMenu::homeWanted, this, [this] { showPlace(Place::Home); });
     QMenu* help = menuBar()->addMenu(tr("&Help"));
     help->addAction(tr("&Manual"), this,
-                    [this] { (new ManualWindow(places_.resources + "/manual", this))->show(); });
+                    [this] { ManualWindow::showIn(*this, places_.resources + "/manual", session_); });
+    connect(home_, &HomePlaces::sectionChosen, this, [this](const QString& page, const QString& heading) {
+        ManualWindow::showIn(*this, places_.resources + "/manual", session_).showSection(page, heading);
+    });
     fillHelpMenu(*help, *this);
 }
 

@@ -156,6 +156,7 @@ void CheckpointActions::save() {
                                         {{tr("Checkpoints"), QStringLiteral("safetensors")}});
     if (file.isEmpty()) return;
     session_.keepFolderOf(file);
+    awaitFile(file);
     controller_.saveCheckpoint(file);
 }
 
@@ -164,7 +165,26 @@ void CheckpointActions::saveModel() {
         askWhereToSaveModel(&window_, session_.folder(), QString::fromStdString(starter_.latest().name));
     if (file.isEmpty()) return;
     session_.keepFolderOf(file);
+    awaitFile(file);
     controller_.saveModel(file);
+}
+
+/// The engine writes it, and then names it in a notice, which is a warning if that has failed.
+void CheckpointActions::awaitFile(const QString& file) {
+    const RunStore& store = controller_.store();
+    auto* waiting = new QObject(this);
+    connect(&store, &RunStore::changed, waiting,
+            [&store, file, waiting, seen = store.notices().size()](const RunStore::Changes& changes) mutable {
+                bool isOver = changes.reset;
+                for (; !isOver && seen < store.notices().size(); ++seen) {
+                    const Notice& notice = store.notices()[seen];
+                    isOver = notice.text.contains(file.toStdString());
+                    if (isOver && notice.kind == Notice::Kind::Information) announceExport({file});
+                }
+                if (!isOver) return;
+                store.disconnect(waiting);
+                waiting->deleteLater();
+            });
 }
 
 void CheckpointActions::resume() {

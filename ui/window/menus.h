@@ -79,6 +79,7 @@ class CheckpointActions final : public QObject {
   private:
     void save();
     void saveModel();
+    void awaitFile(const QString& file);
     void resume();
     void refresh();
     QString proposed(const QString& what) const;

@@ -10,6 +10,7 @@
 #include <QRegularExpression>
 #include <utility>
 
+#include "engine/base/text_file.h"
 #include "engine/results/study.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/quick_start.h"
@@ -40,6 +41,18 @@ bool isRecording(const QString& file) {
 bool isComparison(const QString& file) {
     return looksLikeComparison(file) || file.endsWith('.' + kComparisonSuffix) ||
            looksLikeReport(file.toStdString());
+}
+
+/// The only lecture in that folder; empty if it has none or several, or is no folder.
+QString lectureIn(const QString& folder) {
+    if (!QFileInfo(folder).isDir()) return {};
+    static const QRegularExpression kFormat(QStringLiteral(R"((?m)^Format: *3\s*$)"));
+    QStringList lectures;
+    for (const QFileInfo& file : QDir(folder).entryInfoList({QStringLiteral("*.md")}, QDir::Files))
+        if (const auto head = beginningOf(file.filePath().toStdString(), 4096);
+            head && QString::fromStdString(*head).contains(kFormat))
+            lectures << file.filePath();
+    return lectures.size() == 1 ? lectures.front() : QString();
 }
 
 QString asMenuText(QString name) {
@@ -137,6 +150,7 @@ void SettingsFiles::restore() {
 }
 
 void SettingsFiles::open(const QString& file, bool play) {
+    if (const QString lecture = lectureIn(file); !lecture.isEmpty()) return open(lecture, play);
     if (isScriptOrTrace(file)) {
         session_.keepFolderOf(file);
         session_.addRecent(QFileInfo(file).absoluteFilePath());
@@ -188,7 +202,8 @@ QString SettingsFiles::takeSettings(const QString& settings) {
 }
 
 void SettingsFiles::openFirst(const QString& file, bool play) {
-    if (isRecording(file) || isComparison(file) || isLessonFile(file)) return open(file, play);
+    if (isRecording(file) || isComparison(file) || isLessonFile(file) || !lectureIn(file).isEmpty())
+        return open(file, play);
     const Session::Settings before = present();
     Q_EMIT opening();
     openSettings(file);
@@ -341,6 +356,7 @@ bool SettingsFiles::saveTo(const QString& file) {
     }
     seen_[document_.file()] = fingerprintOf(document_.file());
     showToast(*this, tr("Saved %1.").arg(QFileInfo(file).fileName()));
+    announceExport({file});
     warnOfDemoProblems();
     keepSoon_.start();
     return true;

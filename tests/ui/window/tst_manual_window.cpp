@@ -1,11 +1,15 @@
 #include <QLineEdit>
 #include <QListWidget>
+#include <QMainWindow>
+#include <QPushButton>
 #include <QTest>
 #include <QTextBlock>
 #include <QTextBrowser>
+#include <QTextList>
 
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
+#include "ui/pages/session.h"
 #include "ui/window/manual_window.h"
 
 namespace tst_manual_window {
@@ -51,6 +55,61 @@ class TestManualWindow : public QObject {
                      ->resource(QTextDocument::ImageResource, QUrl("images/federated-learning.png"))
                      .value<QImage>()
                      .isNull());
+    }
+    void steps_keepTheirNumbersAfterPictures() {
+        const auto* text = window_->findChild<QTextBrowser*>();
+        for (const QString& page :
+             QDir(rondo::test::sourcePath("resources/manual")).entryList({"walkthrough-*.md"})) {
+            window_->showSection(page, {});
+            QFile source(rondo::test::sourcePath("resources/manual") + '/' + page);
+            QVERIFY(source.open(QIODevice::ReadOnly));
+            QStringList shown, written;
+            for (const QString& line : QString::fromUtf8(source.readAll()).split('\n'))
+                if (const QString word = line.section(' ', 0, 0);
+                    word.endsWith('.') && word.chopped(1).toInt() > 0)
+                    written << word;
+            for (QTextBlock block = text->document()->begin(); block.isValid(); block = block.next())
+                if (const QTextList* list = block.textList(); list && list->itemText(block).endsWith('.')) {
+                    shown << list->itemText(block);
+                }
+            QVERIFY2(shown.size() > 4, qPrintable(page));
+            QCOMPARE(shown, written);
+        }
+    }
+    void place_outlivesALink_closing_anotherWidth_andTheWindow() {
+        Session session({}, Session::Keeps::Nothing);
+        const auto open = [&](QMainWindow& window) -> QTextBrowser& {
+            window.show();
+            return *ManualWindow::showIn(window, rondo::test::sourcePath("resources/manual"), session)
+                        .findChild<QTextBrowser*>();
+        };
+        const auto topOf = [](const QTextBrowser& text) {
+            return text.cursorForPosition({20, 4}).block().text();
+        };
+        QMainWindow first, second;
+        QTextBrowser& text = open(first);
+        auto& manual = *first.findChild<ManualWindow*>();
+        manual.showSection("installing.md", "The compiler");
+        QTRY_COMPARE(topOf(text), "The compiler");
+        // It is scrolled until the new place is kept, because the first layout may still be due.
+        const QStringList before = session.texts("manual");
+        QTRY_VERIFY((QTest::keyClick(&text, Qt::Key_PageDown), session.texts("manual") != before));
+        const QString read = text.cursorForPosition({0, 0}).block().text();
+        const auto isThere = [&](const QTextBrowser& shown) {
+            return topOf(shown) == read || shown.cursorForPosition({0, 0}).block().text() == read;
+        };
+        QVERIFY(read != "The compiler");
+        Q_EMIT text.anchorClicked(QUrl("exports.md"));
+        QVERIFY(!isThere(text));
+        manual.findChildren<QPushButton*>().front()->click();
+        QTRY_VERIFY(isThere(text));
+        QTest::keyClick(&text, Qt::Key_Escape);
+        QVERIFY(manual.isHidden());
+        QCOMPARE(&open(first), &text);
+        manual.resize(330, 400);
+        QTRY_VERIFY(isThere(text));
+        const QTextBrowser& again = open(second);
+        QTRY_VERIFY(isThere(again));
     }
     void missingManual_saysWhichFileIsMissing() {
         const auto* empty = new ManualWindow("/no/such/folder", &parent_);

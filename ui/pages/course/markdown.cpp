@@ -1,12 +1,37 @@
 #include "ui/pages/course/markdown.h"
 
+#include <QRegularExpression>
 #include <QTextBlock>
 #include <QTextCursor>
 #include <QTextDocument>
 #include <QTextEdit>
+#include <QTextList>
 #include <QTextTable>
+#include <vector>
 
 namespace rondo::ui {
+
+namespace {
+
+/// Qt 6.4 starts every list at 1, also one that goes on after a picture or a heading.
+void continueNumberedLists(QTextDocument& page, const QString& text) {
+    static const QRegularExpression kCodeOrItem(R"((?ms)^```.*?^```|^(\d{1,9})\. )");
+    std::vector<int> numbers;
+    for (const auto& match : kCodeOrItem.globalMatch(text))
+        if (match.hasCaptured(1)) numbers.push_back(match.captured(1).toInt());
+    std::vector<QTextBlock> items;
+    for (QTextBlock block = page.begin(); block.isValid(); block = block.next())
+        if (const QTextList* list = block.textList();
+            list && list->format().style() == QTextListFormat::ListDecimal && list->format().indent() == 1)
+            items.push_back(block);
+    if (items.size() != numbers.size()) return;
+    for (std::size_t i = 1; i < items.size(); ++i)
+        if (QTextList* before = items[i - 1].textList();
+            numbers[i] == numbers[i - 1] + 1 && items[i].textList() != before)
+            before->add(items[i]);
+}
+
+}  // namespace
 
 void showMarkdown(QTextEdit& view, const QString& text, const Theme& theme) {
     constexpr int kLinePercent = 118;
@@ -15,6 +40,7 @@ void showMarkdown(QTextEdit& view, const QString& text, const Theme& theme) {
     page.setDefaultFont(bodyFont(theme));
     page.setDocumentMargin(0);
     page.setMarkdown(text, kMarkdownWithoutHtml);
+    continueNumberedLists(page, text);
     QTextCursor cursor(&page);
     for (QTextBlock block = page.begin(); block.isValid(); block = block.next()) {
         QTextBlockFormat format = block.blockFormat();

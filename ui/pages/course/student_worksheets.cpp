@@ -100,8 +100,9 @@ std::optional<QString> WorksheetSaver::saveAnswers(const WorksheetSource& source
     answers.student = name->toStdString();
     answers.saved = QDateTime::currentDateTimeUtc().toString(Qt::ISODateWithMs).toStdString();
     const QStringList missing = fillInAnswers(answers, source);
-    if (const QString problem = saveFile(file, QByteArray::fromStdString(answersText(answers)));
-        !problem.isEmpty())
+    const QString problem = saveFile(file, QByteArray::fromStdString(answersText(answers)));
+    if (problem.isEmpty()) announceExport({file});
+    if (!problem.isEmpty())
         messages.show(Severity::Error, problem);
     else if (missing.isEmpty())
         messages.show(Severity::Information, tr("Saved your answers as %1.").arg(file));
@@ -126,7 +127,9 @@ std::optional<QString> WorksheetSaver::save(const WorksheetSource& source) const
     session.keepFolderOf(file);
     Worksheet sheet = worksheetOf(source, QDate::currentDate());
     sheet.student = *name;
-    if (const QString problem = writeWorksheet(file, sheet); !problem.isEmpty())
+    const QString problem = writeWorksheet(file, sheet);
+    if (problem.isEmpty()) announceExport({file});
+    if (!problem.isEmpty())
         messages.show(Severity::Error, tr("The worksheet could not be saved as %1: %2.").arg(file, problem));
     else
         messages.show(Severity::Information, tr("Saved the worksheet as %1.").arg(file));

@@ -97,6 +97,7 @@ void ComparisonFiles::saveAs() {
     const Problems problems = writeComparison(file, kept_.entries());
     if (!problems.empty()) return messages_.show(Severity::Error, QString::fromStdString(textOf(problems)));
     session_.keepFolderOf(file);
+    announceExport({file});
     showToast(*this, tr("Saved: %1").arg(QFileInfo(file).fileName()));
 }
 

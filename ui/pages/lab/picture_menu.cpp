@@ -167,6 +167,7 @@ void PictureMenu::save(const QString& file, const QByteArray& bytes) {
     const QString problem = saveFile(file, bytes);
     if (!problem.isEmpty()) return messages_.show(Severity::Error, problem);
     session_.keepFolderOf(file);
+    announceExport({file});
     say(tr("Saved: %1").arg(QFileInfo(file).fileName()));
 }
 

@@ -40,6 +40,7 @@ RecordedRuns::RecordedRuns(QWidget& window, RunController& controller, const Kep
     });
     connect(&copy_, &RunCopy::done, this, [this](const QString& to, const QString& problem) {
         if (!problem.isEmpty()) return messages_.show(Severity::Error, problem);
+        announceExport({to});
         const QString name = QFileInfo(to).fileName();
         showToast(*this,
                   copiesOfLive_.contains(to)
@@ -114,8 +115,10 @@ void RecordedRuns::exportModel(const QString& recording) {
     auto* job = new ModelExport(controller_.engine().program(), this);
     connect(job, &ModelExport::done, this, [this, job](const QString& saved, const QString& problem) {
         job->deleteLater();
-        if (problem.isEmpty()) return showToast(*this, tr("Saved %1.").arg(QFileInfo(saved).fileName()));
-        messages_.show(Severity::Error, tr("The model was not exported. %1").arg(problem));
+        if (!problem.isEmpty())
+            return messages_.show(Severity::Error, tr("The model was not exported. %1").arg(problem));
+        announceExport({saved});
+        showToast(*this, tr("Saved %1.").arg(QFileInfo(saved).fileName()));
     });
     job->start(run, file);
 }

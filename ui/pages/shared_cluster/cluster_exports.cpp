@@ -135,6 +135,7 @@ void ClusterExports::report(const QString& file, const QString& problem) {
     if (!problem.isEmpty()) return messages_.show(Severity::Error, problem);
     session_.keepFolderOf(file);
     if (file.endsWith(u".rondo")) session_.addRecent(file);
+    announceExport({file});
     showToast(*this, tr("Saved %1.").arg(QFileInfo(file).fileName()));
 }
 

@@ -270,6 +270,7 @@ bool ClusterFiles::saveTo(const QString& file) {
         return false;
     }
     document_.markSaved(info.absoluteFilePath());
+    announceExport({file});
     showToast(window_, tr("Saved %1.").arg(info.fileName()));
     return true;
 }
