@@ -376,6 +376,8 @@ class TestExamplePage final : public QObject {
         QVERIFY(std::ranges::any_of(
             TextRecorder::record(window_->panels().get<TimelineView>()),
             [&](const PaintedText& painted) { return painted.text.simplified() == "One step: " + time; }));
+        const auto restore = qScopeGuard([this, size = window_->size()] { window_->resize(size); });
+        window_->resize(1366, 1200);  // for all four plots
         QVERIFY(run());
         QVERIFY2(window_->findChild<CurveCanvas*>()->summary().simplified().contains(time), qPrintable(time));
     }
@@ -414,7 +416,6 @@ class TestExamplePage final : public QObject {
         window_->document().change("stop.steps", 20, false);
         QVERIFY(run());
         QTRY_VERIFY(pictureShows("eplay"));
-        QVERIFY(pictureShows("Step = compute + 2(g−1)"));
         keepPicture(*window_, "replay");
         window_->showPlace(Place::Home);
         QVERIFY(!pictureShows("eplay"));
@@ -424,6 +425,8 @@ class TestExamplePage final : public QObject {
         QVERIFY(!pictureShows("eplay") && verdict().contains(QRegularExpression("^Step 20\\b")));
         QVERIFY(clickOn(*window_, "Pause or resume the replay"));
         QVERIFY(pictureShows("eplay"));
+        QVERIFY(clickInForm(window_->setup(), "All settings") && clickOn(*window_, "Where the time goes ›"));
+        QVERIFY(cardSays("Step = compute + 2(g−1)"));
     }
 
     void localTraining_isOneSpanWithItsSteps() {

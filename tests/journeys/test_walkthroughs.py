@@ -1,10 +1,11 @@
 """The steps of the manual, with its pictures. Usage: test_walkthroughs.py BUILD [CLASS]"""
 import os
 import re
+import shutil
 import unittest
 
 import test_map
-from journey import Journey
+from journey import ROOT, Journey
 from ssh_room import free_port
 
 
@@ -67,6 +68,15 @@ class OwnRun(Walkthrough):
         self.xdotool("key", "ctrl+s")
         self.choose_file("Save settings", self.home / "mine.json")
         self.until((self.home / "mine.json").exists, "saving")
+
+
+class Readme(Journey):
+    def test_the_map_comes_with_its_arithmetic(self):
+        self.start()
+        self.xdotool("key", "ctrl+o")
+        self.choose_file("Open", shutil.copy(ROOT / "resources/runs/ring-order.json", self.home / "sites.json"))
+        self.find(".*Oslo.*", "DerivationCard")
+        self.screenshot("map-arithmetic")
 
 
 class Pipelines(Walkthrough):
