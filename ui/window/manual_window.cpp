@@ -74,8 +74,8 @@ ManualWindow::ManualWindow(const QString& folder, QWidget* parent, Session* sess
     setAllowedAreas(Qt::LeftDockWidgetArea | Qt::RightDockWidgetArea);
     setWidget(new QWidget);
     widget()->setMinimumWidth(kNarrowestManual);
-    search_->setPlaceholderText(tr("Search the manual"));
-    search_->setAccessibleName(search_->placeholderText());
+    search_->setPlaceholderText(tr("Search"));
+    search_->setAccessibleName(tr("Search the manual"));
     pages_->setAccessibleName(tr("Pages"));
     pages_->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
     pages_->hide();
@@ -113,8 +113,10 @@ ManualWindow::ManualWindow(const QString& folder, QWidget* parent, Session* sess
     connect(text_, &QTextBrowser::anchorClicked, this, &ManualWindow::follow);
     connect(text_->verticalScrollBar(), &QScrollBar::valueChanged, this, &ManualWindow::keepPlace);
     connect(this, &QDockWidget::topLevelChanged, this, [this](bool isOwnWindow) {
-        if (isOwnWindow)
-            resize((QSize(60, 56) * theme().fontPixels).boundedTo(screen()->availableSize() * 0.9));
+        if (!isOwnWindow) return;
+        const QRect room = screen()->availableGeometry();
+        resize((QSize(60, 56) * theme().fontPixels).boundedTo(room.size() * 0.9));
+        move(std::min(x(), room.right() - width()), std::min(y(), room.bottom() - height()));
     });
     relayout_.setSingleShot(true);
     relayout_.setInterval(kRelayoutAfterMs);

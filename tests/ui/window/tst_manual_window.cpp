@@ -61,7 +61,7 @@ class TestManualWindow : public QObject {
         for (const QString& page :
              QDir(rondo::test::sourcePath("resources/manual")).entryList({"walkthrough-*.md"})) {
             window_->showSection(page, {});
-            QFile source(rondo::test::sourcePath("resources/manual") + '/' + page);
+            QFile source(rondo::test::sourcePath("resources/manual") + ('/' + page));
             QVERIFY(source.open(QIODevice::ReadOnly));
             QStringList shown, written;
             for (const QString& line : QString::fromUtf8(source.readAll()).split('\n'))
