@@ -34,7 +34,7 @@ function post(body) {
 /** @param {DragEvent} event */
 async function upload(event) {
     // The items can only be read until the first await.
-    const dropped = [...event.dataTransfer?.items ?? []].map(item => ({entry: item.webkitGetAsEntry(), file: item.getAsFile()}));
+    const dropped = Array.from(event.dataTransfer?.items ?? [], item => ({entry: item.webkitGetAsEntry(), file: item.getAsFile()}));
     /** @type {[string, File][]} */
     const files = [];
     let bytes = 0;
@@ -64,7 +64,7 @@ export function offer({address, name, atOnce}) {
         dismiss();
     });
     row.append(link, close);
-    for (const older of offers.querySelectorAll("a")) if (older.download === name) older.parentElement?.remove();
+    for (const older of Array.from(offers.querySelectorAll("a"))) if (older.download === name) older.parentElement?.remove();
     offers.append(row);
     if (offers.children.length > MOST_OFFERS) offers.firstElementChild?.remove();
     if (atOnce && document.hasFocus()) link.click();

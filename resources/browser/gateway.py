@@ -37,8 +37,8 @@ class Gateway(ThreadingHTTPServer):
         """The first folder has the page."""
         super().__init__(address, Request)
         self.token, self.vnc = secrets.token_hex(24), vnc
-        page = (folders[0] / "index.html").read_text(encoding="utf-8")
-        self.page = page.format(token=self.token, bytes=uploads.MOST_BYTES, files=uploads.MOST_FILES, limits=uploads.LIMITS).encode()
+        page = (folders[0] / "index.html").read_text(encoding="utf-8").replace("TOKEN", self.token)
+        self.page = page.format(bytes=uploads.MOST_BYTES, files=uploads.MOST_FILES, limits=uploads.LIMITS).encode()
         self.downloads: dict[str, Download] = {}
         self.tabs: set[queue.SimpleQueue[str]] = set()
         self.telling = threading.Lock()

@@ -5,13 +5,12 @@ that its files keep their names, still find each other, and replace nothing.
 """
 from __future__ import annotations
 
-import io
 import itertools
 import json
 import shutil
 import time
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 MOST_BYTES = 2_000_000_000
 MOST_FILES = 100_000
@@ -50,7 +49,7 @@ def new_folder(parent: Path) -> Path:
     return folder
 
 
-def write_file(body: io.BufferedIOBase, file: Path, size: int) -> None:
+def write_file(body: IO[bytes], file: Path, size: int) -> None:
     file.parent.mkdir(parents=True, exist_ok=True)
     with file.open("xb") as out:
         while size:
@@ -59,7 +58,7 @@ def write_file(body: io.BufferedIOBase, file: Path, size: int) -> None:
             size -= out.write(piece)
 
 
-def store(body: io.BufferedIOBase, length: int, parent: Path) -> dict[str, Any]:
+def store(body: IO[bytes], length: int, parent: Path) -> dict[str, Any]:
     """Returns the message for the window. Raises Refused, and then keeps none of the files."""
     line = body.readline(max(0, min(length, MOST_LISTING_BYTES)))
     try:

@@ -99,7 +99,7 @@ Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subj
                        std::ranges::to<std::vector>();
     const bool replacesLast = subject.runs.size() == 1 && before.size() > 1;
     std::vector<DraftRun> runs(before.begin(), replacesLast ? before.end() - 1 : before.begin());
-    const auto labels = describeRuns(subject, runs);
+    auto labels = describeRuns(subject, runs);
     if (!labels) return labels;
     for (std::size_t i = 0; i < runs.size(); ++i) {
         runs[i].run.label = lineSource((*labels)[i]);

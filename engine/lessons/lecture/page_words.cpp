@@ -81,7 +81,7 @@ std::vector<std::string> labelsFor(std::span<const RunSpec> runs, const ExampleQ
 
 std::string firstTitleOf(std::span<const Experiment> runs) {
     const RunSpec& first = runs.front().run().spec();
-    const std::string strategy = strategyTitle(first);
+    std::string strategy = strategyTitle(first);
     if (runs.size() == 1 && traitsOf(first).represented && first.name == strategy) return strategy;
     if (runs.size() == 1)
         return boost::icontains(strategy, first.name) ? strategy + " with " + participantsOf(first)

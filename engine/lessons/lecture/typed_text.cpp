@@ -119,8 +119,7 @@ std::vector<Paragraph> paragraphsOf(std::string_view text) {
 }
 
 std::string joinedLines(const Paragraph& lines) {
-    const char* end = lines.back().data() + lines.back().size();
-    return {lines.front().data(), end};
+    return {lines.front().begin(), lines.back().end()};
 }
 
 /// Markdown wraps a paragraph anew, except after a backslash and before an item of a list or table.

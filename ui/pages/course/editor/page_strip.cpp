@@ -86,7 +86,7 @@ std::optional<ThumbnailSubject> sketchOfPage(const LessonPage& page, const Lesso
 }
 
 QString titleInStrip(const LessonPage& page) {
-    const QString title = QString::fromStdString(withoutQuotes(page.title));
+    QString title = QString::fromStdString(withoutQuotes(page.title));
     if (!page.question || page.title != kQuestionTitle) return title;
     return title + QStringLiteral(": ") + QString::fromStdString(withoutQuotes(page.question->ask));
 }
