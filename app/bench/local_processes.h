@@ -8,7 +8,7 @@
 
 namespace rondo::cli {
 
-/// Worker processes of this computer that carry out one run after the other. Their start isn't part of the
+/// Worker processes of this computer that train one run after another. Their start isn't part of the
 /// rate, as it isn't in PyTorch's.
 class LocalProcesses {
   public:

@@ -72,7 +72,9 @@ void SshDiagnosis::note(const std::string& line) {
         {"ccount is locked", Denied, kNoAccess},
         {"ccount locked", Denied, kNoAccess},
         {"This account is currently not available", Denied, kNoAccess},
-        {"Access denied", Denied, kNoAccess},
+        // A banner may have the first two words alone.
+        {"Access denied by", Denied, kNoAccess},
+        {"Access denied: ", Denied, kNoAccess},
         {"Permission denied (", Denied, kRefused},
         {"Too many authentication failures", Denied, kRefused},
         {"Unable to negotiate", Denied, "its SSH server and your client have no method in common"},

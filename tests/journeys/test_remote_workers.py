@@ -175,7 +175,7 @@ class OverSsh(Terminal):
         for name, lines in refusals.items():
             (self.folder / f"{name}.says").write_text("".join(lines) + "\n")
         (self.folder / "busy.says").write_text('/etc/ssh/ssh_config line 5: Unsupported option "rsaauthentication"' + closed + "\n")
-        (self.folder / "behind.says").write_text("Welcome to the gateway.\nConnection closed by UNKNOWN port 65535\n")
+        (self.folder / "behind.says").write_text("Access denied to strangers.\nConnection closed by UNKNOWN port 65535\n")
         (self.folder / "ssh").write_text('for word; do [ -f "$word.says" ] && echo >>"$word.tries" && cat "$word.says" >&2 && exit 255\n'
                                          'done; exec cat >/dev/null\n')
         self.room.ssh = "sh ssh"

@@ -44,8 +44,8 @@ std::vector<std::string> sentencesAbout(const ResolvedRun& run) {
     if (run.data().shapeKnown) model += " with " + groupedDigits(run.model().parameters()) + " parameters";
     if (traitsOf(spec).represented) return {"The run simulates training " + model + " on GPUs."};
     const bool isOne = !clientsOf(spec) && spec.workers == 1;
-    sentences.push_back(participantsOf(spec) + (serves(spec) ? " serve" : " train") + (isOne ? "s " : " ") +
-                        model + '.');
+    const std::string verb = serves(spec) ? " serve" : " train";
+    sentences.push_back(participantsOf(spec) + verb + (isOne ? "s " : " ") + model + '.');
     if (const ClientsSpec* clients = clientsOf(spec); clients && clients->fraction < 1)
         sentences.push_back("In each round, " + formatPercent(clients->fraction) +
                             " of the clients take part.");

@@ -122,7 +122,7 @@ std::string joinedLines(const Paragraph& lines) {
     return {lines.front().begin(), lines.back().end()};
 }
 
-/// Markdown wraps a paragraph anew, except after a backslash and before an item of a list or table.
+/// Markdown reflows a paragraph, except after a backslash and before an item of a list or table.
 std::string paragraphAsTyped(const Paragraph& source, LiveSpans& live) {
     std::string typed;
     bool breaks = false;

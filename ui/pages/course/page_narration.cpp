@@ -44,7 +44,8 @@ void PageNarration::findStops() {
 bool PageNarration::step(bool forwards) {
     if (!view_ || (!shown_ && !forwards)) return false;
     if (!shown_) findStops();
-    const std::ptrdiff_t next = shown_ ? static_cast<std::ptrdiff_t>(*shown_) + (forwards ? 1 : -1) : 0;
+    const int direction = forwards ? 1 : -1;
+    const std::ptrdiff_t next = shown_ ? static_cast<std::ptrdiff_t>(*shown_) + direction : 0;
     if (next >= std::ssize(stops_)) return false;
     show(next < 0 ? std::nullopt : std::optional<std::size_t>(next));
     return true;
