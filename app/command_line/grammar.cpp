@@ -389,8 +389,8 @@ void addExercises(Grammar& cli) {
                         "file FILE", "The solution")
                         .output);
     auto& grade =
-        add(Action::Grade, "grade", "Grade a class's submissions as CSV. They run with your rights",
-            "folder FOLDER",
+        add(Action::Grade, "grade",
+            "Grade a class's submissions as CSV, each in a sandbox if bubblewrap can run", "folder FOLDER",
             "A folder or zip archive with a script, notebook, archive or subfolder for each student");
     cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
     const auto addPoints = [&](ExerciseOptions& options) {

@@ -3,11 +3,24 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/estimate/run_replay.h"
 #include "engine/preview/step_preview.h"
 #include "engine/preview/step_work.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
+
+namespace {
+
+/// If an epoch's last batch cannot be divided evenly, the next step hides part of one sample's time. That
+/// matters only if a worker has few samples.
+bool hasShortUnevenEpochs(const ResolvedRun& run) {
+    constexpr std::int64_t kManySamples = 1000;
+    const std::int64_t samples = run.data().trainSamples.value_or(0), workers = run.spec().workers;
+    return samples % workers != 0 && samples < kManySamples * workers;
+}
+
+}  // namespace
 
 std::optional<double> predictedMeasure(const ResolvedRun& run, Metric metric) try {
     const Prediction prediction = previewPrediction(run);
@@ -37,7 +50,12 @@ std::optional<RunOutcome> exactOutcome(const ResolvedRun& run, std::span<const M
     if (!isSteady || !isUndisturbed || spec.runOn != RunOn::Virtual || spec.workers > kMaxWorkers ||
         spec.cluster.memoryGb || measures.empty() || !std::ranges::all_of(measures, isExact))
         return std::nullopt;
-    const Prediction prediction = predict(run);
+    Prediction prediction = predict(run);
+    if (hasShortUnevenEpochs(run) && prediction.steps && prediction.seconds && prediction.samplesPerSecond) {
+        const double repeated = RunReplay(run, {.steps = *prediction.steps}).secondsWith(spec);
+        *prediction.samplesPerSecond *= *prediction.seconds / repeated;
+        prediction.seconds = repeated;
+    }
     const MetricValues predicted = MetricValues::predictedBy(prediction);
     RunOutcome outcome{spec, {}};
     for (const Metric metric : kExact) outcome.metrics[metric] = predicted[metric];
@@ -46,7 +64,7 @@ std::optional<RunOutcome> exactOutcome(const ResolvedRun& run, std::span<const M
         !std::ranges::all_of(measures, [&](Metric one) { return predicted[one].has_value(); }))
         return std::nullopt;
     return outcome;
-} catch (const std::runtime_error&) {  // the run will report it
+} catch (const std::runtime_error&) {  // the run will report it, or is too long to repeat
     return std::nullopt;
 }
 

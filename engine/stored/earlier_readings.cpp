@@ -193,10 +193,13 @@ DataSpec withEarlierReading(DataSpec data, bool on) {
     return data;
 }
 
-DataSpec withReadingOf(const DataSpec& saved, DataSpec data) {
+DataSpec withReadingOf(const DataSpec& saved, const std::optional<DataSchema>& schema, DataSpec data) {
     // Earlier releases kept a row of totals without this setting. The fingerprint shows whether they did.
+    // A schema with a record decides by itself, so there the setting would have no effect.
+    const bool hasRecord = schema && schema->testSet;
     const auto* savedTable = std::get_if<CsvData>(&saved);
-    if (auto* table = std::get_if<CsvData>(&data); table && savedTable && !savedTable->keepTotals)
+    if (auto* table = std::get_if<CsvData>(&data);
+        table && savedTable && !savedTable->keepTotals && !hasRecord)
         table->keepTotals = false;
     setEarlierNames(data, readsEarlierNames(saved));
     return withEarlierReading(std::move(data), usesEarlierReading(saved));

@@ -42,6 +42,6 @@ inline constexpr std::array kEarlierClients{kEarlierReading, "data.keep_totals=t
 /// See CsvData::earlierReading. Kinds of data without that setting never have it.
 DataSpec withEarlierReading(DataSpec data, bool on = true);
 /// `data` with the switches of `saved`, so that they do not count as a difference between the two.
-DataSpec withReadingOf(const DataSpec& saved, DataSpec data);
+DataSpec withReadingOf(const DataSpec& saved, const std::optional<DataSchema>& schema, DataSpec data);
 
 }  // namespace rondo

@@ -164,7 +164,8 @@ def private_ranges():
              run_on="virtual", algorithm={"kind": "federated", "clients": 4, "fraction": 1}, stop={"rounds": 1},
              privacy={"kind": "noise", "multiplier": 1}))
     metadata = header("m.safetensors")
-    assert json.loads(metadata["rondo_trained"])["ranges"][0][1] <= 1
+    public = (x[80:] - x[80:].mean(0)) / x[80:].std(0)
+    assert numpy.isclose(json.loads(metadata["rondo_trained"])["ranges"][0][1], public.max(), rtol=1e-4)
     assert "fingerprint" not in json.loads(metadata["rondo_schema"])
     # With --settings the ranges are measured again.
     assert len({cli("export", "m.safetensors", "--to", "c", "--out", "-", *options).stdout

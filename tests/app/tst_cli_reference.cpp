@@ -32,7 +32,7 @@ QString withoutRoff(QString text) {
 /// Sets options, and the aliases of commands, as code. Markdown would read some of them as markup.
 QString prose(QString text) {
     static const QRegularExpression code(
-        R"((--[a-z][a-z-]*|(?<=Alias: )[a-z][a-z-]*|\S*<\w+>[\w.]*|\$[A-Z_:$]+|wss?://[A-Z:]*))");
+        R"((--[a-z][a-z_-]*|(?<=Alias: )[a-z][a-z-]*|\S*<\w+>[\w.]*|\$[A-Z_:$]+|wss?://[A-Z:]*))");
     return text.replace(code, "`\\1`");
 }
 

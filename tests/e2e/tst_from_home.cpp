@@ -117,7 +117,7 @@ class TestFromHome final : public QObject {
         SKIP_UNLESS_EXHAUSTIVE();
         QVERIFY(test::clickOn(*window_, "Run a first example") && runs());
         window_->showPlace(Place::Home);
-        QVERIFY(test::clickOn(*window_, "Gossip SGD"));
+        QVERIFY(test::clickOn(*window_, "Top-k sparsification"));
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().hasRun() && spec() == window_->document().validSpec(),
                                  60'000);
         QCOMPARE(window_->topBar().runName()->name(), window_->document().name());
@@ -132,7 +132,7 @@ class TestFromHome final : public QObject {
         QVERIFY(test::clickOn(window_->topBar(), "Run") && runs());
         const QString running = window_->document().name();
         window_->showPlace(Place::Home);
-        QVERIFY(test::clickOn(*window_, "Gossip SGD"));
+        QVERIFY(test::clickOn(*window_, "Top-k sparsification"));
         QVERIFY(window_->controller().busy());
         QCOMPARE(window_->topBar().runName()->name(), running);
         QVERIFY(test::clickOn(window_->messages(), "Stop it"));

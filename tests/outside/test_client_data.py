@@ -203,7 +203,7 @@ class ClientData(CommandLineTest):
         kept, shuffled = self.train(), self.train("split.kind=iid")
         self.assertEqual(shuffled["parameters"], kept["parameters"])
         self.assertEqual((shuffled["client_scores_are_estimates"], shuffled["clients"][2]["name"]), (True, "2"))
-        self.assertNotIn("worst_client_accuracy", self.train("split.kind=iid", "privacy.kind=dp"))
+        self.assertNotIn("worst_client_accuracy", self.train("split.kind=iid", "privacy.kind=dp", "data.test=0.2"))
 
     def test_row_numbers_and_the_clients_name_are_no_features(self):
         for name, client in ("NA", "east"), ("EU", "west"):

@@ -106,7 +106,7 @@ class ImageInputs(CommandLineTest):
         for x in windows, windows.transpose(1, 2), windows[:, :, :3]:
             self.save(x)
             self.assertGreater(self.json("run", "data.npz")["test_accuracy"], 0.9)
-        self.assertRegex(self.cli("run", "data.npz", "--set=data.read_as=auto").stderr, "warning: .*data.read_as")
+        self.assertRegex(self.cli("run", "data.npz", "--set=data.read_as=auto").stderr, "note: .* is flattened .*data.read_as")
 
 
 if __name__ == "__main__":

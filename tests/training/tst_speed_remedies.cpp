@@ -138,17 +138,19 @@ class TestSpeedRemedies : public QObject {
 
     void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised_data() {
         QTest::addColumn<double>("gbitPerS");
+        QTest::addColumn<double>("seconds");  // enough for a steady state, for which a remedy is predicted
         QTest::addColumn<bool>("stragglerMatters");
-        QTest::newRow("the server's link is full") << 0.1 << false;
-        QTest::newRow("the workers set the pace") << 100.0 << true;
+        QTest::newRow("the server's link is full") << 0.1 << 3.0 << false;
+        QTest::newRow("the workers set the pace") << 100.0 << 0.3 << true;
     }
     void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised() {
         SKIP_UNLESS_EXHAUSTIVE();
         QFETCH(double, gbitPerS);
+        QFETCH(double, seconds);
         QFETCH(bool, stragglerMatters);
         RunSpec spec = shortRun("server-async");
         spec.cluster.link.gbitPerS = gbitPerS;
-        spec.stop = {.steps = 100'000, .seconds = 0.3};
+        spec.stop = {.steps = 100'000, .seconds = seconds};
         const auto remedies = speedRemedies(resolveRun(spec));
         QCOMPARE(std::ranges::count(remedies, "Make all workers alike", &RunRemedy::title) > 0,
                  stragglerMatters);

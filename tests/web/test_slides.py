@@ -58,7 +58,7 @@ class Slides(unittest.TestCase):
 
     @exhaustive_only
     def test_a_server_counts_like_its_picture_when_workers_are_staggered(self):
-        said = self.narration("server-or-ring", options=("--step", 4))
+        said = self.narration("server-or-ring", "cluster.link.sharing=fifo", options=("--step", 4))
         self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said)),
                          ["Forward pass", "Backward pass", "Push", "Update", "Pull",
                           "Every worker has the new parameters, and the next push has already begun"])

@@ -178,6 +178,7 @@ void TopBar::setPlace(Place place, bool lesson) {
     // These two have a tab only while they are open.
     for (const Place other : {Place::Planner, Place::Cluster})
         places_->setTabVisible(tabOf(other), other == place);
+    places_->updateGeometry();  // QTabBar does not ask for the room of a tab that appears
     places_->setCurrentIndex(tabOf(place));
     search_->setVisible(place == Place::Home || (place == Place::Course && !lesson));
     if (lesson_) lesson_->setVisible(lesson);

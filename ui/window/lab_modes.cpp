@@ -277,6 +277,9 @@ void LabModes::describeForm(LabLook& look) const {
     look.tabs.plots = demo.plots;
     look.cards.showsSamples = demo.samples;
     look.cards.foldsTabs = !hasTabs;
+    // Without the tabs, the picture is large enough beside all four plots of a question about learning.
+    look.cards.widensCurves = !hasTabs && !demo.question.isAboutSpeed() && demo.plots.isEmpty() &&
+                              panelNameFor(demo.picture) != u"curves";
     look.cards.hasCurves = !demo.question.measures(Metric::ReconstructionError) || parts_.store.hasRun();
 }
 

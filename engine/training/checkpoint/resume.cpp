@@ -113,7 +113,7 @@ RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
                         if (before.empty() == path.empty()) path = before;
                     });
     now.weights.startFrom = checkpoint.spec.weights.startFrom;  // the checkpoint has newer weights
-    now.data = withReadingOf(checkpoint.spec.data, std::move(now.data));
+    now.data = withReadingOf(checkpoint.spec.data, checkpoint.schema, std::move(now.data));
     // Naming the target that was guessed changes nothing. The fingerprint shows whether it is the same.
     if (checkpoint.schema && withTarget(checkpoint.spec.data, targetOf(now.data)) == now.data)
         now.data = checkpoint.spec.data;

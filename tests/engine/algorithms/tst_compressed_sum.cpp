@@ -223,15 +223,25 @@ class TestCompressedSum : public QObject {
         }
     }
 
+    void chunksOfManyRanks_areSentInPortions_andTakeNoLonger_data() {
+        QTest::addColumn<bool>("isFair");
+        QTest::addColumn<int>("moreLatencies");
+        QTest::newRow("fifo") << false << 0;
+        // The chunks of a portion arrive together, so the second and the third portion wait for them.
+        QTest::newRow("fair") << true << 2;
+    }
     void chunksOfManyRanks_areSentInPortions_andTakeNoLonger() {
         SKIP_UNLESS_EXHAUSTIVE();
+        QFETCH(bool, isFair);
+        QFETCH(int, moreLatencies);
         constexpr int kRanks = 600;
         const std::vector buckets{bucketOf(kRanks * 1000)};
         RunSpec spec;
         spec.workers = kRanks;
         spec.compression = Fp16Compression{};
+        spec.cluster.link.sharing = isFair ? LinkSharing::Fair : LinkSharing::Fifo;
         RunControl control(kRanks, true);
-        const auto runtime = makeVirtualRuntime(kRanks, {}, 1, control);
+        const auto runtime = makeVirtualRuntime(kRanks, spec.cluster, 1, control);
         int underWay = 0, most = 0;
         runtime->run([&](Rank rank) {
             Counting comm(runtime->communicator(rank, Lane::Compute), underWay, most);
@@ -241,8 +251,10 @@ class TestCompressedSum : public QObject {
         });
         QCOMPARE(underWay, 0);
         QVERIFY2(most <= kRanks * kMostChunksAhead, qPrintable(QString::number(most)));
-        const double theory = compressedSeconds(spec.compression, buckets[0], networkTermsOf({}, kRanks));
-        QVERIFY(std::abs(secondsOf(runtime->now()) / theory - 1) < 1e-3);
+        const double theory = compressedSeconds(spec.compression, buckets[0], networkTermsOf({}, kRanks)) +
+                              moreLatencies * spec.cluster.link.latencyUs * 1e-6;
+        QVERIFY2(std::abs(secondsOf(runtime->now()) / theory - 1) < 1e-3,
+                 qPrintable(QString("%1 s, expected %2 s").arg(secondsOf(runtime->now())).arg(theory)));
     }
 
     void sparseFormats_growWithTheWorldInBothDirections() {

@@ -51,7 +51,7 @@ inline bool clickSweepOf(const QWidget& widget, const QString& label) {
     const QString name = "Sweep " + label;
     for (QAbstractButton* one : widget.findChildren<QAbstractButton*>())
         if (one->accessibleName() == name && one->parentWidget()->isVisible())
-            one->parentWidget()->findChild<QAbstractSlider*>()->setFocus();
+            if (auto* slider = one->parentWidget()->findChild<QAbstractSlider*>()) slider->setFocus();
     return clickOn(widget, name);
 }
 

@@ -216,7 +216,8 @@ void LabPage::restore() {
 
 LabPage::Proportions& LabPage::proportions() {
     if (theme().sparse) return showsForm() ? projectedQuestion_ : projected_;
-    return compact_ ? question_ : usual_;
+    if (!compact_) return usual_;
+    return arranged_.widensCurves ? learningQuestion_ : question_;
 }
 
 void LabPage::onDragged() {

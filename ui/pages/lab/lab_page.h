@@ -86,6 +86,7 @@ class LabPage final : public Themed<QWidget> {
         bool hasCurves = true;
         bool offersDerivation = true;
         bool foldsTabs = false;     ///< the bottom card gives way to the picture while the Lab is compact
+        bool widensCurves = false;  ///< two columns of plots, while the Lab is compact
         bool showsSamples = false;  ///< below the curves, while the Lab is compact
         bool fillsStage = false;    ///< the main view leaves room only for the form
         bool operator==(const Arrangement&) const = default;
@@ -148,8 +149,8 @@ class LabPage final : public Themed<QWidget> {
     QuestionSlide* questionSlide_ = nullptr;
     std::optional<NarratedStop::Shows> slide_;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
-    Proportions usual_{0.32, 0.31}, question_{0.32, 0.3}, projected_{0.35, 0.27},
-        projectedQuestion_{0.34, 0.33};
+    Proportions usual_{0.32, 0.31}, question_{0.32, 0.3}, learningQuestion_{0.44, 0.3},
+        projected_{0.35, 0.27}, projectedQuestion_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
     bool compact_ = false, showsOtherRun_ = false, hadQuestion_ = false, predicts_ = true, presents_ = false,

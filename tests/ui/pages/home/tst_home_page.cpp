@@ -10,6 +10,7 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/pages/home/card_contents.h"
 #include "ui/pages/home/course_page.h"
@@ -320,7 +321,7 @@ class TestHomePage final : public QObject {
                 }
                 for (const Topic& topic : presetTopics()) {
                     click(*home_, topic.title);
-                    QCoreApplication::processEvents();
+                    test::settleLayouts();
                     problems << test::textProblems(*home_);
                 }
             }

@@ -321,7 +321,7 @@ class TestViewPicture final : public QObject {
         save(folder_->path("typed.pdf"), PictureFormat::Svg);
         QVERIFY(folder_->read("typed.pdf").startsWith("%PDF-"));
         save(folder_->path("typed.PNG"), {});
-        QVERIFY(!QImage::fromData(folder_->read("typed.PNG"), "PNG").isNull());
+        QVERIFY(!QImage::fromData(folder_->read("typed.png"), "PNG").isNull());
     }
 
     void chosenKind_isTheSuffixOfTheName_data() {
