@@ -168,6 +168,8 @@ class InChromium(Served):
     def await_picture(self, width, height):
         shown = "document.getElementById('note')?.hidden && (c => [c.width, c.height])(document.querySelector('canvas'))"
         wait_for(lambda: self.tab.evaluate_while_loading(shown) == [width, height], "the picture")
+        # With its first pixels, noVNC changes how it names keys, so the server would miss the release of one that is held by then.
+        wait_for(lambda: self.tab.evaluate("document.querySelector('canvas').getContext('2d').getImageData(0, 0, 1, 1).data[3]"), "pixels")
         self.until(lambda: [0, 0, width, height] in [each["box"] for each in self.widgets(path="#mainWindow$")], "the window's new size")
 
     def press(self, combination):

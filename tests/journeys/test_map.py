@@ -142,6 +142,7 @@ class Map(Journey):
         self.start()
         self.gestures = 0
         self.open_example("ring order", "In which order should a ring visit three sites?")
+        self.find("Finished.*", "TopBar")  # The example runs when it opens, and the Map cannot be edited meanwhile.
         self.find("(?s).*Goal: drag.*", "/TopologyView$")
         self.screenshot("goal")
         for worker, site in (1, "Berlin"), (3, "Oslo"), (2, "Oslo"), (4, "Lyon"):
