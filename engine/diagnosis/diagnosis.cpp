@@ -190,8 +190,12 @@ class TrainingDiagnosis {
         if (cause.cost >= predicted.stepSeconds / step_ - kTolerance) return {};
         const auto& [run, amounts] = std::tie(input_.finished->run, input_.finished->amounts);
         const std::int64_t samples = run.data().trainSamples.value_or(0);
-        return predictDelay(cause.repaired, run.model(), samples, amounts, measured_.steps, cause.machines)
-            .value_or(Delay{});
+        Delay next =
+            predictDelay(cause.repaired, run.model(), samples, amounts, measured_.steps, cause.machines)
+                .value_or(Delay{});
+        // A link that limits the repaired cluster may be hidden behind the suspects in the real one.
+        if (namesSharedLink(next)) next.stepSeconds = costOfLinks(input_, cause, next.parts) * step_;
+        return next;
     }
 
     double considerPredicted(Delay delay) {

@@ -114,8 +114,8 @@ bool isSlowLink(const SlowPart& suspect) {
 }
 
 /// The slow workers' links and the shared ones, the busiest first. The server's link and a medium for all are
-/// overheads of the strategy, so without a site beside them they are tested only if the prediction names
-/// them.
+/// overheads of the strategy, so they are tested only beside a site or a slow link, or if the prediction
+/// names them.
 std::vector<CausePart> rankingOf(const DiagnosisInput& input, const RepeatedCause& cause,
                                  const std::vector<SlowPart>& suspects) {
     std::vector<CausePart> slow;
@@ -127,7 +127,8 @@ std::vector<CausePart> rankingOf(const DiagnosisInput& input, const RepeatedCaus
             traffic.push_back({link.from, link.to, static_cast<double>(link.traffic.payloadBytes)});
     std::vector<CausePart> ranking = suspectLinksOf(cause.simulated, cause.machines, slow, traffic);
     const auto& predicted = input.prediction.delay;
-    const bool isTested = (predicted && std::ranges::any_of(predicted->parts, isSharedLink)) ||
+    const bool isTested = !slow.empty() ||
+                          (predicted && std::ranges::any_of(predicted->parts, isSharedLink)) ||
                           std::ranges::count(ranking, CausePart::What::Uplink, &CausePart::what) > 0;
     if (!isTested)
         std::erase_if(ranking, [](const CausePart& link) { return isSharedLink(link) && !link.site; });
@@ -210,7 +211,25 @@ RepeatedCause searchCause(RunReplay& replay, RepeatedCause cause, std::vector<Sl
     return cause;
 }
 
+RunReplay replayOf(const DiagnosisInput& input) {
+    const FinishedSteps& finished = *input.finished;
+    return {finished.run,
+            {input.measured.steps, finished.firstStep, finished.amounts, finished.endsAsPlanned,
+             finished.samples}};
+}
+
 }  // namespace
+
+double costOfLinks(const DiagnosisInput& input, const RepeatedCause& cause,
+                   std::span<const CausePart> links) try {
+    RunReplay replay = replayOf(input);
+    const double seconds = replay.secondsWith(cause.simulated);
+    RunSpec unlimited = cause.simulated;
+    unlimited.cluster = withFasterLinks(unlimited.cluster, links, kUnlimitedFactor);
+    return 1 - replay.secondsWith(unlimited) / seconds;
+} catch (const std::runtime_error&) {
+    return 0;  // the budget is spent
+}
 
 std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input) {
     if (!input.finished) return std::nullopt;
@@ -230,8 +249,7 @@ std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input) {
         std::vector<SlowPart> suspects = suspectsOf(spec, cause.machines);
         const std::vector<CausePart> ranking = rankingOf(input, cause, suspects);
         if (suspects.empty() && ranking.empty()) return std::nullopt;
-        RunReplay replay(finished.run, {input.measured.steps, finished.firstStep, finished.amounts,
-                                        finished.endsAsPlanned, finished.samples});
+        RunReplay replay = replayOf(input);
         // Costs are only as good as the repetition. A real run has noise that no simulation repeats.
         const double seconds = replay.secondsWith(spec),
                      tolerance = real.runOn == RunOn::Virtual ? 0.01 : 0.15;

@@ -19,4 +19,7 @@ struct RepeatedCause {
 /// take as long as the steps did, or if it is too expensive.
 std::optional<RepeatedCause> findRepeatedCause(const DiagnosisInput& input);
 
+/// The fraction of the same steps that is saved if these links have no limit, while every suspect stays.
+double costOfLinks(const DiagnosisInput& input, const RepeatedCause& cause, std::span<const CausePart> links);
+
 }  // namespace rondo

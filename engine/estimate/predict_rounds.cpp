@@ -104,13 +104,20 @@ Delay contentionAtServer(const RunSpec& spec, double seconds) {
                 "The latency of the server's link is the largest overhead"};
     const double gbitPerS = link.bytesPerSecond * 8 / 1e9;
     if (const auto medium = spec.cluster.mediumGbitPerS; medium && *medium <= gbitPerS)
-        return {BottleneckKind::Link, std::nullopt, seconds,
-                "All clients compete for a shared medium of " + formatBandwidth(*medium)};
-    const std::string cause = "The server's " + formatBandwidth(gbitPerS) + " link is the largest overhead";
+        return {.kind = BottleneckKind::Link,
+                .rank = {},
+                .stepSeconds = seconds,
+                .cause = "All clients compete for a shared medium of " + formatBandwidth(*medium),
+                .parts = {{CausePart::What::Medium, {}, *medium}}};
+    std::string cause = "The server's " + formatBandwidth(gbitPerS) + " link is the largest overhead";
+    if (aggregatingSites(spec).empty())
+        cause += ", shared by " + counted(chosenPerRound(*clientsOf(spec)), "client");
     const auto rank = static_cast<std::int32_t>(clientsOf(spec)->clients);
-    if (!aggregatingSites(spec).empty()) return {BottleneckKind::Server, rank, seconds, cause};
-    return {BottleneckKind::Server, rank, seconds,
-            cause + ", shared by " + counted(chosenPerRound(*clientsOf(spec)), "client")};
+    return {.kind = BottleneckKind::Server,
+            .rank = rank,
+            .stepSeconds = seconds,
+            .cause = cause,
+            .parts = {{CausePart::What::ServerLink, rank, gbitPerS}}};
 }
 
 /// Plays the same rounds on changed clusters.

@@ -36,6 +36,23 @@ def drawn_settings(draw, algorithm):
             "algorithm": {**algorithm, "clients": len(workers)} if is_federated else algorithm}
 
 
+def drawn_room(draw, algorithm):
+    """One switch, where slow machines may hide the server's link or the medium."""
+    settings = drawn_settings(draw, algorithm)
+    workers = settings["workers"] = draw.randint(2, 4 if algorithm["kind"] == "pipeline" else 6)
+    cluster = settings["cluster"] = {"link": {"gbit_per_s": 0.02}, "sites": [], "overrides": [
+        {"worker": worker, **draw.choice([{"gbit_per_s": 0.02 / draw.uniform(1.5, 8)}] * 3 + [{"speed": draw.uniform(0.0002, 0.002)}])}
+        for worker in draw.sample(range(workers), draw.randint(1, min(2, workers - 1)))]}
+    if algorithm["kind"] in ("parameter_server", "federated"):
+        cluster["server_link"] = {"gbit_per_s": draw.choice([0.01, 0.02, 0.02, 0.04])}
+    else:
+        cluster["medium_gbit_per_s"] = draw.choice([0.02, 0.04])
+    if algorithm["kind"] == "federated":
+        settings["algorithm"]["clients"] = workers
+        cluster["clients_on_workers"] = draw.random() < 0.5
+    return settings
+
+
 def with_faster(settings, links, factor):
     """A link is a site's name, or a key of the cluster, and the key of its rate."""
     faster = copy.deepcopy(settings)
@@ -89,6 +106,27 @@ class LinkVerdicts(CommandLineTest):
                 checked += self.check(settings)
         print(f"{checked} of {count} verdicts name their links one by one")
         self.assertGreater(checked, count / 2)
+
+    def test_a_shared_link_is_not_blamed_for_time_that_a_slow_machine_hides(self):
+        draw, blamed = random.Random(os.environ.get("RONDO_SEED", "1")), []
+        rooms = [drawn_room(draw, algorithm) for algorithm in STRATEGIES * (10 if EXHAUSTIVE else 1)
+                 if algorithm.get("collective") != "hierarchical"]
+        for algorithm in SERVER, {"kind": "federated", "fraction": 1, "clients": 3}:
+            rooms.append({**drawn_room(draw, algorithm), "workers": 3, "algorithm": algorithm, "cluster": {
+                "link": {"gbit_per_s": 0.02}, "server_link": {"gbit_per_s": 0.02}, "overrides": [{"worker": 1, "gbit_per_s": 0.005}],
+                "clients_on_workers": "clients" in algorithm}})
+        for settings in rooms:
+            report = self.run_with(settings)
+            found, unlimited = report["bottleneck"], copy.deepcopy(settings)
+            blamed.append(found["rank"])
+            if not re.search("server|medium", found["cause"]) or re.search(r"(orker|lient|tage)s? \d", found["cause"]):
+                continue
+            unlimited["cluster"].update({"server_link": {"gbit_per_s": UNLIMITED}} if "server_link" in settings["cluster"]
+                                        else {"medium_gbit_per_s": UNLIMITED})
+            with self.subTest(settings=json.dumps(settings)):
+                self.assertAlmostEqual(found["fraction"], 1 - self.run_with(unlimited)["seconds"] / report["seconds"], delta=0.03,
+                                       msg=found["text"])
+        self.assertEqual(blamed[-2:], [1, 1])
 
     def test_a_remedy_holds_if_the_workers_share_their_steps(self):
         draw = random.Random(2)
