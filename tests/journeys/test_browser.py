@@ -266,6 +266,30 @@ class InChromium(Served):
         self.screenshot("browser-too-large")
         self.assertNotIn(large.name, self.uploaded())
 
+    def test_an_upload_is_cancelled_and_an_offer_is_closed(self):
+        def click_in_page(selector):
+            for buttons in 1, 0:
+                self.send_mouse("mousePressed" if buttons else "mouseReleased", buttons=buttons, **self.tab.point(selector, 0, 0.5, 0.5))
+        self.start()
+        self.xdotool("key", "ctrl+n", "ctrl+s")
+        self.save_as("unwanted.json")
+        self.tab.sees("Download unwanted.json")
+        click_in_page("#offers button")
+        wait_for(lambda: "Download" not in self.tab.text(), "the end of the offer")
+
+        (large := self.folder / "large.csv").touch()
+        os.truncate(large, 1_000_000_000)
+        self.tab.call("Network.enable")
+        self.tab.call("Network.emulateNetworkConditions", offline=False, latency=0, downloadThroughput=-1, uploadThroughput=1e6)
+        self.drop(large)
+        self.tab.sees("Click here to cancel")
+        wait_for(lambda: list(self.home.rglob(large.name)), "the first bytes")
+        click_in_page("#note")
+        wait_for(lambda: "Uploading" not in self.tab.text() and not list(self.home.rglob(large.name)), "the end of the upload")
+        self.assertEqual(list(self.downloads.glob("*")), [])
+        self.xdotool("key", "alt+1")  # The window has the keyboard again.
+        self.find("Run a first example")
+
     def test_a_lecture_comes_as_a_folder_and_leaves_as_an_archive(self):
         self.start()
         lecture = ROOT / "tests/ui/lecture-format-3"

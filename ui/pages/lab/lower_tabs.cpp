@@ -88,6 +88,9 @@ void LowerTabs::fit() {
         dropLast();
         showTabsOf(shown);
     }
+    // The last tab cannot move to the menu, so the controls make room for it.
+    if (const int missing = tabBar()->sizeHint().width() - room; controls_ && !allFit && missing > 0)
+        controls_->setFixedWidth(std::max(0, controls_->width() - missing));
     // Deleted later, because one of these actions may be the caller.
     for (QAction* entry : overflow().actions()) {
         overflow().removeAction(entry);

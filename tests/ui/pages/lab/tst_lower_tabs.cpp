@@ -2,6 +2,7 @@
 #include <QAction>
 #include <QMenu>
 #include <QMenuBar>
+#include <QTabBar>
 #include <QTabWidget>
 #include <QTest>
 #include <QToolButton>
@@ -58,6 +59,17 @@ class tst_lower_tabs : public QObject {
         QVERIFY(pane<ServingPanel>()->isVisible());
         press(Qt::Key_1);
         QVERIFY(window_->panels().get<TimelineView>().isVisible());
+    }
+
+    void theLastTab_isWholeInANarrowCard() {
+        window_->setTheme(Theme::projector());
+        window_->store().apply(test::RingRun{}.all());
+        QTabWidget* tabs = window_->panels().tabs();
+        for (const int width : {700, 600, 540}) {
+            tabs->setFixedWidth(width);
+            QTRY_VERIFY(tabs->width() == width &&
+                        tabs->tabBar()->width() >= tabs->tabBar()->sizeHint().width());
+        }
     }
 
     void results_haveATabOnceThereIsARun_andKeysForTheirSections() {
