@@ -97,13 +97,24 @@ class Lecture(Journey):
         self.find(TITLES[0], "pageTitle")
         self.assertEqual(self.widgets(path="TopBar|pageTile"), [])
         slides, last = {}, None
-        while (texts := [each["text"] for each in self.widgets(".+", "lessonScreen")]) != last:
+
+        def shown():
+            return [each["text"] for each in self.widgets(".+", "lessonScreen")]
+
+        def moves_on():
+            """A page ignores the key while it loads its recordings."""
+            keys = self.state()["inputs"]["keys"]
+            self.xdotool("key", "Next")
+            self.until(lambda: self.state()["inputs"]["keys"] > keys, "the key")
+            return shown() != last or TITLES[-1] in slides
+
+        while (texts := shown()) != last:
             said = slides.setdefault(self.find(".+", "pageTitle")["text"], [])
             if not said:
                 self.screenshot("lecture-slide" if len(slides) == 5 else f"review-slide-{len(slides)}")
             said.append(" ".join(texts))
             last = texts
-            self.xdotool("key", "Next")
+            self.until(moves_on, "the next slide")
         self.xdotool("key", "Escape")
         return slides
 
