@@ -113,9 +113,13 @@ class Journey(unittest.TestCase):
         self.xdotool("key", "ctrl+a", "type", "--", text)
 
     def choose_file(self, dialog, file):
+        def is_typed():
+            """At this speed, Qt's dialog sometimes replaces the path by the file's name."""
+            self.xdotool("key", "ctrl+a")
+            self.xdotool("type", "--delay", 2, file)
+            return self.widgets(re.escape(str(file)), "QFileDialog.*QLineEdit")
         self.focus(dialog)
-        self.xdotool("key", "ctrl+a")
-        self.xdotool("type", "--delay", 2, file)
+        self.until(is_typed, f"the typing of {file}")
         self.xdotool("key", "Return")
         self.focus("Rondo")
 
