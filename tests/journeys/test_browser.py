@@ -228,12 +228,15 @@ class InChromium(Served):
         self.find(re.escape(name), "QFileDialog.*QLineEdit")
         self.xdotool("key", "Return")
 
+    def click_in_page(self, selector):
+        place = self.tab.point(selector, 0, 0.5, 0.5)
+        for buttons in 1, 0:
+            self.send_mouse("mousePressed" if buttons else "mouseReleased", buttons=buttons, **place)
+
     def download(self, name):
         self.tab.sees(f"Download {name}")
         self.screenshot("browser-download")
-        place = self.tab.point("#offers li:last-child a", 0, 0.5, 0.5)
-        for buttons in 1, 0:
-            self.send_mouse("mousePressed" if buttons else "mouseReleased", buttons=buttons, **place)
+        self.click_in_page("#offers li:last-child a")
         wait_for((self.downloads / name).exists, f"the download of {name}")
         wait_for(lambda: "Download" not in self.tab.text(), "the end of the offer")
         return self.downloads / name
@@ -267,14 +270,11 @@ class InChromium(Served):
         self.assertNotIn(large.name, self.uploaded())
 
     def test_an_upload_is_cancelled_and_an_offer_is_closed(self):
-        def click_in_page(selector):
-            for buttons in 1, 0:
-                self.send_mouse("mousePressed" if buttons else "mouseReleased", buttons=buttons, **self.tab.point(selector, 0, 0.5, 0.5))
         self.start()
         self.xdotool("key", "ctrl+n", "ctrl+s")
         self.save_as("unwanted.json")
         self.tab.sees("Download unwanted.json")
-        click_in_page("#offers button")
+        self.click_in_page("#offers button")
         wait_for(lambda: "Download" not in self.tab.text(), "the end of the offer")
 
         (large := self.folder / "large.csv").touch()
@@ -284,7 +284,7 @@ class InChromium(Served):
         self.drop(large)
         self.tab.sees("Click here to cancel")
         wait_for(lambda: list(self.home.rglob(large.name)), "the first bytes")
-        click_in_page("#note")
+        self.click_in_page("#note")
         wait_for(lambda: "Uploading" not in self.tab.text() and not list(self.home.rglob(large.name)), "the end of the upload")
         self.assertEqual(list(self.downloads.glob("*")), [])
         self.xdotool("key", "alt+1")  # The window has the keyboard again.

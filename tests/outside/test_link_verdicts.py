@@ -108,9 +108,14 @@ class LinkVerdicts(CommandLineTest):
         self.assertGreater(checked, count / 2)
 
     def test_a_shared_link_is_not_blamed_for_time_that_a_slow_machine_hides(self):
-        draw, blamed = random.Random(os.environ.get("RONDO_SEED", "1")), []
+        draw, blamed, checked = random.Random(os.environ.get("RONDO_SEED", "1")), [], 0
         rooms = [drawn_room(draw, algorithm) for algorithm in STRATEGIES * (10 if EXHAUSTIVE else 1)
                  if algorithm.get("collective") != "hierarchical"]
+        # Two stragglers hide a part of what the server's link costs, and one slow link hides all of it.
+        rooms.append({**drawn_room(draw, {"kind": "federated", "fraction": 1}), "workers": 6,
+                      "algorithm": {"kind": "federated", "fraction": 1, "clients": 6}, "cluster": {
+                          "link": {"gbit_per_s": 0.02}, "server_link": {"gbit_per_s": 0.02},
+                          "overrides": [{"worker": worker, "speed": 0.0018} for worker in (0, 4)]}})
         for algorithm in SERVER, {"kind": "federated", "fraction": 1, "clients": 3}:
             rooms.append({**drawn_room(draw, algorithm), "workers": 3, "algorithm": algorithm, "cluster": {
                 "link": {"gbit_per_s": 0.02}, "server_link": {"gbit_per_s": 0.02}, "overrides": [{"worker": 1, "gbit_per_s": 0.005}],
@@ -123,9 +128,12 @@ class LinkVerdicts(CommandLineTest):
                 continue
             unlimited["cluster"].update({"server_link": {"gbit_per_s": UNLIMITED}} if "server_link" in settings["cluster"]
                                         else {"medium_gbit_per_s": UNLIMITED})
+            checked += 1
             with self.subTest(settings=json.dumps(settings)):
                 self.assertAlmostEqual(found["fraction"], 1 - self.run_with(unlimited)["seconds"] / report["seconds"], delta=0.03,
                                        msg=found["text"])
+        print(f"{checked} of {len(rooms)} verdicts name a shared link alone")
+        self.assertGreater(checked, 0)
         self.assertEqual(blamed[-2:], [1, 1])
 
     def test_a_remedy_holds_if_the_workers_share_their_steps(self):
