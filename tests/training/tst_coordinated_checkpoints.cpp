@@ -352,10 +352,9 @@ class TestCoordinatedCheckpoints : public QObject {
         std::atomic<bool> struck = false;
         elsewhere.pool.onCommand = [&](MemberId, const RankCommand& order) {
             const auto* goOn = std::get_if<AllowSteps>(&order);
-            const auto saved = resumed ? nullptr : readCheckpoint(file).ok() ? readFrom(file) : nullptr;
-            const bool goesBack = resumed || (saved && saved->stepsDone >= 12);
-            if (goOn && goOn->upTo.value >= 18 && goesBack && !struck.exchange(true))
-                elsewhere.pool.kill(victim);
+            // By now all ranks have sent their states after step 12, even if the disk is still busy with
+            // them.
+            if (goOn && goOn->upTo.value >= 18 && !struck.exchange(true)) elsewhere.pool.kill(victim);
         };
         const TrainingResult result = elsewhere.train(options);
         QVERIFY(struck);
