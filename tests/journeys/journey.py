@@ -97,9 +97,10 @@ class Journey(unittest.TestCase):
         return "mousemove", round(x + across * width), y + height // 2
 
     def click(self, text, path=""):
-        # A new dialog lists its widgets before the window manager has shown it.
-        self.until(lambda: all(self.find(text, path)["box"][2:]), f"the appearance of {path} {text}")
-        self.xdotool(*self.point(self.find(text, path)), "click", 1)
+        def in_sight():
+            widget = self.find(text, path)
+            return all(widget["box"][2:]) and widget
+        self.xdotool(*self.point(self.until(in_sight, f"the appearance of {path} {text}")), "click", 1)
 
     def choose(self, menu, *entries):
         """Qt ignores a click in a menu unless it has seen the pointer travel there, so the pointer starts in a corner."""

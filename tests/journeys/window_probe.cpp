@@ -13,6 +13,8 @@
 #include <QTabBar>
 #include <QTableView>
 #include <QTimer>
+#include <QWindow>
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -100,6 +102,13 @@ void listWidgets(const QWidget& widget, QString path, QJsonArray& list) {
         if (!child->isWindow()) listWidgets(*child, path, list);
 }
 
+/// Until the window manager has mapped a window, Qt may report it at the corner of the screen.
+bool isBeingPlaced(const QWidget* window) {
+    if (!window->isVisible() || window->isMinimized() || window->testAttribute(Qt::WA_DontShowOnScreen))
+        return false;
+    return !window->windowHandle()->isExposed();
+}
+
 class WindowProbe final : public QObject {
   public:
     WindowProbe() : QObject(qApp) {
@@ -136,6 +145,7 @@ class WindowProbe final : public QObject {
     }
 
     void customEvent(QEvent* /*event*/) override {
+        if (std::ranges::any_of(QApplication::topLevelWidgets(), isBeingPlaced)) return;
         QJsonArray widgets;
         QStringList windows;
         for (const QWidget* window : QApplication::topLevelWidgets()) {
