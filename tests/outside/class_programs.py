@@ -112,6 +112,7 @@ class Host:
     def tap(self):
         tap = Tap(self.port)
         self.test.addCleanup(tap.listener.close)
+        self.test.addCleanup(tap.listener.shutdown, socket.SHUT_RD)  # Otherwise its thread may accept for a later listener.
         return tap
 
     def finish(self, code=0):

@@ -163,6 +163,7 @@ class RawSocket {
     bool more() {
         char bytes[65536];
         const auto got = ::recv(socket_, bytes, sizeof bytes, 0);
+        if (got < 0 && errno == EINTR) return true;
         if (got > 0) rest_.append(bytes, static_cast<std::size_t>(got));
         if (got == 0 || (got < 0 && errno == ECONNRESET)) ended_ = true;
         return got > 0;
