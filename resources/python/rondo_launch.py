@@ -30,6 +30,11 @@ def answer(reason: str) -> None:
     os.write(ENGINE_DESCRIPTOR, json.dumps([{"do": "fail" if reason else "clock", "text": reason}]).encode() + b"\n")
 
 
+def await_engine() -> None:
+    """The engine rejects a second line that arrives before it has replied to the first."""
+    os.read(ENGINE_DESCRIPTOR, 1024)
+
+
 def needed_paths() -> str:
     """The interpreter, and then what it needs to import PyTorch, one path a line."""
     import torch
@@ -51,10 +56,11 @@ def main() -> None:
         from rondo import gloo_check
         gloo_check.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5:])
     elif not reason and sys.argv[1] == "--paths":
-        os.read(ENGINE_DESCRIPTOR, 1024)  # The engine has then read the first answer.
+        await_engine()
         answer(needed_paths())
     elif not reason and sys.argv[1] == "--convert":
         from rondo.models.from_file import convert_file
+        await_engine()
         answer(convert_file(sys.argv[2], sys.argv[3], sys.argv[4], list(map(int, sys.argv[5:]))))
     elif not reason:
         from rondo.simulator.launcher import launch

@@ -3,6 +3,7 @@ import copy
 import json
 import os
 import re
+import socket
 import subprocess
 import sys
 import unittest
@@ -300,6 +301,17 @@ class Models(CommandLineTest):
         with self.assertRaisesRegex(ValueError, r"shape \(4, 16\) for fc6.weight"):
             load_weights(other, self.folder / "end.safetensors")
         self.assertTrue(torch.equal(floats(other), before))
+
+    def test_a_file_runs_only_after_the_engine_has_replied_to_the_first_line(self):
+        """Otherwise a busy engine reads two lines at once, and rejects this Python."""
+        (file := self.folder / "net.py").write_text("import select, torch\n"
+                                                    "assert not select.select([3], [], [], 0)[0], 'the reply is unread'\n"
+                                                    "net = torch.nn.Sequential(torch.nn.Linear(3, 2))\n")
+        engine, python = map(self.enterContext, socket.socketpair())
+        engine.sendall(b"{}\n")
+        command = [sys.executable, ROOT / "resources/python/rondo_launch.py", "--convert", file, "net", self.folder / "converted", "3"]
+        subprocess.run(["sh", "-c", 'exec "$@" 3<&0', "sh", *command], stdin=python, check=True)
+        self.assertEqual([json.loads(line) for line in engine.recv(4096).splitlines()], [[{"do": "clock", "text": ""}]] * 2)
 
     def test_the_benchmark_trains_its_peers_models(self):
         for name in "resnet", *COURSE_MODELS:

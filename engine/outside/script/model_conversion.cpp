@@ -17,7 +17,7 @@ Result<RunSpec> convertModel(const ModelSource& source, const std::string& folde
             startPython({.script = file, .folder = std::filesystem::path(file).parent_path().string()},
                         arguments, {[](const std::string&, bool) {}, [&] { return stop.stop_requested(); }},
                         PythonProcess::Gpus::Hidden);
-        if (std::string why = python->receive().back().text; !why.empty()) return Problem{"", std::move(why)};
+        if (const std::string why = python->exchange({}).back().text; !why.empty()) return Problem{"", why};
         RunSpec spec;
         Problems problems;
         readInto(spec, valueOrThrow(loadJson(folder + "/run.json")).as_object(), problems);
