@@ -74,8 +74,9 @@ class StatedEpsilon(CommandLineTest):
         host = self.host(2, 1000, rounds=10**6)
         host.wait_for("^step +[1-9]")
         self.machines[1].kill()
-        host.wait_for("continuing from step .* with 2 workers")
-        host.wait_for("^step +[1-9]")
+        first = int(host.wait_for(r"continuing from step (\d+) with 2 workers")[1])
+        while int(host.wait_for(r"^step +(\d+)")[1]) < first:  # The evaluation of an earlier round may still arrive.
+            pass
         host.process.send_signal(2)
         host.process.communicate(timeout=100)
         report = json.loads((self.folder / "report.json").read_text())
