@@ -22,7 +22,8 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 120
 CORNER = 1365, 767
-WITHOUT_FRAMES = """<openbox_config xmlns="http://openbox.org/3.4/rc">
+# Windows have no frames. With mouse bindings, Openbox would hold back each click, and a later key could overtake it.
+OPENBOX_CONFIG = """<openbox_config xmlns="http://openbox.org/3.4/rc"><mouse/>
 <applications><application class="*"><decor>no</decor></application></applications></openbox_config>"""
 
 parse_once = functools.lru_cache(maxsize=1)(json.loads)  # A frame is read many times.
@@ -34,8 +35,9 @@ class Journey(unittest.TestCase):
         self.home, self.probe = self.folder / "home", self.folder / "probe.json"
         self.home.mkdir()
         self.expected_problems = []
-        display = self.spawn(["Xvfb", "-displayfd", "1", "-screen", "0", "1366x768x24", "-nolisten", "tcp", "-noreset"],
-                             stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        # A key must not repeat when a busy machine delays its release.
+        display = self.spawn(["Xvfb", "-displayfd", "1", "-screen", "0", "1366x768x24", "-nolisten", "tcp", "-noreset",
+                              "-ardelay", "60000"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("XDG_", "QT_", "WAYLAND_"))}
         self.environment.update(HOME=str(self.home), XDG_RUNTIME_DIR=str(self.folder), DISPLAY=f":{int(display.stdout.readline())}")
         # For a letter without a key, xdotool changes the keymap and restores it at once, often before the window has read it.
@@ -88,8 +90,11 @@ class Journey(unittest.TestCase):
     def xdotool(self, *arguments):
         """Returns once the window has had time to handle the events."""
         subprocess.run(["xdotool", *map(str, arguments)], env=self.environment, check=True, timeout=PATIENCE)
+        self.await_frames(2)
+
+    def await_frames(self, count):
         frame = self.state()["frame"]
-        self.until(lambda: self.state()["frame"] >= frame + 2, "a new frame")
+        self.until(lambda: self.state()["frame"] >= frame + count, "a new frame")
 
     def point(self, widget, across=0.5):
         x, y, width, height = widget["box"]
@@ -161,7 +166,7 @@ class ManagedJourney(Journey):
 
     def setUp(self):
         super().setUp()
-        (self.folder / "rc.xml").write_text(WITHOUT_FRAMES)
+        (self.folder / "rc.xml").write_text(OPENBOX_CONFIG)
         ready = self.folder / "managed"
         self.spawn(["openbox", "--config-file", self.folder / "rc.xml", "--startup", f"touch {ready}"],
                    env=self.environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -169,6 +174,11 @@ class ManagedJourney(Journey):
 
     def focus(self, title):
         self.until(self.focused, "the focus")
+
+    def xdotool(self, *arguments):
+        if arguments[0] in ("key", "type"):  # A key is lost between the end of a dialog and the return of the focus.
+            self.until(lambda: self.state()["active"], "the focus")
+        super().xdotool(*arguments)
 
     def focused(self, path=""):
         return [each for each in self.widgets(path=path) if each.get("focus")]

@@ -26,7 +26,7 @@ from teacher import wait_for  # noqa: E402
 
 MODIFIERS = {"alt": ("Alt", 18, 1), "ctrl": ("Control", 17, 2), "meta": ("Meta", 91, 4), "shift": ("Shift", 16, 8)}
 KEYS = {"Return": ("Enter", 13), "Escape": ("Escape", 27), "Left": ("ArrowLeft", 37), "Up": ("ArrowUp", 38), "Right": ("ArrowRight", 39),
-        "Down": ("ArrowDown", 40), "F5": ("F5", 116), "F11": ("F11", 122)}
+        "Down": ("ArrowDown", 40), "F5": ("F5", 116), "F11": ("F11", 122), "Pause": ("Pause", 19)}
 UPGRADE = {"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg=="}
 
 
@@ -201,8 +201,17 @@ class InChromium(Served):
             elif words.pop(0):
                 for kind in {"click": (1, 0), "mousedown": (1,), "mouseup": (0,)}[command]:
                     self.send_mouse("mousePressed" if kind else "mouseReleased", buttons=kind)
-        frame = self.state()["frame"]
-        self.until(lambda: self.state()["frame"] >= frame + 4, "a new frame")
+        self.await_input()
+
+    def await_input(self):
+        """Input reaches the window late, but in order. The marker is repeated, because no window may have the focus."""
+        def has_arrived():
+            self.press("Pause")
+            self.await_frames(2)
+            return self.state()["markers"] > before
+        before = self.state()["markers"]
+        self.until(has_arrived, "the arrival of the input")
+        self.await_frames(2)
 
     def screenshot(self, name, moves_mouse=True):
         if folder := os.environ.get("RONDO_SCREENSHOTS"):
@@ -348,7 +357,7 @@ class InChromium(Served):
         self.choose("h", "Manual.*")
         left, _, width, _ = self.find(path="ManualWindow.*QTextBrowser")["box"]
         self.assertGreater(width, 300)
-        self.assertTrue(self.widgets(path="Derivation"))
+        self.find(path="Derivation")
         self.assertLessEqual(max(each["box"][0] + each["box"][2] for each in self.widgets(path="TopBar|LabPage")), left)
         self.click("Contents", "ManualWindow")
         self.screenshot("browser-contents")

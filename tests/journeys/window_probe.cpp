@@ -5,6 +5,7 @@
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QJsonObject>
+#include <QKeyEvent>
 #include <QMenu>
 #include <QMenuBar>
 #include <QMessageBox>
@@ -126,6 +127,9 @@ class WindowProbe final : public QObject {
             keys_ += event->type() == QEvent::KeyPress ? 1 : 0;
             clicks_ += event->type() == QEvent::MouseButtonPress ? 1 : 0;
         }
+        if (event->type() == QEvent::KeyPress && watched->isWindowType() &&
+            static_cast<QKeyEvent*>(event)->key() == Qt::Key_Pause)
+            ++markers_;
         if (event->type() != QEvent::Paint) return false;
         if (watched->objectName() == u"messageBar" && watched->property("severity").toInt() > 0)
             problems_ << watched->property("accessibleName").toString();
@@ -164,6 +168,7 @@ class WindowProbe final : public QObject {
                                 {"windows", QJsonArray::fromStringList(windows)},
                                 {"active", active && (!modal || modal == active)},
                                 {"inputs", QJsonObject{{"keys", keys_}, {"clicks", clicks_}}},
+                                {"markers", markers_},
                                 {"problems", QJsonArray::fromStringList(problems_)},
                                 {"speeds", QJsonArray::fromStringList(speeds_)}};
         std::ofstream(file_ + ".part") << QJsonDocument(state).toJson(QJsonDocument::Compact).toStdString();
@@ -173,6 +178,7 @@ class WindowProbe final : public QObject {
     const std::string file_ = qgetenv("RONDO_PROBE").toStdString();
     QStringList problems_, speeds_;
     int frame_ = 0;
+    int markers_ = 0;            ///< presses of the Pause key, which tell that earlier input has arrived
     int keys_ = 0, clicks_ = 0;  ///< that have reached the main window
 };
 
