@@ -373,8 +373,12 @@ class InChromium(Served):
         second = Tab(self.tab.browser, self.context, 1600, 900)
         second.open(self.address)
         self.await_picture(1600, 900)
+        # If scrollbars shrank this element, noVNC would take the display back for the smaller tab.
+        viewer_size = "(e => [e.clientWidth, e.clientHeight])(document.querySelector('canvas').parentElement)"
+        self.assertEqual(self.tab.evaluate(viewer_size), [920, 580])
         self.tab.browser.call("Target.closeTarget", targetId=second.target)
         self.await_picture(920, 580)
+        self.assertEqual(self.tab.evaluate("(e => [e.clientWidth, e.clientHeight])(document.documentElement)"), [920, 580])
 
     def test_an_example_the_map_and_a_reload(self):
         self.start()
