@@ -1,6 +1,6 @@
 # Two targets, one direction: everything a viewer needs (settings, events, data, network model, cost formulas) stays
 # free of LibTorch, so that the window is painted before 290 shared libraries are loaded; training adds LibTorch.
-set(RONDO_FOLDERS_WITH_TORCH training/tensors training/ranks training/gradient_inversion training/coordinator comm/gloo
+set(RONDO_FOLDERS_WITH_TORCH training/tensors training/gpu training/ranks training/gradient_inversion training/coordinator comm/gloo
     training/live training/serving_ranks training/serving_run)
 file(GLOB_RECURSE RONDO_ENGINE_SOURCES CONFIGURE_DEPENDS *.cpp)
 set(RONDO_TRAINING_SOURCES)

@@ -53,6 +53,7 @@ constexpr int find(std::string_view name, std::string_view over) {
     return -1;
 }
 static_assert(std::all_of(kBenchmarks.begin(), kBenchmarks.end(), [](const Benchmark& benchmark) {
+    if (benchmark.name == kGpuBenchmark) return true;
     return find(benchmark.name, "") >= 0 && (!benchmark.over || find(benchmark.name, benchmark.over) >= 0);
 }));
 
@@ -89,7 +90,11 @@ bool isSmallest() {
 int carryOut(const Command& command) {
     return std::visit(
         Overloaded{
-            [](const BenchOptions& options) { return measure(options); },
+            [](const BenchOptions& options) {
+                if (options.name == kGpuBenchmark)
+                    throw BadInput(Problem{"rondo-bench", "use rondo-cli for this benchmark"});
+                return measure(options);
+            },
             [](const ForkServerOptions&) { return runForkServer(), kDone; },
             [](const auto&) -> int {
                 throw BadInput(

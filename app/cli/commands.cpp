@@ -10,9 +10,11 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "app/cli/other_program.h"
+#include "app/command_line/benchmarks.h"
 #include "app/command_line/command_files.h"
+#include "app/command_line/gpu_trainer.h"
 #include "app/command_line/jobs_command.h"
+#include "app/command_line/other_program.h"
 #include "app/command_line/program.h"
 #include "engine/base/functions.h"
 #include "engine/base/platform/process.h"
@@ -70,6 +72,19 @@ void build(const std::string& program, const fs::path& folder) {
                              (sources.empty() ? "" : howToBuild(sources, program)));
 }
 
+void requireGpu(const char* where) {
+    if (const GpuOffer offer = gpuOffer(); offer.gpus.empty()) throw BadInput(Problem{where, offer.problem});
+}
+
+/// The peer must use the PyTorch that the GPU trainer was built for, so that Python runs the benchmark.
+[[noreturn]] void benchGpu(const BenchOptions& options) {
+    requireGpu("bench gpu");
+    std::vector<std::string> command{gpuTrainerPath(), "--python", resourcesFolder() + "/bench/gpu.py",
+                                     gpuTrainerPath()};
+    if (options.json) command.emplace_back("--json");
+    handOverToGpuTrainer(std::move(command));
+}
+
 /// Checks the files of a command that rondo-cli runs itself. The trainer checks its own, so that settings are
 /// read once.
 template <class Options>
@@ -108,7 +123,15 @@ int carryOut(const Command& command) {
             [](const ScheduleOptions& options) { return checkAndRun(options, scheduleCommand); },
             [](const WatchOptions& options) { return checkAndRun(options, watchCommand); },
             [](const AnswerOptions& options) { return checkAndRun(options, answerCommand); },
-            [](const BenchOptions&) -> int { handOverTo("rondo-bench"); },
+            [](const WorkerOptions& options) -> int {
+                if (!options.gpu) handOverTo("rondo-trainer");
+                requireGpu("--gpu");
+                handOverToGpuTrainer(platform::commandLine());
+            },
+            [](const BenchOptions& options) -> int {
+                if (options.name == kGpuBenchmark) benchGpu(options);
+                handOverTo("rondo-bench");
+            },
             [](const auto&) -> int { handOverTo("rondo-trainer"); },
         },
         command);

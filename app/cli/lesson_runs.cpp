@@ -12,7 +12,7 @@
 #include <ranges>
 #include <stdexcept>
 
-#include "app/cli/other_program.h"
+#include "app/command_line/other_program.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/json/read_json.h"
 #include "engine/base/platform/process.h"

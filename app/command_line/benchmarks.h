@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <string_view>
 
 namespace rondo::cli {
 
@@ -11,6 +12,9 @@ struct Benchmark {
     const char* over = nullptr;  ///< the value that --transport accepts
     const char* alias = nullptr;
 };
+
+/// It is a script that rondo-cli starts, because rondo-bench has the wrong LibTorch for it.
+inline constexpr std::string_view kGpuBenchmark = "gpu";
 
 inline constexpr std::array kBenchmarks{
     Benchmark{"blas", "Single-threaded matrix multiplication, to check that an optimised BLAS is in use"},
@@ -30,6 +34,8 @@ inline constexpr std::array kBenchmarks{
               "masks"},
     Benchmark{"federated",
               "FedAvg rounds against plain LibTorch and PyTorch loops, and the memory for 10,000 clients"},
+    Benchmark{"gpu",
+              "Single workers, simulated workers and FedAvg on a GPU, against eager PyTorch on that GPU"},
     Benchmark{"jobs", "Simulating 100,000 plain jobs on 1,024 devices with each policy, against 10,000 jobs"},
     Benchmark{"join", "Start-up time of 40 local workers, against 40 processes that only load LibTorch"},
     Benchmark{"paced", "The steps of 4 paced and shaped worker processes, against their simulation"},

@@ -685,6 +685,8 @@ void addClasses(Grammar& cli) {
                "Private training data, in the format of the host's, for this machine's clients in federated "
                "learning. The data "
                "never leaves the machine");
+    cli.flag("--gpu", worker.gpu,
+             "Offer this machine's GPU to the class. It needs the GPU trainer that app/run --gpu builds");
     cli.flag(
         "--relay", worker.relay,
         "Send all messages through the host, for networks that block direct connections between workers");

@@ -137,6 +137,7 @@ struct WorkerOptions {
     int port = 0;  ///< for other ranks; 0 to choose one
     std::optional<int> giveUpSeconds = {};
     int tunnelledPort = 0;  ///< the class's port if `join` is a tunnel to it
+    bool gpu = false;       ///< join with the GPU trainer
 };
 /// Forks workers for the process that has started this one (app/room/fork_server.h).
 struct ForkServerOptions {};

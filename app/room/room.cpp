@@ -35,16 +35,18 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
     const net::HostHandlers handlers{
         .memberChanged =
             [this](const net::MemberInfo& member) {
-                bool isNew = false;
+                bool isNew = false, hasOtherGpu = false;
                 {
                     const std::lock_guard lock(mutex_);
                     net::MemberInfo& known = members_[member.member];
                     isNew =
                         member.state == net::MemberState::Ready && known.state == net::MemberState::Joining;
+                    hasOtherGpu = known.situation.gpu != member.situation.gpu;
                     known = member;
                 }
                 changed_.notify_all();
                 events_->publish(eventOf(member));
+                if (hasOtherGpu) events_->publish(GpuOffered{{}, member.member, member.situation.gpu});
                 if (isNew) pool_->ready(member);
             },
         .memberGone =
@@ -170,7 +172,15 @@ RunSpec Room::withDefaultClients(const RunSpec& spec) {
     return changed;
 }
 
-TrainingResult Room::train(const RunSpec& spec, RunControl& control, const TrainingOptions& options) {
+std::vector<std::string> Room::gpus() const {
+    std::vector<std::string> names;
+    for (const net::MemberInfo& member : host_->roster())
+        if (member.present() && !member.situation.gpu.empty()) names.push_back(member.situation.gpu);
+    return names;
+}
+
+TrainingResult Room::train(const RunSpec& spec, RunControl& control, TrainingOptions options) {
+    options.gpusOfMachines = gpus();
     pool_->expect(spec);
     TrainingResult result = [&] {
         const HostWorkerPool::Run scope(*pool_, options.run);

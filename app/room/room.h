@@ -57,8 +57,10 @@ class Room {
     /// For a new run: withMachinesAsClients(spec) if one of its machines has its own data, and otherwise
     /// `spec`. Throws BadInput if the changed settings are invalid.
     RunSpec withDefaultClients(const RunSpec& spec);
+    /// The GPUs that the present members offer.
+    std::vector<std::string> gpus() const;
     /// Carries out a run with the first members.
-    TrainingResult train(const RunSpec& spec, RunControl& control, const TrainingOptions& options = {});
+    TrainingResult train(const RunSpec& spec, RunControl& control, TrainingOptions options = {});
     /// Trains in this process, with the invited phones as its clients. `spec` comes from withPhones().
     TrainingResult trainWithPhones(const RunSpec& spec, RunControl& control, TrainingOptions options);
     /// Members won't dial again when the room closes.

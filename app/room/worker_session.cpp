@@ -357,7 +357,8 @@ class WorkerSession::Session {
         ready.software = net::ownSoftware();
         ready.situation = {.hasLocalData = options_.ownData != nullptr,
                            .tunnelled = options_.tunnelledPort != 0,
-                           .leavesACore = std::getenv("RONDO_LAUNCH") != nullptr};
+                           .leavesACore = std::getenv("RONDO_LAUNCH") != nullptr,
+                           .gpu = options_.gpu};
         member_.send(ready);
     }
 

@@ -36,6 +36,7 @@ class WorkerSession {
         std::uint16_t peerPort = 0;
         std::uint16_t tunnelledPort = 0;  ///< the class's port if `url` is a tunnel to it, or else 0
         std::optional<std::chrono::seconds> giveUpAfter = {};  ///< without contact to the host
+        std::string gpu = {};  ///< the name of the one that it offers; empty for none
     };
     explicit WorkerSession(Options options) : options_(std::move(options)) {}
     /// Blocks until the worker has left for good. Returns how that came about.

@@ -6,6 +6,7 @@
 #include "app/command_line/program.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
+#include "app/trainer/device_choice.h"
 #include "app/trainer/lasting_numbers.h"
 #include "app/trainer/run_files.h"
 #include "engine/base/atomic_file.h"
@@ -23,7 +24,7 @@ RunPast pastToBranchFrom(const std::string& file, std::int64_t step) {
     // Settings may come from a pipe, which can be read only once.
     if (file.ends_with(".rondo") || (std::filesystem::is_regular_file(file, unknown) && readEnds(file)))
         return valueOrThrow(readPast(file, step));
-    return {.lineage = {.spec = load({.file = file, .assignments = {}})}};
+    return {.lineage = {.spec = chooseDevice(load({.file = file, .assignments = {}})).spec}};
 }
 
 /// --kill takes the workers' numbers, which have gaps if the parent is itself a branch with a kill.
@@ -68,6 +69,8 @@ int branchCommand(const BranchOptions& options) {
     const RunSpec& spec = plan.spec;
     if (spec.runOn == RunOn::Lab)
         throw BadInput(Problem{"run_on", "this command cannot host a class; add --set run_on=threads"});
+    requireGpuForBranch(spec);
+    handOverIfNeeded(spec, options.settings);
     requireWeights(spec, options.output);
     requireInputsSurvive(options, spec);
 

@@ -5,6 +5,14 @@
 
 namespace rondo::cli {
 
+namespace {
+
+bool isAboutMember(const Event& event) {
+    return std::holds_alternative<MemberChanged>(event) || std::holds_alternative<GpuOffered>(event);
+}
+
+}  // namespace
+
 void Viewers::set(EventSink* viewers) {
     const std::unique_lock lock(mutex_);
     sink_ = viewers;
@@ -35,9 +43,7 @@ std::string RunEvents::failure() const {
 
 void RunEvents::publish(std::span<Event> batch) {
     // Workers of this computer that are started for one run aren't members of the room.
-    const auto end = std::remove_if(batch.begin(), batch.end(), [](const Event& event) {
-        return std::holds_alternative<MemberChanged>(event);
-    });
+    const auto end = std::remove_if(batch.begin(), batch.end(), isAboutMember);
     batch = batch.first(static_cast<std::size_t>(end - batch.begin()));
     if (batch.empty()) return;
     viewers_.publish(batch, viewerGeneration_);
@@ -91,7 +97,7 @@ std::string RoomEvents::failure() const {
 void RoomEvents::publish(std::span<Event> batch) {
     std::vector<Event> members;
     for (const Event& event : batch)
-        if (std::holds_alternative<MemberChanged>(event)) members.push_back(event);
+        if (isAboutMember(event)) members.push_back(event);
     if (!members.empty()) {
         if (const std::unique_lock lock(mutex_); held_) {
             waiting_.insert(waiting_.end(), members.begin(), members.end());

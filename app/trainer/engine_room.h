@@ -42,6 +42,8 @@ class EngineRoom {
     /// open.
     /// See Room::withDefaultClients. Only after require().
     RunSpec withDefaultClients(const RunSpec& spec) { return room_->withDefaultClients(spec); }
+    /// Only after require().
+    std::vector<std::string> gpus() const { return room_->gpus(); }
     TrainingResult train(const RunSpec& spec, RunControl& control, EventSink& events,
                          const TrainingOptions& options);
 

@@ -56,9 +56,30 @@ Result<BranchPlan> planOfCommand(const StartRun& start, const RunSpec& changed) 
     return planBranch(std::move(past).value(), {start.branchAt, changed, start.killed});
 }
 
+/// True for a command about the latest run or its model.
+bool concernsRun(const ControlCommand& command) {
+    if (const auto* inversion = std::get_if<ReconstructPicture>(&command)) return inversion->spec.empty();
+    return std::visit(
+        []<class Command>(const Command&) {
+            return (std::same_as<Command, PauseRun> || std::same_as<Command, ResumeRun> ||
+                    std::same_as<Command, StepRun> || std::same_as<Command, StopRun> ||
+                    std::same_as<Command, SetSpeed> || std::same_as<Command, InjectFault> ||
+                    std::same_as<Command, StartWorker> || std::same_as<Command, WriteCheckpoint> ||
+                    std::same_as<Command, WriteModel> || std::same_as<Command, AskModel> ||
+                    std::same_as<Command, ExamineModel>);
+        },
+        command);
+}
+
 }  // namespace
 
+EngineService::EngineService(int descriptor) : events_(descriptor) {
+    if (isGpuTrainer()) viewers_.set(&viewersOfParent_);
+}
+
 bool EngineService::carryOut(const ControlCommand& command) {
+    if (const auto* speed = std::get_if<SetSpeed>(&command)) speed_ = speed->factor;
+    if (gpu_ && concernsRun(command)) return gpu_->send(command), true;
     const auto steer = [&](void (RunControl::*action)()) {
         if (control_) ((*control_).*action)();
         return true;
@@ -70,8 +91,7 @@ bool EngineService::carryOut(const ControlCommand& command) {
             [&](const ResumeRun&) { return steer(&RunControl::resume); },
             [&](const StepRun&) { return steer(&RunControl::stepOnce); },
             [&](const StopRun&) { return steer(&RunControl::stop); },
-            [&](const SetSpeed& s) {
-                speed_ = s.factor;
+            [&](const SetSpeed&) {
                 if (control_) control_->setSpeed(speed_);
                 return true;
             },
@@ -208,6 +228,7 @@ EngineService::~EngineService() {
 }
 
 void EngineService::endRun() {
+    if (gpu_) gpu_->endRun();
     if (control_) control_->stop();
     if (thread_.joinable()) thread_.join();
     control_ = nullptr;
@@ -231,6 +252,25 @@ TrainingResult EngineService::train(const RunSpec& spec, const std::optional<Bra
     }
     return spec.runOn == RunOn::Lab ? room_.train(spec, control, events, options)
                                     : trainAsSet(spec, control, events, options);
+}
+
+DeviceChoice EngineService::deviceFor(const StartRun& start, const RunSpec& spec, const Checkpoint* resumed) {
+    if (!start.branchFrom.empty()) requireGpuForBranch(spec);
+    if (!start.branchFrom.empty() || start.phones) return {spec};
+    return spec.runOn == RunOn::Lab ? chooseDeviceOfClass(spec, room_.gpus(), resumed)
+                                    : chooseDevice(spec, resumed);
+}
+
+void EngineService::beginOnGpu(StartRun start) {
+    start.spec =
+        boost::json::serialize(valueOrThrow(withValue(readJson(start.spec).value, "device", "cuda")));
+    try {
+        if (!gpu_ || !gpu_->isAlive()) gpu_.emplace(events_, viewers_);
+    } catch (const std::system_error& error) {
+        return refuse(error.what());
+    }
+    gpu_->send(SetSpeed{speed_});
+    gpu_->start(start, run_);
 }
 
 void EngineService::begin(const StartRun& start) {
@@ -267,9 +307,14 @@ void EngineService::begin(const StartRun& start) {
             room_.require(*spec);
             if (!options.resume) *spec = room_.withDefaultClients(*spec);
         }
+        DeviceChoice choice = deviceFor(start, *spec, options.resume.get());
+        *spec = std::move(choice.spec);
+        options.deviceNote = std::move(choice.note);
     } catch (const BadInput& problem) {
         return refuse(problem.what());
     }
+    if (needsGpuTrainer(*spec)) return beginOnGpu(start);
+    gpu_.reset();
     // The window's frames come before a simulation. Real runs keep their priority, since their times are
     // measured.
     const bool givesWay = spec->runOn == RunOn::Virtual && !start.phones;

@@ -9,8 +9,10 @@
 
 #include "app/command_line/event_stream.h"
 #include "app/trainer/data_cache.h"
+#include "app/trainer/device_choice.h"
 #include "app/trainer/engine_events.h"
 #include "app/trainer/engine_room.h"
+#include "app/trainer/gpu_engine.h"
 #include "engine/comm/rank_threads.h"
 #include "engine/data/dataset.h"
 #include "engine/training/branch/branch_plan.h"
@@ -27,7 +29,7 @@ namespace rondo::cli {
 /// Thread: one.
 class EngineService {
   public:
-    explicit EngineService(int descriptor) : events_(descriptor) {}
+    explicit EngineService(int descriptor);
     ~EngineService();  ///< once all files that were asked for are written
 
     bool carryOut(const ControlCommand& command);  ///< false: the process is to end
@@ -35,6 +37,9 @@ class EngineService {
 
   private:
     void begin(const StartRun& start);
+    /// The device of a run that is about to begin. Throws BadInput.
+    DeviceChoice deviceFor(const StartRun& start, const RunSpec& spec, const Checkpoint* resumed);
+    void beginOnGpu(StartRun start);
     /// On the run's thread. `branch` is empty for a run that is no branch.
     TrainingResult train(const RunSpec& spec, const std::optional<BranchPlan>& branch, RunControl& control,
                          EventSink& events, TrainingOptions options);
@@ -54,7 +59,9 @@ class EngineService {
     void refuse(const std::string& why);
 
     EventStream events_;
+    ViewersOfParent viewersOfParent_{events_};
     Viewers viewers_;
+    std::optional<GpuEngine> gpu_;  // if the latest run is on a GPU
     EngineRoom room_{events_, viewers_};
     LiveModel live_;
     LiveInference inference_{live_, events_};

@@ -9,6 +9,7 @@
 #include "app/command_line/program.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
+#include "app/trainer/device_choice.h"
 #include "app/trainer/kept_room.h"
 #include "app/trainer/listed_workers.h"
 #include "app/trainer/run_files.h"
@@ -176,6 +177,7 @@ bool saveSimulation(const std::string& file, const Report& report) {
 }  // namespace
 
 int hostCommand(const HostOptions& options) {
+    if (runsToRepeat(options.settings)) keepRecordedDevices();
     const auto [loaded, resumeNote] = loadToTrain(withSavedClients(options), options.checkpoints);
     const OnMachines hosted = options.phones ? OnMachines{specForPhones(loaded, 0), {}} : onMachines(loaded);
     const RunSpec& spec = hosted.spec;
@@ -253,7 +255,10 @@ int hostCommand(const HostOptions& options) {
             if (!room.waitFor([&] { return listed.expected(); }, control.stopToken(), onChange))
                 return kRunFailed;
             listed.awaitSpares(control.stopToken());
-            result = room.train(specForMachines(options, spec, room), control, outputs.watching(training));
+            const DeviceChoice choice =
+                chooseDeviceOfClass(specForMachines(options, spec, room), room.gpus(), training.resume.get());
+            training.deviceNote = choice.note;
+            result = room.train(choice.spec, control, outputs.watching(training));
         }
         room.dismiss();
         kept.forget();

@@ -26,6 +26,11 @@ RunSpec settingsToTrain(const RunOrder& order) {
     }
 }
 
+RunOrder withSettings(RunOrder order, RunSpec spec) {
+    order.spec = std::move(spec);
+    return order;
+}
+
 }  // namespace
 
 RunOutcome OrderResult::outcome() const {
@@ -39,8 +44,10 @@ boost::json::value OrderResult::json() const {
     return inversion ? inversionJson(*inversion) : toJson(report);
 }
 
-OrderedRun::OrderedRun(RunOrder order)
-    : order_(std::move(order)),
+OrderedRun::OrderedRun(RunOrder order, DeviceChoice device)
+    : ordered_(order.spec),
+      order_(withSettings(std::move(order), std::move(device.spec))),
+      deviceNote_(std::move(device.note)),
       trained_(settingsToTrain(order_)),
       control_(static_cast<int>(trained_.workers), ranksAreFibers(trained_)) {}
 
@@ -53,6 +60,7 @@ Report OrderedRun::train(const DataSource& source) {
             data = std::make_shared<const Dataset>(*std::move(parted));
         return data;
     }};
+    options.deviceNote = deviceNote_;
     keepLastWeights(options, order_.lastWeights);
     NullSink unrecorded;
     std::unique_ptr<Recorder> recorder;
@@ -73,7 +81,7 @@ Report OrderedRun::train(const DataSource& source) {
     return std::move(result.report);
 }
 
-OrderResult OrderedRun::make(const DataSource& source) {
+OrderResult OrderedRun::make(const DataSource& source, GpuRunner& gpu) {
     OrderResult result;
     try {
         if (order_.purpose == RunPurpose::Inversion) {
@@ -83,7 +91,9 @@ OrderResult OrderedRun::make(const DataSource& source) {
                          [&](PictureGuessed guess) { result.inversion = std::move(guess); });
             if (stop.stop_requested()) throw DataCancelled();
         } else {
-            result.report = train(source);
+            requireGpuFor(order_.spec);
+            result.report =
+                needsGpuTrainer(order_.spec) ? gpu.make(order_, control_.stopToken()) : train(source);
         }
     } catch (const DataCancelled&) {
         result = {};
@@ -91,7 +101,7 @@ OrderResult OrderedRun::make(const DataSource& source) {
     } catch (const std::exception& error) {
         result = {.report = {.status = RunState::Failed, .error = error.what()}, .isRefused = true};
     }
-    result.report.spec = order_.spec;
+    result.report.spec = ordered_;
     return result;
 }
 

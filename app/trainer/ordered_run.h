@@ -3,6 +3,8 @@
 #include <boost/json/value.hpp>
 #include <optional>
 
+#include "app/trainer/device_choice.h"
+#include "app/trainer/gpu_runner.h"
 #include "engine/comm/control/run_control.h"
 #include "engine/results/run_order.h"
 #include "engine/training/ranks/data_source.h"
@@ -24,15 +26,18 @@ struct OrderResult {
 /// Makes one run of a set on the calling thread. It does not throw.
 class OrderedRun {
   public:
-    explicit OrderedRun(RunOrder order);
-    OrderResult make(const DataSource& source);
+    /// `device` has the order's settings with the device that was chosen for it.
+    OrderedRun(RunOrder order, DeviceChoice device);
+    OrderResult make(const DataSource& source, GpuRunner& gpu);
     /// Any thread, at any time.
     void stop() { control_.stop(); }
 
   private:
     Report train(const DataSource& source);
 
-    const RunOrder order_;
+    const RunSpec ordered_;
+    const RunOrder order_;  ///< with the chosen device
+    const std::string deviceNote_;
     const RunSpec trained_;  ///< it differs from the order's settings if it skips the network
     RunControl control_;
 };

@@ -8,6 +8,7 @@
 #include "app/command_line/terminal_progress.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
+#include "app/trainer/device_choice.h"
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
 #include "engine/explanation/ablation.h"
@@ -31,9 +32,17 @@ void refuseOptionsOfOneRun(const RunOptions& options, const std::string& series)
             throw BadInput(Problem{name, "this option saves a single run, so it " + combined});
 }
 
+/// Empty also for a damaged file, which the run reports.
+std::optional<Checkpoint> headerOfResumed(const CheckpointOptions& options) {
+    if (options.resume.empty()) return std::nullopt;
+    auto header = readCheckpointHeader(options.resume);
+    return header ? std::optional(*std::move(header)) : std::nullopt;
+}
+
 }  // namespace
 
 int runCommand(const RunOptions& options) {
+    if (runsToRepeat(options.settings)) keepRecordedDevices();
     const bool answers = options.answer || options.fair;
     const std::string answerOption = options.answer ? "--answer" : "--fair";
     if (options.seeds && !answers)
@@ -53,7 +62,10 @@ int runCommand(const RunOptions& options) {
         refuseOptionsOfOneRun(options, answerOption);
         return questionCommand(options);
     }
-    const auto [spec, resumeNote] = loadToTrain(options.settings, options.checkpoints);
+    const auto [loaded, resumeNote] = loadToTrain(options.settings, options.checkpoints);
+    const std::optional<Checkpoint> resumed = headerOfResumed(options.checkpoints);
+    const auto [spec, deviceNote] = chooseDevice(loaded, resumed ? &*resumed : nullptr);
+    handOverIfNeeded(spec, options.settings);
     if (const std::string why = whyNotExplainable(spec); options.explain && !why.empty())
         throw BadInput(Problem{"--explain", why});
     const OutputOptions& output = options.output;
@@ -64,6 +76,7 @@ int runCommand(const RunOptions& options) {
         std::fputs(tableChoicesText(options.settings, spec).c_str(), stderr);
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
+    training.deviceNote = deviceNote;
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));

@@ -25,15 +25,18 @@ RunPool::~RunPool() {
     changed_.notify_all();
 }
 
-void RunPool::add(std::int64_t id, RunOrder order) {
-    const bool inRealTime = order.purpose != RunPurpose::Inversion && takesTurns(order.spec);
+void RunPool::add(std::int64_t id, RunOrder order, bool mayTakeGpu) {
+    const bool trains = order.purpose != RunPurpose::Inversion;
+    const bool isOpen = trains && mayTakeGpu && order.spec.device == ComputeDevice::Auto;
+    DeviceChoice device = isOpen ? chooseDevice(order.spec) : DeviceChoice{order.spec};
+    const bool inRealTime = trains && (takesTurns(order.spec) || usesGpu(device.spec));
     const double bytes = memoryToReserve(order.spec);
     std::unique_lock lock(mutex_);
     if (isCancelled_) {
         lock.unlock();
         return listener_.onEnd(id, std::nullopt);
     }
-    waiting_.push_back({id, std::move(order), inRealTime, bytes});
+    waiting_.push_back({id, std::move(order), std::move(device), inRealTime, bytes});
     changed_.notify_all();
 }
 
@@ -70,11 +73,13 @@ bool RunPool::mayBegin(bool inRealTime) {
 OrderResult RunPool::make(OrderedRun& run) {
     // While a run loads its data, the others mostly wait for it, so it may use their cores.
     std::optional<BusyCore> busy;
-    return run.make([&, source = data_.source()](const RunSpec& spec, const LoadWatch& watch) {
-        auto data = source(spec, watch);
-        if (spec.runOn == RunOn::Virtual) busy.emplace();
-        return data;
-    });
+    return run.make(
+        [&, source = data_.source()](const RunSpec& spec, const LoadWatch& watch) {
+            auto data = source(spec, watch);
+            if (spec.runOn == RunOn::Virtual) busy.emplace();
+            return data;
+        },
+        gpu_);
 }
 
 void RunPool::serve(bool inRealTime) {
@@ -88,7 +93,7 @@ void RunPool::serve(bool inRealTime) {
         if (running_.empty()) freeBytes_ = freeMemory();
         freeBytes_ -= next.bytes;
         isTaken_ = inRealTime;
-        OrderedRun run(std::move(next.order));
+        OrderedRun run(std::move(next.order), std::move(next.device));
         running_[next.id] = &run;
         changed_.notify_all();
         lock.unlock();

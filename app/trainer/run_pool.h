@@ -14,7 +14,8 @@
 namespace rondo::cli {
 
 /// Makes every set of runs, for the terminal and for the window. Runs begin in their order. Simulated ones
-/// share the cores as far as the free memory allows, and a run in real time has the computer to itself.
+/// share the cores as far as the free memory allows, and a run in real time or on a GPU has the computer to
+/// itself.
 ///
 /// Thread: any.
 class RunPool {
@@ -30,7 +31,8 @@ class RunPool {
     /// Cancels all runs, and waits for those that have begun.
     ~RunPool();
 
-    void add(std::int64_t id, RunOrder order);
+    /// `device: auto` stays on the CPU unless `mayTakeGpu`.
+    void add(std::int64_t id, RunOrder order, bool mayTakeGpu);
     void cancel(std::int64_t id);
     /// Also cancels those that are added later.
     void cancelAll();
@@ -40,6 +42,7 @@ class RunPool {
     struct Waiting {
         std::int64_t id = 0;
         RunOrder order;
+        DeviceChoice device;
         bool takesTurns = false;
         double bytes = 0;  ///< to reserve
     };
@@ -50,6 +53,7 @@ class RunPool {
     const Listener listener_;
     const bool givesWay_;
     DataCache data_;
+    GpuRunner gpu_;  ///< used by the thread of the runs that take turns
     std::mutex mutex_;
     std::condition_variable changed_;
     std::deque<Waiting> waiting_;

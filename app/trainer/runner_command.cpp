@@ -8,6 +8,7 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/run_pool.h"
+#include "engine/results/runs_at_once.h"
 #include "engine/training/messages/runner_messages.h"
 
 namespace rondo::cli {
@@ -32,7 +33,9 @@ int runnerCommand() {
         if (const Problems problems = request.read(line); !problems.empty()) {
             reply(RunnerReply::Kind::Refused, request.id, textOf(problems).c_str());
         } else if (request.kind == RunnerRequest::Kind::Start) {
-            pool.add(request.id, std::move(request.order));
+            // The rest of its set is unknown, and real times from a GPU and from the CPU cannot be compared.
+            const bool mayTakeGpu = !takesTurns(request.order.spec);
+            pool.add(request.id, std::move(request.order), mayTakeGpu);
         } else if (request.kind == RunnerRequest::Kind::Cancel) {
             pool.cancel(request.id);
         } else {

@@ -76,7 +76,8 @@ std::optional<OrderResult> TerminalRuns::awaitResult(std::int64_t id) {
 bool TerminalRuns::make(std::span<const RunOrder> orders, FunctionRef<std::string(std::size_t)> nameOf,
                         FunctionRef<void(std::size_t, const OrderResult&)> onResult) {
     const std::int64_t first = nextId_;
-    for (const RunOrder& order : orders) pool_.add(nextId_++, order);
+    const bool mayTakeGpu = mayShareGpu(orders);
+    for (const RunOrder& order : orders) pool_.add(nextId_++, order, mayTakeGpu);
     // The outcome then overwrites the status line, which only a terminal allows.
     const bool status = !quiet_ && isatty(STDERR_FILENO) != 0;
     for (std::size_t run = 0; run < orders.size(); ++run) {

@@ -1,5 +1,6 @@
 #include <optional>
 
+#include "app/command_line/gpu_trainer.h"
 #include "app/command_line/interrupt.h"
 #include "app/command_line/joining.h"
 #include "app/command_line/poll_console.h"
@@ -22,6 +23,14 @@ RemoteRank::OwnData ownData(const std::string& path) {
     return [path](const DataSchema& schema, const SampleShape& shape) {
         return std::make_shared<const Dataset>(readPrivateData(path, schema, shape));
     };
+}
+
+std::string offeredGpu(const WorkerOptions& options) {
+    if (!options.gpu) return {};
+    const GpuOffer offer = gpuOffer();
+    if (!isGpuTrainer()) throw BadInput(Problem{"--gpu", "use this option with rondo-cli"});
+    if (offer.gpus.empty()) throw BadInput(Problem{"--gpu", offer.problem});
+    return offer.gpus.front();
 }
 
 }  // namespace
@@ -47,7 +56,8 @@ int workerCommand(const WorkerOptions& options) {
                            .waits = options.wait,
                            .peerPort = static_cast<std::uint16_t>(options.port),
                            .tunnelledPort = static_cast<std::uint16_t>(options.tunnelledPort),
-                           .giveUpAfter = std::optional<std::chrono::seconds>(options.giveUpSeconds)});
+                           .giveUpAfter = std::optional<std::chrono::seconds>(options.giveUpSeconds),
+                           .gpu = offeredGpu(options)});
     const Interrupt interrupt([&] { session.leave(); });
     std::optional<InputReader> parent;
     if (options.parent.leaveOnEof) parent.emplace([&] { session.leave(); });

@@ -763,6 +763,17 @@ struct MessagesLimited {
     bool operator==(const MessagesLimited&) const = default;
 };
 
+/// The GPU on which a machine of the class can train. It follows the MemberChanged that makes the machine
+/// ready.
+struct GpuOffered {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::uint32_t member = 0;
+    std::string name;  ///< empty if the machine has none
+    static void fields(auto& io, auto& e) { io(e.stamp, e.member, e.name); }
+    bool operator==(const GpuOffered&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -771,7 +782,8 @@ using AnyEvent =
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
                  ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured, WorkersPlaced,
-                 CoreWaited, PredictionsCounted, ValuesPredicted, ThreadsAssigned, MessagesLimited>;
+                 CoreWaited, PredictionsCounted, ValuesPredicted, ThreadsAssigned, MessagesLimited,
+                 GpuOffered>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

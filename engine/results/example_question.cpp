@@ -98,6 +98,7 @@ std::vector<std::string> presetTexts(const boost::json::value& entry, std::strin
 bool isSameRun(RunSpec a, const RunSpec& b) {
     a.name = b.name;
     a.cluster.slowMotion = b.cluster.slowMotion;
+    if (a.device == ComputeDevice::Auto || b.device == ComputeDevice::Auto) a.device = b.device;
     return a == b;
 }
 

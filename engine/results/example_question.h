@@ -71,7 +71,8 @@ std::string presetText(const boost::json::value& entry, std::string_view key);
 boost::json::array presetList(const boost::json::value& entry, std::string_view key);
 std::vector<std::string> presetTexts(const boost::json::value& entry, std::string_view key);
 
-/// True if the settings differ at most in their names and their slow-motion factors.
+/// True if the settings differ at most in their names, their slow-motion factors, and the device that `auto`
+/// took.
 bool isSameRun(RunSpec a, const RunSpec& b);
 
 }  // namespace rondo

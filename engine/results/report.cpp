@@ -172,6 +172,9 @@ struct ReportFields {
         io("seconds", r.seconds);
         io("wall_seconds", r.wallSeconds);
         io("samples_per_second", r.samplesPerSecond);
+        io("device", r.device);
+        io.optional("gpu", r.gpu);
+        io.optional("libtorch", r.libTorch);
         io("parameters", r.parameters);
         io("weights_sha256", r.weightsSha256);
         io("weights_l2", r.weightsL2);
@@ -283,7 +286,8 @@ Report abridged(Report report, const ReportLimits& limits) {
 void writeOutside(const Report& report, json::object& out) {
     std::vector<std::string_view> unknown{
         "data",           "rounds",     "test_accuracy", "test_loss", "samples_per_second", "parameters",
-        "weights_sha256", "weights_l2", "update_l2",     "history",   "clock_spread_max",   "predicted"};
+        "weights_sha256", "weights_l2", "update_l2",     "history",   "clock_spread_max",   "predicted",
+        "device"};
     if (!hasTraffic(report.spec.origin)) unknown.emplace_back("traffic");
     if (!mayHaveLoss(report.spec.origin)) unknown.emplace_back("train_loss");
     json::object known;

@@ -128,6 +128,9 @@ struct Report {
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;
     std::optional<double> slowestStepSeconds;  ///< only in simulated time
     std::optional<double> coreWait;            ///< for diagnose(), as in MeasuredInterval; not stored in JSON
+    ComputeDevice device = ComputeDevice::Cpu;  ///< never Auto
+    std::string libTorch;                       ///< the version that trained; a stored report may lack it
+    std::string gpu;                            ///< its product name; empty if this computer did not use one
     std::string weightsSha256;
     std::optional<double> weightsL2, updateL2;
     std::vector<HistoryEntry> history;

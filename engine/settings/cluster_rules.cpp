@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/model/gpu_use.h"
 #include "engine/model/worker_threads.h"
 #include "engine/settings/rules.h"
 #include "engine/settings/validate.h"
@@ -18,6 +19,9 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
     check.require(!mayUseThreads(spec) || spec.runOn == RunOn::Lab || spec.workerThreads <= maxThreads,
                   "worker_threads", spec.workerThreads.value_or(1), ", expected at most ", maxThreads,
                   " with this many workers on one computer");
+    const std::string withoutGpu = whyNoGpu(spec);
+    check.require(!usesGpu(spec) || withoutGpu.empty(), "device", "cuda is not possible, because ",
+                  withoutGpu, "; use auto or cpu");
     check.require(!spec.cluster.shaped || spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab,
                   "cluster.shaped", "traffic shaping needs run_on processes or class");
     check.require(!spec.cluster.paced || spec.runOn == RunOn::Processes, "cluster.paced",

@@ -27,6 +27,8 @@ constexpr auto kOptionNames = std::to_array<OptionName>({
     {"run_on", "threads", "This PC (threads)"},
     {"run_on", "processes", "This PC (processes)"},
     {"run_on", "gloo", "This PC (Gloo)"},
+    {"device", "cpu", "CPU"},
+    {"device", "cuda", "GPU (CUDA)"},
     {"batch_split", "speed", "By speed"},
     {"requests.arrivals", "burst", "Bursts"},
     {"requests.arrivals", "file", "From a file"},

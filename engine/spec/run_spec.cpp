@@ -123,6 +123,14 @@ void RunSpec::describe(SpecVisitor& v) {
                  "workers, and keeps one thread for a small model. Simulated and slowed runs ignore it",
          .unset = workerThreads == 1},
         workerThreads, {1, 256});
+    choose(v,
+           {.key = "device",
+            .label = "Device",
+            .help = "Where the workers compute their passes. auto takes a GPU if Rondo has a GPU trainer and "
+                    "the model is large enough to gain. A simulated run keeps its modelled times",
+            .applies = trains,
+            .unset = device == ComputeDevice::Auto},
+           device);
     v.integer({"batch",
                "Batch size",
                "Samples per step on each worker, or on each replica with model parallelism",

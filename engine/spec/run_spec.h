@@ -41,6 +41,13 @@ constexpr auto namesOf(BatchSplit) {
     return nameList("equal", "speed");
 }
 
+/// Where the passes are computed. The program that starts a run turns Auto into Cuda if a GPU is worth it
+/// (model/gpu_use.h), so settings that a run has stored with Auto mean the CPU.
+enum class ComputeDevice { Auto, Cpu, Cuda };
+constexpr auto namesOf(ComputeDevice /*device*/) {
+    return nameList("auto", "cpu", "cuda");
+}
+
 /// Any of these ends the run; the first that is reached counts.
 struct StopSpec {
     std::optional<std::int64_t> steps, epochs, rounds;
@@ -89,6 +96,7 @@ struct RunSpec {
     StopSpec stop;
     std::int64_t evaluateEvery = 0;
     std::optional<std::int64_t> workerThreads = 1;  ///< empty for auto (model/worker_threads.h)
+    ComputeDevice device = ComputeDevice::Auto;
     void describe(SpecVisitor&);
     bool operator==(const RunSpec&) const = default;
 };
@@ -112,6 +120,11 @@ bool usesSecureNoise(const RunSpec& spec, bool machinesBringData = false);
 /// Whether the ranks are processes of their own, on this computer or others.
 inline bool ranksAreProcesses(const RunSpec& spec) {
     return spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab || spec.runOn == RunOn::Gloo;
+}
+
+/// True if the workers compute on a GPU. In a class, that holds for the machines that have one.
+inline bool usesGpu(const RunSpec& spec) {
+    return spec.device == ComputeDevice::Cuda;
 }
 
 /// True if computation takes as long as `cluster` says: in a simulation, or on paced processes.

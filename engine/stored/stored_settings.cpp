@@ -226,6 +226,9 @@ json::value settingsOfReport(const json::object& report) {
     json::value settings = *written;
     if (const json::value* version = report.if_contains(kVersionKey))
         writeAt(settings, kVersionKey, *version);
+    // The runs of a study keep the `auto` of its plan.
+    if (const json::value* device = report.if_contains("device"); device && *device == "cuda")
+        writeAt(settings, "device", *device);
     return withDefaultsOfTheirTime(std::move(settings));
 }
 

@@ -156,6 +156,7 @@ struct WireFormat : PlainJson {
         io.optional("local_data", m.situation.hasLocalData);
         io.optional("tunnel", m.situation.tunnelled);
         io.optional("spare_core", m.situation.leavesACore);
+        if (io.has("gpu", !m.situation.gpu.empty())) freeText(io, "gpu", m.situation.gpu);
     }
     static void fields(auto& io, MaybeConst<Rename> auto& m) { name(io, m.name); }
     static void fields(auto& io, MaybeConst<Leave> auto& m) { freeText(io, "why", m.why); }

@@ -86,6 +86,7 @@ struct WorkerSituation {
     bool hasLocalData = false;  ///< its federated clients train on its machine's own data
     bool tunnelled = false;     ///< it reaches the host through a tunnel, which hides its address
     bool leavesACore = false;   ///< with `worker_threads: auto`, for the person at that PC
+    std::string gpu = {};       ///< the name of the GPU on which it trains; empty without one
     bool operator==(const WorkerSituation&) const = default;
 };
 /// The worker can train from now on. May be sent again with new values.

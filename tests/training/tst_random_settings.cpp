@@ -29,6 +29,7 @@ const std::set<std::string> kFixed{"origin",
                                    "data.train",
                                    "data.test",
                                    "data.share_samples",
+                                   "device",  // tests/gpu crosses it with the others
                                    "model",
                                    "distill.*",
                                    "requests.*",

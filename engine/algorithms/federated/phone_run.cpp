@@ -103,6 +103,7 @@ Result<RunSpec> withPhones(RunSpec spec, std::int64_t phones) {
     if (Problems problems = phoneSettingProblems(spec); !problems.empty()) return problems;
     spec.runOn = RunOn::Threads;
     spec.workers = 1;
+    if (usesGpu(spec)) spec.device = ComputeDevice::Cpu;  // the phones do the training
     spec.cluster = {};
     spec.split = kSplitOfPhones;
     spec.quantitySkew = 0;

@@ -62,7 +62,8 @@ std::vector<AccountingRule> accountingRules() {
     return {
         // These apply within one client, or to the noisy sum, or change only the time that a round takes.
         {"",
-         "name origin task seed run_on workers worker_threads batch batch_split accumulation evaluate_every"},
+         "name origin task seed run_on workers worker_threads device batch batch_split accumulation "
+         "evaluate_every"},
         {"data.kind=", "digits spirals moons idx sequences csv images npy cifar linear"},
         {"data.",
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "

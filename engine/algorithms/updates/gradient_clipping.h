@@ -7,10 +7,12 @@
 
 namespace rondo {
 
+inline constexpr double kClippingEpsilon = 1e-6;
+
 /// Clips a shard of a gradient whose squared L2 norm over all shards is `squaredNorm`: it is multiplied by
 /// min(1, maxNorm / (norm + 10⁻⁶)), as in torch.nn.utils.clip_grad_norm_.
 inline void clipGradientShard(std::span<float> shard, double squaredNorm, double maxNorm) {
-    const auto factor = static_cast<float>(maxNorm / (std::sqrt(squaredNorm) + 1e-6));
+    const auto factor = static_cast<float>(maxNorm / (std::sqrt(squaredNorm) + kClippingEpsilon));
     if (factor >= 1) return;
     for (float& value : shard) value *= factor;
 }

@@ -27,7 +27,8 @@ class OwnedDescriptor {
 };
 
 /// A child process in a session of its own, so it has no terminal and Ctrl-C does not reach it. It inherits
-/// no other descriptors. The destructor kills its process group. Thread: one.
+/// no other descriptors. The destructor kills its process group. Thread: one, or one that writes and one that
+/// reads.
 class Subprocess {
   public:
     /// Its standard output and error go to these descriptors, or with -1 to read(). Throws std::system_error.

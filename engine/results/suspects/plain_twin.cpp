@@ -17,7 +17,7 @@ namespace {
 /// The settings that cannot change what is learnt, or that belong to the strategy itself. Any other one is
 /// compared, so a new setting needs no entry.
 constexpr std::string_view kNotCompared =
-    " workers worker_threads batch batch_split accumulation optimizer.learning_rate evaluate_every"
+    " workers worker_threads device batch batch_split accumulation optimizer.learning_rate evaluate_every"
     " algorithm.collective algorithm.overlap algorithm.bucket_mb algorithm.servers algorithm.shared_budget"
     " algorithm.reduce algorithm.task_failure algorithm.order algorithm.micro_batches algorithm.chunks"
     " algorithm.recompute algorithm.partition algorithm.split_points algorithm.data algorithm.pipeline"

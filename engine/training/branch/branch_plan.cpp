@@ -155,6 +155,14 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
 Result<BranchPlan> planBranch(RunPast past, BranchChoice choice) {
     RunSpec parent = past.lineage.spec;
     if (Problems problems = savingProblems(parent); !problems.empty()) return problems;
+    const auto onOtherDevice = [&](const RunSpec& spec) { return usesGpu(spec) != usesGpu(parent); };
+    if (std::ranges::any_of(past.lineage.forks, onOtherDevice, &Fork::parent))
+        return Problem{"device",
+                       "the run has moved between the CPU and a GPU, so its steps cannot be repeated"};
+    if (choice.spec.device == ComputeDevice::Auto) choice.spec.device = parent.device;
+    if (onOtherDevice(choice.spec))
+        return Problem{"device",
+                       "a branch keeps the device of its parent; to change it, resume from a checkpoint"};
     for (const FaultSpec& fault : past.injected) {
         parent.faults.push_back(fault);
         if (validate(choice.spec, fault, {}).empty()) choice.spec.faults.push_back(fault);

@@ -71,6 +71,8 @@ std::string headerOf(const Checkpoint& checkpoint) {
     header["__metadata__"] = {{"format", kFormat},
                               {"version", versionOf(checkpoint)},
                               {kVersionKey, programVersion()},
+                              {"device", usesGpu(checkpoint.spec) ? "cuda" : "cpu"},
+                              {"libtorch", checkpoint.libTorch},
                               {"checkpoint", json::serialize(plainToJson(checkpoint))}};
     std::size_t offset = 0;
     eachTensor(checkpoint, [&](const std::string& name, const std::vector<float>& values) {

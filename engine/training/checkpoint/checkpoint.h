@@ -61,6 +61,7 @@ struct Checkpoint {
     /// Of a simulated SSP run, whose `states` were taken after all workers had reached `stepsDone`: the
     /// moment when the first one did, with its `replay`. It has only the members up to `progress` besides.
     std::shared_ptr<const Checkpoint> moment = {};
+    std::string libTorch = {};  ///< the version that wrote it; only other programs read it back
     // Set by reading it.
     bool isOfThisVersion = true;
     std::string notice = {};  ///< about what is simulated differently today

@@ -85,6 +85,7 @@ void CheckpointFiles::complete(Checkpoint& checkpoint) const {
     checkpoint.dataAsFirstEdition = dataAsFirstEdition_;
     checkpoint.initialWeights = initialWeights_;
     checkpoint.schema = schema_;
+    checkpoint.libTorch = libTorch_;
     checkpoint.input = input_;
     if (input_) joinShards(checkpoint, *input_);
 }

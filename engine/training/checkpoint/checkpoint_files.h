@@ -88,6 +88,8 @@ class CheckpointFiles {
         schema_ = schema;
         input_ = input;
     }
+    /// The same for the version of LibTorch.
+    void nameLibTorch(std::string version) { libTorch_ = std::move(version); }
     /// For a resumed run that trains nothing: end() leaves the resumed file alone, and gives other files this
     /// checkpoint as it is.
     void keepUnchanged(std::shared_ptr<const Checkpoint> resumed) { unchanged_ = std::move(resumed); }
@@ -115,6 +117,7 @@ class CheckpointFiles {
     const std::vector<float> initialWeights_;
     std::optional<DataSchema> schema_;
     std::optional<SampleShape> input_;
+    std::string libTorch_;
     std::shared_ptr<const Checkpoint> unchanged_;
     const std::shared_ptr<CheckpointGuard> guard_;
     const Tell tell_;

@@ -113,6 +113,7 @@ RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
                         if (before.empty() == path.empty()) path = before;
                     });
     now.weights.startFrom = checkpoint.spec.weights.startFrom;  // the checkpoint has newer weights
+    if (usesGpu(now) == usesGpu(checkpoint.spec)) now.device = checkpoint.spec.device;
     now.data = withReadingOf(checkpoint.spec.data, checkpoint.schema, std::move(now.data));
     // Naming the target that was guessed changes nothing. The fingerprint shows whether it is the same.
     if (checkpoint.schema && withTarget(checkpoint.spec.data, targetOf(now.data)) == now.data)

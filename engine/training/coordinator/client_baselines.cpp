@@ -57,18 +57,20 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
                   fineTuning = settingsOfLoneClient(report.spec, traitsOf(report.spec).localSteps);
     const auto passesOf = [&](std::int64_t own) { return passesOfLocalSteps(report.spec, own); };
     const double meanRounds = roundsPerSample(report, split, [](std::int64_t) { return 1.0; });
+    const TrainingGpu* const gpu = trainingGpuOf(report.spec);
+    const auto device = DeviceReplica::on(gpu, model);
     const auto scoresOf = [&](const Replica& replica) {
         Report scored{.spec = report.spec};
-        const Scores evaluated = evaluate(replica, data.test);
+        const Scores evaluated = device ? device->evaluate(replica, data.test) : evaluate(replica, data.test);
         scoreClients(scored, data, split, evaluated.predicted, evaluated.outputs);
         return scored.clientScores;
     };
     // It leaves out the schedule, which may have ended at a rate of 0.
     const auto scoresAfterFineTuning = [&](std::span<const std::int64_t> samples) {
         ClientData own{ClientSplit(std::vector(1, std::vector(samples.begin(), samples.end())))};
-        DetachedClients lone(fineTuning, LearningRates(spec, 1), data.train, own, model, final);
+        DetachedClients lone(fineTuning, LearningRates(spec, 1), data.train, own, model, final, gpu);
         lone.clients.train(0, report.steps);
-        return scoresOf(lone.replica);
+        return scoresOf(lone.clients.trainedReplica());
     };
     const auto scoresAfterTraining = [&](std::span<const std::int64_t> samples, double federatedRounds) {
         const auto rounds = static_cast<std::int64_t>(std::ceil(federatedRounds));
@@ -79,9 +81,12 @@ std::string addBaselines(Report& report, const Dataset& data, const ClientSplit&
         parts[1].resize(
             static_cast<std::size_t>(std::llround(lastFraction * static_cast<double>(samples.size()))));
         ClientData own{ClientSplit(parts)};
-        DetachedClients lone(spec, LearningRates(report.spec, report.steps), data.train, own, model, initial);
-        for (std::int64_t round = 0; round < rounds && !stop.stop_requested(); ++round)
+        DetachedClients lone(spec, LearningRates(report.spec, report.steps), data.train, own, model, initial,
+                             gpu);
+        for (std::int64_t round = 0; round < rounds && !stop.stop_requested(); ++round) {
             lone.clients.train(round + 1 < rounds ? 0 : 1, round * report.steps / rounds);
+            lone.clients.trainedReplica();  // the next round starts from it
+        }
         return scoresOf(lone.replica);
     };
     std::vector<std::int64_t> all;

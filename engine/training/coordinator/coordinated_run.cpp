@@ -82,6 +82,10 @@ class CoordinatedRun final : public TrainingFrame {
     std::ptrdiff_t workersNeeded() const;
     /// Waits for missing workers if the run needs them, or has none.
     std::vector<MemberId> gatherWorkers();
+    /// Another LibTorch might draw other bits from the seed.
+    bool sendsInitialWeights() const {
+        return fromFile() || (!options_.gpusOfMachines.empty() && !initialWeights_.empty());
+    }
     WorldStart firstWorld();
     void startWithFewer(WorldStart& start);
     void goOnFrom(const Checkpoint& checkpoint, WorldStart& start) const;
@@ -163,7 +167,7 @@ WorldStart CoordinatedRun::firstWorld() {
     WorldStart start;
     start.workers = gatherWorkers();
     start.servers = serverMembers_;
-    if (fromFile() && !resumed_) start.state = stateOfInitial(initialWeights_);
+    if (sendsInitialWeights() && !resumed_) start.state = stateOfInitial(initialWeights_);
     if (resumed_) {
         goOnFrom(*resumed_, start);
         roster_->resume(faultsOf(*resumed_), start.first, secondsOf(stepTimes(resumed_->progress).ended));
@@ -316,7 +320,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
                       run_,
                       dataSha256,
                       initialWeights_,
-                      fromFile(),
+                      sendsInitialWeights(),
                       files_ ? &*files_ : nullptr,
                       [this] { return wallSeconds(); },
                       split_.amounts()};

@@ -7,6 +7,8 @@
 #include <iterator>
 #include <mutex>
 #include <numeric>
+#include <ranges>
+#include <set>
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/phone_run.h"
@@ -51,6 +53,7 @@
 #include "engine/training/checkpoint/tensor_file.h"
 #include "engine/training/checkpoint/weights_file.h"
 #include "engine/training/coordinator/run_periods.h"
+#include "engine/training/gpu/gpu_check.h"
 #include "engine/training/live/live_model.h"
 #include "engine/training/ranks/client_registry.h"
 #include "engine/training/ranks/distillation.h"
@@ -170,11 +173,15 @@ TrainingResult RunFrame::execute(const DataSource& source) {
     useOneTorchThread();
     platform::keepFreedMemory();
     result_.report.spec = spec_;
+    result_.report.libTorch = libTorchVersion();
     try {
         prepare(source);
     } catch (const DataCancelled&) {
         result_.report.status = RunState::Stopped;
         return end();
+    } catch (const c10::Error& error) {
+        failed(failureText(error));
+        throw std::runtime_error(end().report.error);
     } catch (const std::exception& error) {
         failed(error.what());
         end();
@@ -187,7 +194,7 @@ TrainingResult RunFrame::execute(const DataSource& source) {
     } catch (const DataCancelled&) {
         result_.report.status = RunState::Stopped;
     } catch (const c10::Error& error) {
-        failed(error.what_without_backtrace());
+        failed(failureText(error));
     } catch (const BadInput& error) {  // a checkpoint that no rank can restore
         failed(error.what());
         if (resumed_) badInput = std::current_exception();
@@ -228,7 +235,7 @@ void RunFrame::prepare(const DataSource& source) {
     const std::vector<std::string> otherData = readData(source, watch("loading the data, "));
     result_.report.data.fromTestRows = std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy);
     if (const std::string& teacher = spec_.distill.from; !teacher.empty())
-        data_ = askTeacher(teacher, *data_, watch("computing teacher logits, "));
+        data_ = askTeacher(teacher, *data_, watch("computing teacher logits, "), trainingGpuOf(spec_));
     if (options_.phones && std::holds_alternative<DigitsData>(spec_.data))
         data_ = std::make_shared<const Dataset>(withTheLookOfDrawings(*data_));
     if (traits_.hasClients()) split_ = splitAmongClients(spec_, data_->train);
@@ -262,14 +269,43 @@ void RunFrame::prepare(const DataSource& source) {
     if (resumed_) checkResume();
     checkPrivacyGuarantee();
     const std::string drawn = takeInitialWeights();
+    if (usesGpu(spec_)) {
+        tell("checking the GPU");
+        prepareDevice();
+    }
     prepareMore();
     publishStart();
+    publishDeviceNotices();
     if (!drawn.empty()) notice(Notice::Kind::Information, drawn);
     for (const std::string& warning : otherData) notice(Notice::Kind::Warning, warning);
     publishPrivacyNotices();
     if (!resumed_) return;
     options_.branch ? publishPast() : publishHistory();
     publishResumeNotices();
+}
+
+void RunFrame::prepareDevice() {
+    Report& report = result_.report;
+    report.device = ComputeDevice::Cuda;
+    std::set<std::string> names(std::from_range, options_.gpusOfMachines);
+    // Workers in other processes check their own GPUs, and this process only evaluates on the first.
+    for (const TrainingGpu& gpu : availableGpus() | std::views::take(ranksAreProcesses(spec_) ? 1 : ranks_)) {
+        checkGpu(gpu, spec_, result_.model);
+        names.insert(gpu.name);
+    }
+    if (names.empty()) throw BadInput(Problem{"device", "cuda is not possible here; use auto or cpu"});
+    report.gpu = names | std::views::join_with(std::string_view(", ")) | std::ranges::to<std::string>();
+}
+
+void RunFrame::publishDeviceNotices() {
+    if (!options_.deviceNote.empty()) notice(Notice::Kind::Warning, options_.deviceNote);
+    if (!usesGpu(spec_)) return;
+    const std::string& gpu = result_.report.gpu;
+    if (spec_.runOn == RunOn::Lab)
+        notice(Notice::Kind::Information, "The machines that have a GPU train on it: " + gpu + ".");
+    else
+        notice(Notice::Kind::Information,
+               "The workers train on " + gpu + ", with LibTorch " + libTorchVersion() + ".");
 }
 
 void RunFrame::checkPrivacyGuarantee() {
@@ -644,6 +680,7 @@ bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {
         files_.emplace(options_.checkpoints, data_->asFirstEdition,
                        fromFile() ? initialWeights_ : std::vector<float>(), guard_, tell);
         if (!data_->asFirstEdition) files_->describeData(result_.report.data, data_->train.shape);
+        files_->nameLibTorch(result_.report.libTorch);
         const CheckpointRule& rule = options_.checkpoints;
         if (hasNothingToTrain() && !options_.branch && !rule.take) files_->keepUnchanged(asSaved_);
         control_.saveAtBorders(first_, rule.file.empty() ? 0 : rule.every, rule.file, std::move(give));

@@ -98,6 +98,8 @@ class RunFrame {
     std::vector<std::string> readData(const DataSource& source, const LoadWatch& watch);
     void readAsItWas();
     std::string takeInitialWeights();
+    void prepareDevice();
+    void publishDeviceNotices();
     void checkResume();
     void checkPrivacyGuarantee();
     void publishPrivacyNotices();

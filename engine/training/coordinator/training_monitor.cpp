@@ -61,6 +61,7 @@ TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runti
       sink_(sink),
       sequence_(sequence),
       model_(model),
+      device_(DeviceReplica::on(trainingGpuOf(spec), model)),
       divergence_(spec, data.test.targets),
       privacy_(accountantOf(spec)) {}
 
@@ -277,7 +278,7 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
     HistoryEntry entry;
     std::vector<std::uint8_t> predicted;
     const auto look = [&] {
-        scores = rondo::evaluate(*replica, data_.test);
+        scores = scoresOf(*replica, data_.test);
         entry.backdoorAccuracy = tryBackdoor(*replica);
         if (sink_.wantsSamples())
             predicted = classifyPreview(*replica, previewedSamples(data_, traits_.hasClients()));
@@ -343,12 +344,16 @@ void TrainingMonitor::publish(std::optional<Event> predictions) {
         sink_.publish(*std::move(predictions));
 }
 
+Scores TrainingMonitor::scoresOf(const Replica& replica, const Samples& samples) {
+    return device_ ? device_->evaluate(replica, samples) : rondo::evaluate(replica, samples);
+}
+
 std::optional<double> TrainingMonitor::tryBackdoor(const Replica& replica) {
     const auto* backdoor = std::get_if<BackdoorAttack>(&spec_.attack);
     if (!backdoor) return std::nullopt;
     if (!marked_) marked_ = backdoorTestSet(*backdoor, data_.test);
     if (marked_->size() == 0) return std::nullopt;
-    return rondo::evaluate(replica, *marked_).accuracy;
+    return scoresOf(replica, *marked_).accuracy;
 }
 
 void TrainingMonitor::tellTrust(const HistoryEntry& entry) {

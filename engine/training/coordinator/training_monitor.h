@@ -25,6 +25,7 @@
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/coordinator/divergence.h"
 #include "engine/training/coordinator/prediction_log.h"
+#include "engine/training/gpu/device_replica.h"
 #include "engine/training/live/live_model.h"
 #include "engine/training/ranks/step_reporter.h"
 
@@ -166,6 +167,8 @@ class TrainingMonitor {
     void evaluateGathered(MonitoredWorker& worker, std::int64_t stepsDone);
     void evaluateWith(const Replica* replica, MonitoredWorker& worker, std::int64_t stepsDone,
                       std::optional<double> distance);
+    /// On the run's GPU if this program has one.
+    Scores scoresOf(const Replica& replica, const Samples& samples);
     /// How often the back door works, if the run has one.
     std::optional<double> tryBackdoor(const Replica& replica);
     /// Publishes what is known of back door and privacy.
@@ -195,6 +198,7 @@ class TrainingMonitor {
         std::optional<double> distance;
     } gathered_;
     std::unique_ptr<Replica> evaluated_;      ///< the model that gets the gathered weights
+    std::unique_ptr<DeviceReplica> device_;   ///< null on the CPU
     std::int64_t evaluatedAt_ = 0;            ///< steps done
     std::atomic<bool> conditionMet_ = false;  ///< set by any rank's lane
     std::int64_t extraRounds_ = 0;

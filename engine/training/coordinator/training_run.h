@@ -47,6 +47,8 @@ struct TrainingOptions {
     std::vector<std::int32_t> threads = {};  ///< by worker, to repeat a recorded run in this process
     /// The seconds after which a class starts without the last few machines that are receiving the data.
     std::optional<double> startWithoutAfter = {};
+    std::string deviceNote = {};  ///< a warning about a GPU that the run was meant to use, but does not
+    std::vector<std::string> gpusOfMachines = {};  ///< the names of those that the machines of a class offer
     /// Gets the result before RunEnded is published, on the run's thread. Returns a warning, if it has one.
     std::function<std::string(const TrainingResult&)> beforeEnd = {};
 };

@@ -11,6 +11,7 @@
 #include "engine/results/memory_need.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "engine/training/gpu/device_replica.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
 
@@ -62,7 +63,7 @@ void checkTeacher(const std::string& file, const SavedModel& teacher, const Data
 }  // namespace
 
 std::shared_ptr<const Dataset> askTeacher(const std::string& file, const Dataset& data,
-                                          const LoadWatch& watch) {
+                                          const LoadWatch& watch, const TrainingGpu* gpu) {
     SavedModel teacher = loadTeacher(file);
     checkTeacher(file, teacher, data);
     // Stored values reach the teacher unchanged too, although its own arrays had another range.
@@ -74,6 +75,8 @@ std::shared_ptr<const Dataset> askTeacher(const std::string& file, const Dataset
     }
     requireMemory({memoryForAnswers(data.train.shape, data.train.size())});
     const Replica model(teacher.plan, teacher.weights);
+    const auto device = DeviceReplica::on(gpu, teacher.plan);
+    if (device) device->putWeights(model.weights());
     const torch::NoGradGuard noGrad;
     const std::int64_t samples = data.train.size();
     std::vector<float> logits;
@@ -82,7 +85,8 @@ std::shared_ptr<const Dataset> askTeacher(const std::string& file, const Dataset
         watch.at(static_cast<double>(begin) / static_cast<double>(samples));
         std::vector<std::int64_t> batch(static_cast<std::size_t>(std::min(kTeacherBatch, samples - begin)));
         std::iota(batch.begin(), batch.end(), begin);
-        const torch::Tensor output = model.forward(batchOf(data.train, batch).inputs).contiguous();
+        const torch::Tensor inputs = batchOf(data.train, batch).inputs;
+        const torch::Tensor output = (device ? device->outputs(inputs) : model.forward(inputs)).contiguous();
         logits.insert(logits.end(), output.data_ptr<float>(), output.data_ptr<float>() + output.numel());
     }
     if (!std::ranges::all_of(logits, [](float logit) { return std::isfinite(logit); }))

@@ -18,6 +18,7 @@
 #include "engine/results/regression_scores.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_state.h"
+#include "engine/training/gpu/gpu_check.h"
 #include "engine/training/messages/control_commands.h"
 #include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/local_ranks.h"
@@ -210,6 +211,8 @@ void RemoteRank::World::prepare(const DataSource& data) {
     model_ = planModel(spec_, order_.shape);
     model_.setNormalisation(order_.normalisation);
     if (trains) requireMemory(memoryFor(spec_, model_, data_->train.size(), 1));
+    if (const TrainingGpu* gpu = trains ? trainingGpuOf(spec_, order_.rank) : nullptr)
+        checkGpu(*gpu, spec_, model_);
     if (clients_ && !own) clients_->split = given ? *given : splitAmongClients(spec_, data_->train);
     orders_.emplace(data_->train.size(), static_cast<std::uint64_t>(spec_.seed),
                     given && !clients_ ? *given : splitAmongWorkers(spec_, data_->train));
@@ -349,7 +352,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
         if (error.kind() != CommError::Kind::Cancelled) failed(error.kind(), error.what());
     } catch (const DataCancelled&) {
     } catch (const c10::Error& error) {
-        failed({}, error.what_without_backtrace());
+        failed({}, failureText(error));
     } catch (const std::exception& error) {
         failed({}, error.what());
     }

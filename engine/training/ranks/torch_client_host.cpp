@@ -16,7 +16,7 @@ class TorchClientHost final : public TorchWorker, public ClientHost {
         : TorchWorker(shared, rank),
           algorithm_(algorithm),
           clients_(shared.spec, shared.rates, shared.data.train, *shared.clients, shared.buckets, *replica_,
-                   compute_) {
+                   compute_, trainingGpuOf(shared.spec, rank)) {
         shared.faults.leaveToClients();
         if (!shared.spec.cluster.paced) return;
         clients_.paceBy([this](Picoseconds modelled, FunctionRef<void()> pass) {

@@ -38,7 +38,7 @@ RunSpec settingsOfClientCompressors(RunSpec spec) {
 
 TorchClients::TorchClients(const RunSpec& spec, const LearningRates& rates, const Samples& train,
                            ClientData& data, const std::vector<BucketRange>& buckets, Replica& replica,
-                           LaneRecorder& lane)
+                           LaneRecorder& lane, const TrainingGpu* gpu)
     : spec_(spec),
       compression_(settingsOfClientCompressors(spec)),
       rates_(rates),
@@ -52,11 +52,11 @@ TorchClients::TorchClients(const RunSpec& spec, const LearningRates& rates, cons
       buckets_(buckets),
       replica_(replica),
       lane_(lane),
-      given_(torch::empty_like(replica.trainedWeights())) {
+      gpu_(gpu),
+      device_(DeviceReplica::on(gpu, replica.plan(), spec.distill)) {
     if (!scaffold_) return;
-    serverControl_ = torch::zeros_like(given_);
-    controlChange_ = torch::zeros_like(given_);
-    correction_ = torch::zeros_like(given_);
+    serverControl_ = torch::zeros_like(replica.trainedWeights());
+    controlChange_ = torch::zeros_like(serverControl_);
 }
 
 void TorchClients::timed(Phase phase, double gflop, FunctionRef<void()> work) {
@@ -65,7 +65,11 @@ void TorchClients::timed(Phase phase, double gflop, FunctionRef<void()> work) {
     const auto own = std::ranges::find(spec_.cluster.overrides, client_, &WorkerOverride::worker);
     const double gflops =
         spec_.cluster.deviceGflops * (own == spec_.cluster.overrides.end() ? 1 : own->speed);
-    const auto paced = [&] { pace_(picosecondsOf(gflop / gflops), work); };
+    const auto untilDone = [&] {
+        work();
+        if (device_) device_->wait();
+    };
+    const auto paced = [&] { pace_(picosecondsOf(gflop / gflops), untilDone); };
     lane_.span(phase, paced, phase == Phase::BackwardInput);
 }
 
@@ -98,13 +102,28 @@ ClientWork TorchClients::trainHere() {
     ClientWork work;
     work.own = static_cast<std::int64_t>(samples.size());
     chosen_.assign(samples.begin(), samples.end());
-    if (samples.empty())
-        replica_.trainedGradients().zero_();
-    else if (averaging_)
-        trainLocally(samples, seed, work);
-    else
-        takeGradient(samples, seed, work);
+    const auto compute = [&] {
+        if (samples.empty())
+            replica_.trainedGradients().zero_();
+        else if (averaging_)
+            trainLocally(samples, seed, work);
+        else
+            takeGradient(samples, seed, work);
+    };
+    if (!device_) {
+        compute();
+        return work;
+    }
+    const auto scope = device_->enter();
+    device_->putWeights(replica_.weights());
+    compute();
+    work.lossSum = device_->takeLoss();
     return work;
+}
+
+const Replica& TorchClients::trainedReplica() {
+    if (device_) device_->getWeights(replica_.weights());
+    return replica_;
 }
 
 ClientWork TorchClients::adopt(std::int64_t client, std::int64_t round, const RemoteSeat& seat) {
@@ -153,6 +172,7 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
         timed(Phase::Load, 0, [&] { batch = randomised(batchOf(*trainedWith_, part), spec_, step, part); });
         torch::Tensor loss;
         timed(Phase::Forward, forward, [&] {
+            if (device_) return device_->forward(batch, std::ssize(samples), microBatch > 0);
             loss =
                 trainingLossSum(spec_.distill, replica_.plan().loss,
                                 replica_.forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys}),
@@ -160,6 +180,7 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
             work.lossSum += loss.item<double>();
         });
         timed(Phase::BackwardInput, bothPasses - forward, [&] {
+            if (device_) return device_->backward();
             if (microBatch == 0) replica_.trainedGradients().zero_();
             (loss / static_cast<double>(samples.size())).backward();
         });
@@ -169,15 +190,18 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
 }
 
 void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work) {
-    torch::Tensor& weights = replica_.trainedWeights();
-    torch::Tensor& gradients = replica_.trainedGradients();
+    torch::Tensor& weights = device_ ? device_->trainedWeights() : replica_.trainedWeights();
+    torch::Tensor& gradients = device_ ? device_->trainedGradients() : replica_.trainedGradients();
     {
         const torch::NoGradGuard noGrad;
+        if (!given_.defined()) given_ = torch::empty_like(weights);
         given_.copy_(weights);
         if (scaffold_) {
+            if (!correction_.defined()) correction_ = torch::empty_like(weights);
             correction_.copy_(serverControl_);
             if (!memory_->control.empty())
-                correction_.sub_(torch::from_blob(memory_->control.data(), correction_.sizes()));
+                correction_.sub_(
+                    torch::from_blob(memory_->control.data(), correction_.sizes()).to(weights.device()));
         }
     }
     const auto optimizer = makeOptimizer(spec_.optimizer);
@@ -189,24 +213,30 @@ void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint
         random.shuffle(std::span(order));
         for (std::size_t begin = 0; begin < order.size() && work.steps < steps; begin += batch) {
             backward(std::span(order).subspan(begin, std::min(batch, order.size() - begin)), work);
-            timed(Phase::Update, 0, [&] {
-                const torch::NoGradGuard noGrad;
-                if (spec_.clipNorm) clipGradient(floatsIn(gradients), *spec_.clipNorm);
-                if (averaging_->proximalMu > 0) {
-                    gradients.add_(weights, averaging_->proximalMu);
-                    gradients.sub_(given_, averaging_->proximalMu);
-                }
-                if (scaffold_) gradients.add_(correction_);
-                pipeline_.statistics().setAside(floatsIn(weights), [&] {
-                    optimizer->update(weights, gradients, rates_.factor(taskRound_));
-                });
-            });
+            timed(Phase::Update, 0, [&] { update(*optimizer, weights, gradients); });
         }
     }
     const torch::NoGradGuard noGrad;
     // The gradients are no longer needed; their memory takes the change that is sent.
-    gradients.copy_(weights).sub_(given_);
+    torch::sub_out(gradients, weights, given_);
+    if (device_) replica_.trainedGradients().copy_(gradients);
     if (scaffold_) changeControl(work.steps);
+}
+
+void TorchClients::update(Optimizer& optimizer, torch::Tensor& weights, torch::Tensor& gradients) {
+    const torch::NoGradGuard noGrad;
+    if (spec_.clipNorm && device_)
+        device_->clipGradients(*spec_.clipNorm);
+    else if (spec_.clipNorm)
+        clipGradient(floatsIn(gradients), *spec_.clipNorm);
+    if (averaging_->proximalMu > 0) {
+        gradients.add_(weights, averaging_->proximalMu);
+        gradients.sub_(given_, averaging_->proximalMu);
+    }
+    if (scaffold_) gradients.add_(correction_);
+    const double rate = rates_.factor(taskRound_);
+    if (device_) return device_->update(optimizer, rate);
+    pipeline_.statistics().setAside(floatsIn(weights), [&] { optimizer.update(weights, gradients, rate); });
 }
 
 void TorchClients::changeControl(std::int64_t steps) {
@@ -233,7 +263,10 @@ void TorchClients::takeGradient(std::span<const std::int64_t> samples, std::uint
     const std::vector<float> before = statistics.gather(weights);
     backward(chosen_, work);
     // As in FedAvg, the update carries the change of the running statistics.
-    statistics.scatter(statistics.gather(weights), update);
+    if (device_)
+        device_->getGradients(update);
+    else
+        statistics.scatter(statistics.gather(weights), update);
     statistics.add(before, -1, update);
     statistics.scatter(before, weights);
 }

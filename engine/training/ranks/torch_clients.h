@@ -17,6 +17,7 @@
 #include "engine/events/event_sink.h"
 #include "engine/model/learning_rates.h"
 #include "engine/training/checkpoint/federated_state.h"
+#include "engine/training/gpu/device_replica.h"
 #include "engine/training/tensors/optimizer.h"
 #include "engine/training/tensors/replica.h"
 
@@ -81,9 +82,11 @@ RunSpec settingsOfClientCompressors(RunSpec spec);
 /// and weights only, to the bit, not on the worker.
 class TorchClients final : public ClientTrainer {
   public:
-    /// Keeps copies of the settings and rates; the others outlive it. `lane` records the work.
+    /// Keeps copies of the settings and rates; the others outlive it. `lane` records the work. With a `gpu`,
+    /// the clients train there, and `replica` only passes the model and the updates on.
     TorchClients(const RunSpec& spec, const LearningRates& rates, const Samples& train, ClientData& data,
-                 const std::vector<BucketRange>& buckets, Replica& replica, LaneRecorder& lane);
+                 const std::vector<BucketRange>& buckets, Replica& replica, LaneRecorder& lane,
+                 const TrainingGpu* gpu = nullptr);
     bool hasOwnData() const override { return data_.own; }
     std::int64_t samplesOf(std::int64_t client) const override {
         return data_.split.amounts()[static_cast<std::size_t>(client)];
@@ -96,6 +99,8 @@ class TorchClients final : public ClientTrainer {
 
     /// Takes the place of train() for a client that has trained elsewhere. A missing update counts as zeros.
     ClientWork adopt(std::int64_t client, std::int64_t round, const RemoteSeat& seat);
+    /// The replica with the weights that the latest client has trained, outside a simulation.
+    const Replica& trainedReplica();
     /// Between train() and answer().
     void scaleUpdate(float factor);
 
@@ -125,6 +130,8 @@ class TorchClients final : public ClientTrainer {
     /// The samples of the present client, as places in trainedWith_: a liar may have changed them.
     std::vector<std::int64_t> samplesToTrain(bool lies);
     void trainLocally(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work);
+    /// One local step with the present gradient. `weights` and `gradients` are the GPU's if there is one.
+    void update(Optimizer& optimizer, torch::Tensor& weights, torch::Tensor& gradients);
     void takeGradient(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work);
     /// Computes the gradient of the mean loss over these samples.
     void backward(std::span<const std::int64_t> samples, ClientWork& work);
@@ -146,6 +153,8 @@ class TorchClients final : public ClientTrainer {
     const std::vector<BucketRange>& buckets_;
     Replica& replica_;
     LaneRecorder& lane_;
+    const TrainingGpu* const gpu_;
+    const std::unique_ptr<DeviceReplica> device_;  ///< null on the CPU
     Pace pace_ = [](Picoseconds, FunctionRef<void()> pass) { pass(); };
     torch::Tensor given_;  ///< weights at the start of the client's task
     torch::Tensor serverControl_, controlChange_, correction_;
@@ -175,10 +184,10 @@ class DetachedClients {
 
   public:
     DetachedClients(const RunSpec& spec, const LearningRates& rates, const Samples& train, ClientData& data,
-                    const ModelPlan& model, std::span<const float> weights)
+                    const ModelPlan& model, std::span<const float> weights, const TrainingGpu* gpu = nullptr)
         : buckets_(planBuckets(model, spec.algorithm)),
           replica(model, weights),
-          clients(spec, rates, train, data, buckets_, replica, lane_) {}
+          clients(spec, rates, train, data, buckets_, replica, lane_, gpu) {}
 
     Replica replica;
     TorchClients clients;

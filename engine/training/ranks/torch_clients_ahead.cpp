@@ -13,9 +13,9 @@ namespace rondo {
 
 struct TorchClients::Helper {
     explicit Helper(const TorchClients& worker)
-        : replica(worker.replica_.plan(), worker.replica_.weights()),
+        : replica(worker.replica_.plan(), worker.replica_.weights(), hostMemoryFor(worker.gpu_)),
           clients(worker.spec_, worker.rates_, worker.samples_, worker.data_, worker.buckets_, replica,
-                  worker.lane_) {}
+                  worker.lane_, worker.gpu_) {}
 
     TrainedClient train(const TorchClients& worker, std::int64_t client) {
         std::ranges::copy(worker.replica_.weights(), replica.weights().begin());

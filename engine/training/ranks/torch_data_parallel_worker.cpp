@@ -10,6 +10,7 @@
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/model/accumulation.h"
 #include "engine/model/running_statistics.h"
+#include "engine/training/gpu/device_replica.h"
 #include "engine/training/ranks/tensor_floats.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/batch.h"
@@ -64,20 +65,30 @@ class TorchDataParallelWorker final : public TorchWorker,
           poisons_(poisons(shared.spec.attack) &&
                    std::ranges::count(selectAttackers(shared.spec), rank.value) > 0) {
         compressor_ = makeCompressor(shared.spec, rank, shared.buckets);
-        if (replica_) watchBuckets();
+        if (replica_ && !device_) watchBuckets();
     }
     void train() override { algorithm_.train(*this); }
     void endStep() override { reportStep(step_); }
     Values weights() override { return trainedWeights(); }
     Compressor* compressor() override { return compressor_.get(); }
     OuterOptimizer* outerOptimizer() override { return outer_.get(); }
+    const Replica* model() override {
+        fetchWeights();
+        return TorchWorker::model();
+    }
+    std::span<const float> ownWeights() override {
+        fetchWeights();
+        return TorchWorker::ownWeights();
+    }
     RankState state(bool floats) const override {
+        if (floats) fetchWeights();
         RankState state = TorchWorker::state(floats);
         if (floats && outer_) outer_->save(state);
         return state;
     }
     void restore(const RankState& state) override {
         TorchWorker::restore(state);
+        newestWeights_ = NewestWeights::Host;
         if (outer_) outer_->restore(state);
     }
     Values runningStatistics() override {
@@ -116,7 +127,10 @@ class TorchDataParallelWorker final : public TorchWorker,
             computeTensors(
                 shared_.runtime, replica_ ? flopsOfUpdate(shared_.model.trainedParameters()) : 0,
                 [&] {
-                    if (replica_) updateWeights();
+                    if (updatesOnDevice_)
+                        updateOnDevice();
+                    else if (replica_)
+                        updateWeights();
                 },
                 [&] {
                     updatedAfter_ = std::int64_t{step_.value} + 1;
@@ -195,6 +209,39 @@ class TorchDataParallelWorker final : public TorchWorker,
         statistics_.scatter(nextStatistics_, trainedWeights().floats());
     }
 
+    void updateOnDevice() {
+        if (shared_.spec.clipNorm) device_->clipGradients(*shared_.spec.clipNorm);
+        device_->update(*optimizer_, shared_.rates.factor(step_.value));
+        newestWeights_ = NewestWeights::Device;
+        device_->wait();
+    }
+
+    void fetchWeights() const {
+        if (newestWeights_ != NewestWeights::Device) return;
+        device_->getWeights(replica_->weights());
+        newestWeights_ = NewestWeights::Both;
+    }
+
+    /// Returns the sum of the losses.
+    double forwardOnDevice(const Batch& part, bool accumulates) {
+        if (newestWeights_ == NewestWeights::Host) {
+            device_->putWeights(replica_->weights());
+            newestWeights_ = NewestWeights::Both;
+        }
+        device_->forward(part, slice_.globalBatch, accumulates);
+        return device_->takeLoss();
+    }
+
+    /// Leaves the host with what a backward pass on the CPU would, unless the GPU also updates the weights.
+    void backwardOnDevice(int microBatch) {
+        device_->backward();
+        if (updatesOnDevice_ || microBatch < accumulation().last()) return device_->wait();
+        device_->getGradients(gradients().floats());
+        std::vector<float> statistics = statistics_.extract(gradients().floats());
+        if (ownsStatistics_) nextStatistics_ = std::move(statistics);
+        putStatisticsInGradients();
+    }
+
     void watchBuckets() {
         watch_.tensors.assign(shared_.buckets.size(), 0);
         for (const Replica::Parameter& parameter : replica_->parameters()) {
@@ -229,7 +276,8 @@ class TorchDataParallelWorker final : public TorchWorker,
         if (computes()) {
             nextStatistics_ = statistics_.gather(trainedWeights().floats());
             if (!ownsStatistics_) std::ranges::fill(nextStatistics_, 0.0f);
-            replica_->trainedGradients().zero_();
+            if (!device_ || slice_.samples.empty()) replica_->trainedGradients().zero_();
+            if (!updatesOnDevice_) newestWeights_ = NewestWeights::Host;
         }
         const Accumulation split = accumulation();
         double lossSum = 0;
@@ -248,8 +296,12 @@ class TorchDataParallelWorker final : public TorchWorker,
         double lossSum = computes() ? 0 : std::numeric_limits<double>::quiet_NaN();
         const auto work = [&] {
             if (!computes() || slice_.samples.empty()) return;
-            const ParallelPass parallel;
             const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
+            if (device_) {
+                lossSum = forwardOnDevice(part, split.begin(microBatch) > 0);
+                return;
+            }
+            const ParallelPass parallel;
             const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss, outputs(part),
                                                       part.targets, part.answers);
             lossSum = sum.item<float>();
@@ -275,7 +327,7 @@ class TorchDataParallelWorker final : public TorchWorker,
                 Phase::BackwardInput,
                 [&] {
                     const Picoseconds begin = shared_.runtime.now();
-                    computeGradients(&ready);
+                    computeGradients(microBatch, &ready);
                     charge(begin, Picoseconds{0});
                 },
                 true);
@@ -284,8 +336,9 @@ class TorchDataParallelWorker final : public TorchWorker,
         compute_.onMicroBatch(kNone, kNone);
     }
 
-    void computeGradients(FunctionRef<void(Bucket)>* ready) {
-        if (slice_.samples.empty()) {  // its gradients are zero
+    void computeGradients(int microBatch, FunctionRef<void(Bucket)>* ready) {
+        if (device_ && !slice_.samples.empty()) backwardOnDevice(microBatch);
+        if (device_ || slice_.samples.empty()) {  // all gradients have come at once, or are zero
             for (std::size_t b = 0; ready && b < shared_.buckets.size(); ++b)
                 (*ready)(Bucket{static_cast<std::int32_t>(b)});
             return;
@@ -317,7 +370,7 @@ class TorchDataParallelWorker final : public TorchWorker,
             }
         };
         const auto work = [&] {
-            if (computes()) computeGradients(nullptr);
+            if (computes()) computeGradients(microBatch, nullptr);
         };
         computeTensors(shared_.runtime, 2 * forwardFlops(microBatch), work, chargeUntilBucket);
         for (; layer >= 0; --layer, chargeUntilBucket())
@@ -327,8 +380,10 @@ class TorchDataParallelWorker final : public TorchWorker,
 
     /// A restart: computes the step, discards the result and idles for `seconds`.
     void loseStep(double seconds) {
+        fetchWeights();
         forwardPasses();
         backwardPass(accumulation().last(), [](Bucket) {});
+        newestWeights_ = NewestWeights::Host;  // the passes have changed the GPU's running statistics
         compute_.span(Phase::Wait, [&] { shared_.runtime.idle(picosecondsOf(seconds)); });
     }
 
@@ -339,6 +394,13 @@ class TorchDataParallelWorker final : public TorchWorker,
     const double flopsPerSample_ = shared_.model.forwardFlops();
     BucketWatch watch_;
     const std::unique_ptr<OuterOptimizer> outer_ = makeOuterOptimizer(shared_.spec, shared_.model);
+    const std::unique_ptr<DeviceReplica> device_ = DeviceReplica::on(
+        trainingGpuOf(shared_.spec, rank_), shared_.model, shared_.spec.distill);  ///< null on the CPU
+    /// Replicas that exchange anything update on the host, where they get the same bits whatever their
+    /// devices.
+    const bool updatesOnDevice_ = device_ && traitsOf(shared_.spec).layout == RankLayout::Alone;
+    enum class NewestWeights { Host, Device, Both };
+    mutable NewestWeights newestWeights_ = NewestWeights::Host;
 
     // The current step.
     BatchPlan::Slice slice_;

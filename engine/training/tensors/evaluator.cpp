@@ -39,6 +39,13 @@ float extentOf(const Samples& points) {
 
 Scores evaluate(const Replica& replica, const Samples& samples) {
     constexpr double kFlopsPerSecond = 2e10;
+    const double flops = static_cast<double>(samples.size()) * replica.plan().forwardFlops();
+    return evaluateOutputs(replica.plan().loss, samples, flops / kFlopsPerSecond,
+                           [&](const torch::Tensor& inputs) { return replica.forward(inputs); });
+}
+
+Scores evaluateOutputs(ModelPlan::Loss loss, const Samples& samples, double seconds,
+                       FunctionRef<torch::Tensor(const torch::Tensor& inputs)> outputsOf) {
     const double n = static_cast<double>(samples.size());
     struct Part {
         double right = 0, loss = 0;
@@ -46,20 +53,20 @@ Scores evaluate(const Replica& replica, const Samples& samples) {
     };
     const bool isBinary = samples.shape.classes == 2 && !samples.shape.isSequence();
     std::vector<Part> sums(static_cast<std::size_t>((samples.size() + kAtOnce - 1) / kAtOnce));
-    inParallel(sums.size(), n * replica.plan().forwardFlops() / kFlopsPerSecond, [&](std::size_t part) {
+    inParallel(sums.size(), seconds, [&](std::size_t part) {
         useOneTorchThread();
         const torch::NoGradGuard noGrad;
         const std::int64_t begin = static_cast<std::int64_t>(part) * kAtOnce;
         std::vector<std::int64_t> chosen(static_cast<std::size_t>(std::min(kAtOnce, samples.size() - begin)));
         std::iota(chosen.begin(), chosen.end(), begin);
         const Batch batch = batchOf(samples, chosen);
-        const torch::Tensor logits = replica.forward(batch.inputs);
+        const torch::Tensor logits = outputsOf(batch.inputs);
         if (samples.shape.isRegression()) {
-            sums[part] = {0, replica.lossSum(logits, batch.targets).item<double>(), {}, logits.contiguous()};
+            sums[part] = {0, lossSum(loss, logits, batch.targets).item<double>(), {}, logits.contiguous()};
             return;
         }
         sums[part] = {rightAnswers(logits, batch.targets),
-                      replica.lossSum(logits, batch.targets).item<double>(), batch.targets.contiguous(),
+                      lossSum(loss, logits, batch.targets).item<double>(), batch.targets.contiguous(),
                       logits.argmax(-1).contiguous()};
         // Probabilities would round to 0 or 1, and so tie samples that the model ranks.
         if (isBinary) sums[part].margins = (logits.select(1, 1) - logits.select(1, 0)).contiguous();

@@ -20,6 +20,10 @@ struct Scores {
 /// Accuracy, mean loss and predictions over all samples. Leaves gradients unchanged. Cost: one forward pass
 /// over the set.
 Scores evaluate(const Replica& replica, const Samples& samples);
+/// The same for a model that `outputsOf` computes. `seconds`: about how long one core would take for all
+/// samples.
+Scores evaluateOutputs(ModelPlan::Loss loss, const Samples& samples, double seconds,
+                       FunctionRef<torch::Tensor(const torch::Tensor& inputs)> outputsOf);
 
 /// The test loss of the exact least-squares solution on the training samples. Empty unless the model is a
 /// linear regression, and for more than 500 features or five million values.

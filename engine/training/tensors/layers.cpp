@@ -31,7 +31,7 @@ torch::Tensor attention(const torch::Tensor& qkv, std::int64_t heads) {
                            .reshape({3, batch * heads, length, each})
                            .unbind(0);
     const torch::Tensor later =
-        torch::full({1, length, length}, -std::numeric_limits<double>::infinity()).triu(1);
+        torch::full({1, length, length}, -std::numeric_limits<double>::infinity(), qkv.options()).triu(1);
     const torch::Tensor scores = torch::baddbmm(later, parts[0], parts[1].transpose(1, 2), 1,
                                                 1 / std::sqrt(static_cast<double>(each)));
     return torch::bmm(torch::softmax(scores, -1), parts[2])
@@ -47,10 +47,8 @@ torch::Tensor geluInAnyLayout(const torch::Tensor& x) {
 }
 
 /// A sample's mask depends only on its key and the layer, so every way of dividing the work draws the same.
-torch::Tensor withDropout(const FixedPlan::Dropout& dropout, const torch::Tensor& x,
+torch::Tensor dropoutMask(const FixedPlan::Dropout& dropout, std::vector<std::int64_t> shape,
                           std::span<const std::uint64_t> keys) {
-    if (keys.empty()) return x;
-    std::vector<std::int64_t> shape = x.sizes().vec();
     if (dropout.channels) std::fill(shape.begin() + 2, shape.end(), 1);
     const torch::Tensor mask = torch::empty(shape);
     const std::int64_t size = mask.numel() / std::ssize(keys);
@@ -62,11 +60,16 @@ torch::Tensor withDropout(const FixedPlan::Dropout& dropout, const torch::Tensor
         next = std::generate_n(
             next, size, [&] { return scale * static_cast<float>(random.uniform() >= dropout.probability); });
     }
-    return x * mask;
+    return mask;
 }
 
 torch::Tensor byChannel(const std::vector<double>& values) {
     return torch::tensor(values, torch::kFloat).view({-1, 1, 1});
+}
+
+torch::Tensor operandFor(const FixedPlan& fixed, const torch::Tensor& x, const TrainingPass& pass) {
+    if (pass.operands) return (*pass.operands)(fixed, x.sizes());
+    return hostOperand(fixed, x.sizes(), pass.keys).to(x.device());
 }
 
 torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tensor& x,
@@ -79,10 +82,12 @@ torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tenso
         case Fixed::AdaptivePool:
             return fixed.average ? torch::adaptive_avg_pool2d(x, fixed.size.list())
                                  : std::get<0>(torch::adaptive_max_pool2d(x, fixed.size.list()));
-        case Fixed::Normalise:
-            return (x - byChannel(fixed.normalisation.mean)) / byChannel(fixed.normalisation.std);
+        case Fixed::Normalise: {
+            const torch::Tensor meanAndDeviation = operandFor(fixed, x, pass);
+            return (x - meanAndDeviation[0]) / meanAndDeviation[1];
+        }
         case Fixed::Dropout:
-            return withDropout(fixed.dropout, x, pass.keys);
+            return pass.keys.empty() ? x : x * operandFor(fixed, x, pass);
         case Fixed::Tanh:
             return torch::tanh(x);
         case Fixed::Sigmoid:
@@ -120,13 +125,15 @@ torch::Tensor batchNorm(const OpPlan& op, const torch::Tensor& x, std::span<cons
     const bool training = learns && x.numel() > x.size(1);
     if (learns && (pass.recomputes || !training))  // copies keep this pass apart from other micro-batches
         return torch::batch_norm(x, p[0], p[1], p[2].clone(), p[3].clone(), training, kBatchNormMomentum,
-                                 1e-5, false);
-    return torch::batch_norm(x, p[0], p[1], p[2], p[3], training, kBatchNormMomentum, 1e-5, false);
+                                 1e-5, x.is_cuda());
+    return torch::batch_norm(x, p[0], p[1], p[2], p[3], training, kBatchNormMomentum, 1e-5, x.is_cuda());
 }
 
 /// Convolutions run channels-last, and pooling inherits that layout. oneDNN then needs no reordering, and max
-/// pooling is vectorised over the channels. The weights keep their layout.
+/// pooling is vectorised over the channels. The weights keep their layout. cuDNN's kernels for float32 prefer
+/// planes.
 torch::Tensor channelsLast(const torch::Tensor& images) {
+    if (images.is_cuda()) return images;
     return images.to(images.options(), false, false, torch::MemoryFormat::ChannelsLast);
 }
 
@@ -199,6 +206,12 @@ std::mutex& generatorLock() {
 
 }  // namespace
 
+torch::Tensor hostOperand(const FixedPlan& fixed, torch::IntArrayRef inputShape,
+                          std::span<const std::uint64_t> keys) {
+    if (fixed.kind == Fixed::Dropout) return dropoutMask(fixed.dropout, inputShape.vec(), keys);
+    return torch::stack({byChannel(fixed.normalisation.mean), byChannel(fixed.normalisation.std)});
+}
+
 Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
            Differentiation differentiation, const TrainingPass& pass) {
     torch::Tensor x = in.back();
@@ -209,6 +222,18 @@ Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Fl
     if (op.closesBranch) return {y + shortcut(in.front(), op.shortcutStride, y)};
     if (in.size() == 2) return {in.front(), y};
     return {y};
+}
+
+torch::Tensor applyModel(const ModelPlan& plan, std::span<const torch::Tensor> tensors,
+                         const torch::Tensor& inputs, Differentiation differentiation,
+                         const TrainingPass& pass) {
+    Flow flow{inputs};
+    for (const LayerPlan& layer : plan.layers)
+        for (const OpPlan& op : layer.ops) {
+            flow = apply(op, tensors.first(op.tensors.size()), flow, differentiation, pass);
+            tensors = tensors.subspan(op.tensors.size());
+        }
+    return flow.front();
 }
 
 std::vector<torch::Tensor> initialTensors(const OpPlan& op) {

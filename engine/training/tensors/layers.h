@@ -16,10 +16,18 @@ using Flow = std::vector<torch::Tensor>;
 /// which is then faster (accumulating_linear.h).
 enum class Differentiation { Any, BackwardOnly };
 
+/// What the host makes for a fixed operation on an input of this shape: dropout's mask for samples with these
+/// keys, or the means and deviations of a normalisation.
+torch::Tensor hostOperand(const FixedPlan& fixed, torch::IntArrayRef inputShape,
+                          std::span<const std::uint64_t> keys);
+/// Supplies hostOperand() on the device of the pass.
+using OperandSource = FunctionRef<torch::Tensor(const FixedPlan&, torch::IntArrayRef)>;
+
 /// What the forward pass of a training step needs. Without keys, dropout is off.
 struct TrainingPass {
     std::span<const std::uint64_t> keys = {};  ///< one for each sample (Batch::keys)
     bool recomputes = false;                   ///< the running statistics already include these samples
+    const OperandSource* operands = nullptr;   ///< null: they are made during the pass
 };
 
 /// Applies one operation to its input. `parameters` are its tensors in the plan's order. Doesn't sum over
@@ -27,6 +35,11 @@ struct TrainingPass {
 /// but may be stored channels-last, so call contiguous() before reading their memory.
 Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
            Differentiation differentiation = Differentiation::Any, const TrainingPass& pass = {});
+
+/// Applies all operations of a whole model, whose `tensors` are in the plan's order.
+torch::Tensor applyModel(const ModelPlan& plan, std::span<const torch::Tensor> tensors,
+                         const torch::Tensor& inputs, Differentiation differentiation = Differentiation::Any,
+                         const TrainingPass& pass = {});
 
 /// The initial tensors of an operation, as for LibTorch's own layers, drawn from its global generator;
 /// without gradients.

@@ -14,7 +14,8 @@ namespace {
 
 void save(const torch::Tensor& tensor, std::string name, RankState& into) {
     if (!tensor.defined()) return;
-    const float* values = tensor.data_ptr<float>();
+    const torch::Tensor onHost = tensor.cpu();
+    const float* values = onHost.data_ptr<float>();
     into.floats.emplace_back(std::move(name), std::vector<float>(values, values + tensor.numel()));
 }
 
@@ -28,6 +29,11 @@ torch::Tensor tensorOf(std::optional<std::span<const float>> values) {
 
 std::span<float> flatValues(const torch::Tensor& flat) {
     return {flat.data_ptr<float>(), static_cast<std::size_t>(flat.numel())};
+}
+
+/// A restored state begins on the host.
+void moveBeside(const torch::Tensor& weights, torch::Tensor& state) {
+    if (state.defined() && state.device() != weights.device()) state = state.to(weights.device());
 }
 
 /// v ← μv + g, w ← w − ηv (Sutskever et al. 2013 in LibTorch's form: no dampening, no Nesterov).
@@ -44,6 +50,12 @@ class Sgd final : public Optimizer {
             return;
         }
         if (!velocity_.defined()) velocity_ = torch::zeros_like(weights);
+        if (!weights.is_cpu()) {
+            moveBeside(weights, velocity_);
+            torch::add_out(velocity_, step, velocity_, spec_.momentum);
+            weights.sub_(velocity_, learningRate);
+            return;
+        }
         sgdMomentumStep(flatValues(weights), flatValues(velocity_), flatValues(step),
                         static_cast<float>(spec_.momentum), static_cast<float>(learningRate));
     }
@@ -68,16 +80,21 @@ void fusedAdamStep(const AdamTensors& all, const AdamFactors& factors) {
     adamStep(flatValues(all[0]), flatValues(all[1]), flatValues(all[2]), flatValues(all[3]), factors);
 }
 
-/// LibTorch's own operations, on blocks that fit the cache.
-void blockwiseAdamStep(const AdamTensors& all, const AdamFactors& f) {
+/// LibTorch's own operations, on any device.
+void plainAdamStep(const AdamTensors& all, const AdamFactors& f) {
+    const auto& [weights, mean, square, gradients] = all;
+    if (f.decay != 1) weights.mul_(f.decay);
+    mean.mul_(f.beta1).add_(gradients, f.gain1);
+    square.mul_(f.beta2).addcmul_(gradients, gradients, f.gain2);
+    weights.addcdiv_(mean, square.sqrt().div_(f.correction).add_(f.epsilon), -f.stepSize);
+}
+
+/// The same on blocks that fit the cache.
+void blockwiseAdamStep(const AdamTensors& all, const AdamFactors& factors) {
     constexpr std::int64_t kBlock = 32'768;
     for (std::int64_t at = 0; at < all[0].numel(); at += kBlock) {
         const auto block = [&](std::size_t i) { return all[i].slice(0, at, at + kBlock); };
-        const torch::Tensor weights = block(0), mean = block(1), square = block(2), gradients = block(3);
-        if (f.decay != 1) weights.mul_(f.decay);
-        mean.mul_(f.beta1).add_(gradients, f.gain1);
-        square.mul_(f.beta2).addcmul_(gradients, gradients, f.gain2);
-        weights.addcdiv_(mean, square.sqrt().div_(f.correction).add_(f.epsilon), -f.stepSize);
+        plainAdamStep({block(0), block(1), block(2), block(3)}, factors);
     }
 }
 
@@ -121,6 +138,9 @@ class Adam final : public Optimizer {
             .correction = static_cast<float>(std::sqrt(1 - std::pow(spec_.beta2, n))),
             .epsilon = static_cast<float>(spec_.epsilon),
             .stepSize = static_cast<float>(rate * spec_.learningRate / (1 - std::pow(spec_.beta1, n)))};
+        moveBeside(weights, mean_);
+        moveBeside(weights, square_);
+        if (!weights.is_cpu()) return plainAdamStep({weights, mean_, square_, gradients}, factors);
         static const auto step = fusedAdamHasSameBits() ? fusedAdamStep : blockwiseAdamStep;
         step({weights, mean_, square_, gradients}, factors);
     }
@@ -160,6 +180,7 @@ class Accelerated final : public Optimizer {
         ++updates_;
         const double k = static_cast<double>(updates_);
         weights.copy_(x);
+        moveBeside(weights, before_);
         if (before_.defined()) weights.add_(x - before_, (k - 1) / (k + 2));
         before_ = x;
     }

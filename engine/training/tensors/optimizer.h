@@ -12,7 +12,8 @@ namespace rondo {
 
 /// Updates weights by gradients, both flat ranges of equal length: a rank's whole model or a part of it.
 /// Keeps its state for that range, which is equal at all ranks that make the same updates. The formulas are
-/// LibTorch's, whose own optimisers can't work on views of one buffer.
+/// LibTorch's, whose own optimisers can't work on views of one buffer. The state lives on the weights'
+/// device.
 class Optimizer {
   public:
     virtual ~Optimizer() = default;

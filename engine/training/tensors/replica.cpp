@@ -12,16 +12,22 @@ torch::Tensor copyOf(std::span<const float> weights) {
     std::copy(weights.begin(), weights.end(), copy.data_ptr<float>());
     return copy;
 }
+
+torch::Tensor placedIn(HostMemory memory, const torch::Tensor& buffer) {
+    return memory == HostMemory::Pinned ? buffer.pin_memory() : buffer;
+}
 }  // namespace
 
-Replica::Replica(const ModelPlan& plan, std::uint64_t seed) : Replica(plan, initialWeights(plan, seed)) {}
+Replica::Replica(const ModelPlan& plan, std::uint64_t seed, HostMemory memory)
+    : Replica(plan, initialWeights(plan, seed), memory) {}
 
-Replica::Replica(const ModelPlan& plan, std::span<const float> weights) : Replica(plan, copyOf(weights)) {}
+Replica::Replica(const ModelPlan& plan, std::span<const float> weights, HostMemory memory)
+    : Replica(plan, copyOf(weights), memory) {}
 
-Replica::Replica(const ModelPlan& plan, torch::Tensor weights)
+Replica::Replica(const ModelPlan& plan, const torch::Tensor& weights, HostMemory memory)
     : plan_(plan),
-      weights_(std::move(weights)),
-      gradients_(torch::zeros({plan_.parameters()})),
+      weights_(placedIn(memory, weights)),
+      gradients_(placedIn(memory, torch::zeros({plan_.parameters()}))),
       trainedWeights_(weights_.narrow(0, plan_.frozenParameters(), plan_.trainedParameters())),
       trainedGradients_(gradients_.narrow(0, plan_.frozenParameters(), plan_.trainedParameters())),
       tensors_(tensorsOver(plan_, weights_, gradients_)) {
@@ -34,14 +40,7 @@ Replica::Replica(const ModelPlan& plan, torch::Tensor weights)
 
 torch::Tensor Replica::forward(const torch::Tensor& x, Differentiation differentiation,
                                const TrainingPass& pass) const {
-    Flow flow{x};
-    std::span<const torch::Tensor> tensors(tensors_);
-    for (const LayerPlan& layer : plan_.layers)
-        for (const OpPlan& op : layer.ops) {
-            flow = apply(op, tensors.first(op.tensors.size()), flow, differentiation, pass);
-            tensors = tensors.subspan(op.tensors.size());
-        }
-    return flow.front();
+    return applyModel(plan_, tensors_, x, differentiation, pass);
 }
 
 torch::Tensor Replica::lossSum(const torch::Tensor& outputs, const torch::Tensor& targets) const {

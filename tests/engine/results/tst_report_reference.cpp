@@ -114,6 +114,14 @@ std::vector<Section> sections() {
              {"samples_per_second", "number", "1/s",
               "Throughput of all workers together. It is 0 if no step was timed, or if secure mode withholds "
               "it."},
+             {"device", "string", "",
+              "`cpu` or `cuda`: where the workers computed. In a class, `cuda` applies to the machines that "
+              "have a GPU.",
+              "absent for a script or trace"},
+             {"gpu", "string", "", "The product names of the GPUs.", "only with `cuda`"},
+             {"libtorch", "string", "",
+              "The version of LibTorch that trained the model. In a class, it is the host's.",
+              "absent in a report that no trainer has made"},
              {"parameters", "integer", "", "The number of parameters in the model."},
              {"weights_sha256", "string", "",
               "SHA-256 of the final weights, taken as little-endian float32 values in order.",

@@ -73,11 +73,12 @@ inline Report fullReport() {
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, testRmse,
            testR2, auc, exactTestLoss, classes, seconds, wallSeconds, samplesPerSecond, slowestStepSeconds,
-           coreWait, weightsSha256, weightsL2, updateL2, history, links, traffic, rankTraffic, siteTraffic,
-           phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory, largeModel,
-           outside, clients, clientScores, worstClientAccuracy, clientScoresAreEstimates, compression,
-           serving, faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars,
-           leftOut, bottleneck, signs, measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
+           coreWait, device, libTorch, gpu, weightsSha256, weightsL2, updateL2, history, links, traffic,
+           rankTraffic, siteTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch,
+           memory, largeModel, outside, clients, clientScores, worstClientAccuracy, clientScoresAreEstimates,
+           compression, serving, faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds,
+           machinePrivacy, liars, leftOut, bottleneck, signs, measuredClass, deadlocked, predicted,
+           eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -113,6 +114,7 @@ inline Report fullReport() {
     testAccuracy = 0.9, testLoss = 0.2, trainLoss = 0.1;
     classes = {{20, 21, 19}, {10, 9, 8}};
     seconds = 0.5, wallSeconds = 0.7, samplesPerSecond = 256.5;
+    device = ComputeDevice::Cuda, libTorch = "2.11.0", gpu = "NVIDIA H200";
     weightsSha256 = "ab", weightsL2 = 3.5, updateL2 = 1.5;
     history = {entry};
     links = {{Rank{0}, Rank{1}, {400, 420, 4}}, {Rank{1}, Rank{0}, {800, 820, 4}}};

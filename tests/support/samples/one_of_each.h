@@ -90,6 +90,7 @@ inline std::vector<Event> oneOfEach() {
         Evaluated{stamp(-1, 36, 51), 2, 0.5, 0.25, 0.9, 100, {}, 0.8},
         ThreadsAssigned{stamp(-1, 35, 52), 3, {2, 7}},
         MessagesLimited{stamp(-1, 36, 53), 16},
+        GpuOffered{stamp(-1, 37, 54), 3, "NVIDIA H200"},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

@@ -93,6 +93,7 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
                                                      "batch_split",
                                                      "evaluate_every",
                                                      "worker_threads",
+                                                     "device",
                                                      "model.frozen",
                                                      "model.start_from",
                                                      "model.megabytes",

@@ -36,6 +36,7 @@ constexpr std::pair<std::string_view, const char*> kSettingSynonyms[]{
     {"compression.kind", "sparsification QSGD signSGD deep gradient compression half precision"},
     {"attack.kind", "poisoning ALIE adversary"},
     {"privacy.kind", "DP-SGD SecAgg epsilon"},
+    {"device", "GPU CUDA NVIDIA accelerator"},
     {"cluster.device_gflops", "GPU FLOPS"},
     {"cluster.link.gbit_per_s", "network speed beta"},
     {"cluster.link.latency_us", "network delay alpha"},

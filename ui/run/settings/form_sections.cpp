@@ -26,6 +26,7 @@ constexpr std::pair<std::string_view, Section> kFormGroups[]{{"name", Section::A
                                                              {"requests", Section::Strategy},
                                                              {"run_on", Section::Cluster},
                                                              {"worker_threads", Section::Cluster},
+                                                             {"device", Section::Cluster},
                                                              {"batch_split", Section::Cluster},
                                                              {"cluster", Section::Cluster},
                                                              {"data", Section::Data},

@@ -13,7 +13,8 @@ bool concernsRoom(const Event& event) {
     return std::holds_alternative<RoomChanged>(event) || std::holds_alternative<MemberChanged>(event) ||
            std::holds_alternative<RespondentsChanged>(event) || std::holds_alternative<VoteCast>(event) ||
            std::holds_alternative<PhonesChanged>(event) || std::holds_alternative<RouteChosen>(event) ||
-           std::holds_alternative<ClassMeasured>(event) || std::holds_alternative<WorldChanged>(event);
+           std::holds_alternative<ClassMeasured>(event) || std::holds_alternative<WorldChanged>(event) ||
+           std::holds_alternative<GpuOffered>(event);
 }
 
 void appendInBatches(std::deque<std::vector<Event>>& batches, std::span<const Event> events) {

@@ -73,6 +73,7 @@ void JoinProcess::start() {
     if (role_ == Role::Viewer) arguments << QStringLiteral("--stream") << QStringLiteral("--quiet");
     if (!place_.name.isEmpty()) arguments << QStringLiteral("--name") << place_.name;
     if (role_ == Role::Worker && !place_.data.isEmpty()) arguments << QStringLiteral("--data") << place_.data;
+    if (role_ == Role::Worker && place_.gpu) arguments << QStringLiteral("--gpu");
     if (!place_.fingerprint.isEmpty()) arguments << QStringLiteral("--fingerprint") << place_.fingerprint;
     if (place_.plain) arguments << QStringLiteral("--plain");
     const int departures = departures_;

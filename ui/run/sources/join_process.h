@@ -19,6 +19,7 @@ struct JoinPlace {
     QString name;         ///< the name that the host shows for this computer; may be empty
     QString data = {};    ///< folder with this computer's own samples; may be empty
     bool plain = false;   ///< without encryption, whatever the address begins with
+    bool gpu = false;     ///< a worker offers this computer's GPU
 };
 
 /// The child process that has joined the class of another computer: `rondo-cli worker`, which trains there,

@@ -10,7 +10,7 @@ namespace rondo::ui {
 namespace {
 
 QVariant alignmentOf(int column) {
-    const bool figure = column >= ClassModel::RankColumn && column < ClassModel::Address;
+    const bool figure = column >= ClassModel::RankColumn && column < ClassModel::Gpu;
     return QVariant((figure ? Qt::AlignRight : Qt::AlignLeft) | Qt::AlignVCenter);
 }
 
@@ -55,6 +55,7 @@ ClassModel::Row ClassModel::rowOf(const MachineRow& machine) const {
     row.texts[Speed] = speedWords(first.known);
     row.texts[RoundTrip] = roundTripWords(first.known);
     if (first.known.cores > 0) row.texts[Cores] = QString::number(first.known.cores);
+    row.texts[Gpu] = first.gpu;
     row.texts[Address] = QString::fromStdString(first.known.address);
     row.texts[Path] = machine.pathText();
     std::ranges::replace(row.texts, QString(), QStringLiteral("–"));
@@ -90,6 +91,12 @@ void ClassModel::refresh() {
     while (rowCount() > at) removeAt(rowCount() - 1);
 }
 
+bool ClassModel::hasGpus() const {
+    return std::ranges::any_of(keeper_.store().members(), [](const RoomStore::Member& member) {
+        return member.present() && !member.gpu.isEmpty();
+    });
+}
+
 std::optional<ListedHost> ClassModel::retriable(int row) const {
     const Row& machine = rowAt(row);
     if (machine.connected || !machine.listed || !machine.listed->status.isOver()) return std::nullopt;
@@ -121,8 +128,9 @@ QString ClassModel::tipOf(const Row& row, int column) const {
     QStringList lines{row.texts[static_cast<std::size_t>(column)]};
     if (column != Name) return lines.first();
     for (int other = RankColumn; row.connected && other < kColumns; ++other)
-        lines << tr("%1: %2").arg(headerData(other, Qt::Horizontal, Qt::DisplayRole).toString(),
-                                  row.texts[static_cast<std::size_t>(other)]);
+        if (other != Gpu || hasGpus())
+            lines << tr("%1: %2").arg(headerData(other, Qt::Horizontal, Qt::DisplayRole).toString(),
+                                      row.texts[static_cast<std::size_t>(other)]);
     if (row.listed && row.listed->status.kind == LaunchStatus::Kind::Ready)
         lines << tr("Started as %1 %2")
                      .arg(QString::fromStdString(row.listed->host.label()),
@@ -170,6 +178,8 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
                 return tr("The slower direction of the machine's link, measured at the start of each run");
             case RoundTrip:
                 return tr("The shortest recent round-trip time to the machine");
+            case Gpu:
+                return tr("The GPU that the machine offers for training");
             case Address:
                 return tr("As seen from this computer, or the machine's own if it uses an SSH tunnel");
             case Path:
@@ -195,6 +205,8 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
             return tr("Bandwidth");
         case RoundTrip:
             return tr("Round trip");
+        case Gpu:
+            return tr("GPU");
         case Address:
             return tr("Address");
         case Path:

@@ -14,7 +14,7 @@ namespace rondo::ui {
 class ClassModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
-    enum Column { Name, State, RankColumn, Bandwidth, Speed, RoundTrip, Cores, Address, Path, kColumns };
+    enum Column { Name, State, RankColumn, Bandwidth, Speed, RoundTrip, Cores, Gpu, Address, Path, kColumns };
     explicit ClassModel(RoomKeeper& keeper, QObject* parent = nullptr);
 
     int rowCount(const QModelIndex& parent = {}) const override;
@@ -26,6 +26,8 @@ class ClassModel final : public Themed<QAbstractTableModel> {
 
     /// True if a worker of that machine is connected. Otherwise it has no metrics.
     bool isConnected(int row) const { return rowAt(row).connected; }
+    /// True if a connected machine offers a GPU.
+    bool hasGpus() const;
     /// The machine if it was started over SSH and has failed or ended.
     std::optional<ListedHost> retriable(int row) const;
     /// Disconnects the machine's workers, and forgets it. Returns the machine if it was started over SSH.

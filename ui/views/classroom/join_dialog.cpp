@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/gpu_trainer_path.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/classroom/join_words.h"
@@ -105,6 +106,13 @@ QFormLayout* JoinDialog::makeForm(const JoinPlace& known, const Theme& theme) {
             if (!path.isEmpty()) data_.edit->setText(path);
         });
     connect(browse, &QAction::triggered, menu, [menu] { menu->popup(QCursor::pos()); });
+    if (role_ == JoinProcess::Role::Worker && !gpuTrainerPath().empty()) {
+        gpu_ = new QCheckBox(tr("Offer this computer's &GPU"));
+        gpu_->setObjectName(QStringLiteral("joinGpu"));
+        gpu_->setToolTip(tr("Runs with a large model then train on it"));
+        gpu_->setChecked(known.gpu);
+        form_->addRow(QString(), gpu_);
+    }
     plain_ = new QCheckBox(tr("The class is not &encrypted"));
     plain_->setObjectName(QStringLiteral("joinPlain"));
     plain_->setToolTip(tr("Anyone on the network can then read what this computer sends and receives"));
@@ -257,6 +265,7 @@ JoinPlace JoinDialog::place() const {
     place.code = code_.edit->text().trimmed();
     place.plain = plain_->isChecked();
     if (!place.plain) place.fingerprint = fingerprint_.edit->text().trimmed();
+    place.gpu = gpu_ && gpu_->isChecked();
     place.name = name_.edit->text().trimmed();
     place.data = data_.edit->text().trimmed();
     if (place.name.isEmpty() && role_ == JoinProcess::Role::Worker) place.name = QSysInfo::machineHostName();

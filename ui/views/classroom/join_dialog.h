@@ -53,6 +53,7 @@ class JoinDialog final : public QDialog {
     const JoinProcess::Role role_;
     Field address_, code_, fingerprint_, name_, data_;
     QCheckBox* plain_ = nullptr;
+    QCheckBox* gpu_ = nullptr;  ///< only for a worker on a computer with the GPU trainer
     QFormLayout* form_;
     QPushButton* accept_;
     QLabel *error_, *progress_;

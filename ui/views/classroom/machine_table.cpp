@@ -103,8 +103,10 @@ void MachineTable::fitColumns() {
     const QFontMetrics metrics(bodyFont(theme()));
     if (model_.rowCount() == 0) widths_.fill(0);
     int spare = viewport()->width();
+    const bool hasGpus = model_.hasGpus();
+    setColumnHidden(Column::Gpu, !hasGpus);
     for (int column = 0; column < Column::kColumns; ++column) {
-        if (column == Column::State) continue;
+        if (column == Column::State || (column == Column::Gpu && !hasGpus)) continue;
         int needed =
             metrics.horizontalAdvance(model_.headerData(column, Qt::Horizontal, Qt::DisplayRole).toString());
         for (int row = 0; row < model_.rowCount(); ++row)

@@ -22,6 +22,8 @@ void RoomStore::apply(std::span<const Event> events) {
             take(*room);
         else if (const auto* member = std::get_if<MemberChanged>(&event))
             take(*member);
+        else if (const auto* gpu = std::get_if<GpuOffered>(&event))
+            take(*gpu);
         else if (const auto* route = std::get_if<RouteChosen>(&event))
             take(*route);
         else if (const auto* measured = std::get_if<ClassMeasured>(&event))
@@ -148,6 +150,7 @@ void RoomStore::take(const MemberChanged& event) {
         return;
     }
     if (!isNew) {
+        if (members_[row].awaited) members_[row].gpu.clear();
         members_[row].known = event;
         members_[row].awaited = false;
         return;
@@ -159,6 +162,12 @@ void RoomStore::take(const MemberChanged& event) {
             break;
         }
     members_.push_back({.known = event, .joinedAs = event.name, .serial = ++lastSerial_});
+}
+
+void RoomStore::take(const GpuOffered& event) {
+    for (Member& member : members_)
+        if (!member.awaited && member.known.member == event.member)
+            member.gpu = QString::fromStdString(event.name);
 }
 
 void RoomStore::take(const RouteChosen& event) {

@@ -30,6 +30,7 @@ class RoomStore final : public QObject {
         QStringList relayedTo = {};     ///< the peers that it reached through the host in the latest run
         QString bandwidth = {};         ///< as the latest run with this machine measured it
         bool connectsDirectly = false;  ///< to at least one peer in the latest run
+        QString gpu = {};               ///< empty if it offers none
         std::string joinedAs = {};      ///< its name before any renaming
         int serial = 0;                 ///< stays the same when the host is started again
         bool present() const;
@@ -86,6 +87,7 @@ class RoomStore final : public QObject {
   private:
     void take(const RoomChanged& event);
     void take(const MemberChanged& event);
+    void take(const GpuOffered& event);
     void take(const RouteChosen& event);
     void take(const ClassMeasured& event);
     void forgetRoutes();

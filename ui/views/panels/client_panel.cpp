@@ -119,7 +119,7 @@ QVariant ClientModel::headerData(int section, Qt::Orientation orientation, int r
         QString name, meaning;
     } columns[kColumns]{
         {tr("Client"), tr("The client's name or number")},
-        {tr("Device"), tr("The kind of device that it trains on")},
+        {tr("Device type"), tr("The kind of device that it trains on")},
         {tr("Samples"), tr("The size of its local data set")},
         {tr("Rounds"), tr("The number of rounds that selected it")},
         {tr("Last update"), tr("What became of its latest update")},

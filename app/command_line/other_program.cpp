@@ -1,4 +1,4 @@
-#include "app/cli/other_program.h"
+#include "app/command_line/other_program.h"
 
 #include <sys/wait.h>
 #include <unistd.h>
