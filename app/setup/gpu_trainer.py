@@ -10,7 +10,6 @@ import shlex
 import shutil
 import subprocess
 import sys
-import tarfile
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
@@ -23,7 +22,6 @@ MIN_VERSION = (2, 7)  # Earlier wheels have libstdc++'s old ABI.
 INSTALL = """To install PyTorch with CUDA and build with it:
     python3 -m venv ~/pytorch && ~/pytorch/bin/pip install torch
     RONDO_PYTHON=~/pytorch/bin/python app/run --gpu"""
-CONDA_HEADERS = "--freeze-installed cuda-cudart-dev_linux-64 cuda-crt-dev_linux-64"
 QUESTION = ("import json, sys, torch; print(json.dumps("
             "[sys.executable, sys.prefix, torch.__path__[0], torch.__version__, torch.version.cuda]))")
 TORCH_LIBRARY = re.compile(r"lib(torch|torch_cpu|c10|glog|gflags|gloo)\.so")
@@ -40,7 +38,6 @@ class PyTorch:
     prefix: Path
     folder: Path
     version: str
-    cuda: str | None
 
     def headers(self) -> list[Path]:
         """Conda keeps them among those of all its other packages, which must not hide the system's."""
@@ -49,26 +46,8 @@ class PyTorch:
             fail(f"PyTorch in {self.folder} has no C++ headers.\n{INSTALL}")
         return [home / name for name in ("ATen", "c10", "caffe2", "fmt", "torch") if (home / name).is_dir()]
 
-    def cuda_headers(self) -> list[Path]:
-        """Those of its CUDA runtime. They include a folder that pip only has in Triton or in CUDA's compiler."""
-        site = self.folder.parent
-        places = [*sorted(site.glob("nvidia/*/include")), *self.prefix.glob("targets/*/include"), site / "triton/backends/nvidia/include",
-                  Path(os.environ.get("CUDA_HOME", "/usr/local/cuda"), "include")]
-        major = str(self.cuda).partition(".")[0]
-        runtimes = [place for place in places if (header := place / "cuda_runtime_api.h").is_file()
-                    and re.search(rf"#define CUDART_VERSION +{major}\d\d\d\b", header.read_text(errors="replace"))]
-        internals = [place for place in [*runtimes, *places] if (place / "crt/host_config.h").is_file()]
-        if not runtimes or not internals:
-            install = f", or install them:\n    micromamba install -p {shlex.quote(str(self.prefix))} -c conda-forge {CONDA_HEADERS}"
-            fail(f"PyTorch {self.version} comes without the headers of CUDA {major}. Set CUDA_HOME to a toolkit of that version"
-                 + (install if (self.prefix / "conda-meta").is_dir() else "."))
-        return [runtimes[0], internals[0]]
-
-    def libraries(self, with_cuda: bool) -> list[Path]:
-        names = ["torch", "torch_cpu", "c10", *(["torch_cuda", "c10_cuda"] if with_cuda else [])]
-        files = [(self.folder / f"lib/lib{name}.so").resolve() for name in names]
-        runtime = re.findall(r"libcudart\S* => (/.*) \(0x", run("ldd", files[-1]))
-        return files + [Path(file) for file in runtime]
+    def libraries(self) -> list[Path]:
+        return [(self.folder / f"lib/lib{name}.so").resolve() for name in ("torch", "torch_cpu", "c10")]
 
 
 def find_pytorch(python: str, with_cuda: bool) -> PyTorch:
@@ -82,7 +61,7 @@ def find_pytorch(python: str, with_cuda: bool) -> PyTorch:
         fail(f"PyTorch {version} of {python} has no CUDA.\n{INSTALL}")
     if tuple(map(int, re.findall(r"\d+", version)[:2])) < MIN_VERSION:
         fail(f"{python} has PyTorch {version}, but the GPU trainer needs {MIN_VERSION[0]}.{MIN_VERSION[1]} or later.\n{INSTALL}")
-    return PyTorch(Path(executable), Path(prefix), Path(folder), version, cuda)
+    return PyTorch(Path(executable), Path(prefix), Path(folder), version)
 
 
 def write_if_changed(file: Path, text: str) -> None:
@@ -90,8 +69,8 @@ def write_if_changed(file: Path, text: str) -> None:
         file.write_text(text)
 
 
-def ninja_path(path: Path | str) -> str:
-    return re.sub(r"([$ :])", r"$\1", str(path))
+def ninja_path(path: str) -> str:
+    return re.sub(r"([$ :])", r"$\1", path)
 
 
 def ninja_words(words: list[str]) -> str:
@@ -121,17 +100,16 @@ def reused_inputs(build: Path) -> list[str]:
             and not TORCH_LIBRARY.search(word) and not word.endswith(("/main.cpp.o", "librondo_training.a"))]
 
 
-def write_ninja_file(build: Path, folder: Path, torch: PyTorch, with_cuda: bool) -> None:
+def write_ninja_file(build: Path, folder: Path, torch: PyTorch) -> None:
     shutil.rmtree(folder / "include", ignore_errors=True)
     (folder / "include").mkdir(parents=True)
     for headers in torch.headers():
         (folder / "include" / headers.name).symlink_to(headers)
     compiler, units = training_units(build)
     units["main"] = ["app/gpu_trainer/main.cpp"]
-    searched = [Path("include"), Path("include/torch/csrc/api/include"), *(torch.cuda_headers() if with_cuda else [])]
-    compiler += [word for place in searched for word in ("-isystem", str(place))]
+    compiler += ["-isystem", "include", "-isystem", "include/torch/csrc/api/include"]
     # The version is part of each command, because an upgrade may install headers with older dates.
-    compiler += ["-w", f"-DRONDO_PYTORCH={torch.version}", *(["-DRONDO_CUDA"] if with_cuda else [])]
+    compiler += ["-w", f"-DRONDO_PYTORCH={torch.version}"]
     write_if_changed(folder / "common.h", "#include <boost/json.hpp>\n#include <engine/events/event.h>\n"
                                           "#include <engine/training/tensors/torch.h>\n")
     lines = ["rule compile", f"  command = {ninja_words(compiler)} $options -MD -MF $out.d -c $in -o $out", "  depfile = $out.d",
@@ -145,20 +123,20 @@ def write_ninja_file(build: Path, folder: Path, torch: PyTorch, with_cuda: bool)
     reused = reused_inputs(build)
     # A CUDA build's libtorch.so loads its kernels, although no symbol of it is used.
     link = [compiler[0], "-fuse-ld=gold", "-s", "-o", "rondo-trainer", *(f"{name}.o" for name in units), "-Wl,--as-needed",
-            "-Wl,--start-group", *reused, "-Wl,--end-group,--no-as-needed", *map(str, torch.libraries(with_cuda)),
+            "-Wl,--start-group", *reused, "-Wl,--end-group,--no-as-needed", *map(str, torch.libraries()),
             "-Wl,--gc-sections,--allow-shlib-undefined,--disable-new-dtags,-rpath,$ORIGIN/../lib/rondo"]
-    inputs = [*(f"{name}.o" for name in units), *reused, build / "app/rondo-trainer"]
+    inputs = [*(f"{name}.o" for name in units), *reused, str(build / "app/rondo-trainer")]
     lines += ["rule link", f"  command = {ninja_words(link)}", "  description = Linking the GPU trainer",
               f"build rondo-trainer: link {' '.join(map(ninja_path, inputs))}"]
     (folder / "build.ninja").write_text("\n".join(lines) + "\n")
 
 
-def build_trainer(build: Path, folder: Path, torch: PyTorch, with_cuda: bool) -> None:
+def build_trainer(build: Path, folder: Path, torch: PyTorch) -> None:
     if subprocess.run([ROOT / "app/prepare", "rondo-cli"]).returncode != 0:
         sys.exit(1)
     if (build / "portable").exists():
         fail("the GPU trainer cannot be built in the private Debian. It needs Debian 12 or 13 itself.")
-    write_ninja_file(build, folder, torch, with_cuda)
+    write_ninja_file(build, folder, torch)
     pending = run("ninja", "-C", folder, "-n")
     if "Compiling" in pending:
         print(f"Building the GPU trainer for PyTorch {torch.version}. The first time, this takes about ten CPU-minutes …", flush=True)
@@ -185,7 +163,7 @@ def write_archive(build: Path, folder: Path, archive: Path) -> None:
             copy.parent.mkdir()
             run("strip", "-o", copy, program)
             files = resolved(program)
-            waiting = [name for name in needed(program) if not re.match(r"lib(torch|c10|cudart)", name)]
+            waiting = [name for name in needed(program) if not re.match(r"lib(torch|c10)", name)]
             for name in waiting:
                 if not GLIBC.match(name) and not (libraries / name).exists():
                     own = build / "lib/rondo" / name  # the compiler's C++ library
@@ -194,8 +172,7 @@ def write_archive(build: Path, folder: Path, archive: Path) -> None:
                     waiting += needed(libraries / name)
         for name in "rondo-gpu-trainer", "torch-version.py":
             shutil.copy(folder / name, top / "gpu")
-        with tarfile.open(archive, "w:xz", preset=1) as packed:
-            packed.add(top, top.name)
+        run("tar", "--create", "--xz", "--file", archive, "--directory", scratch, top.name, env={"XZ_OPT": "-1"})
 
 
 def main() -> None:
@@ -211,7 +188,7 @@ def main() -> None:
     recorded = folder / "python-path"
     python = os.environ.get("RONDO_PYTHON") or (recorded.read_text().strip() if recorded.exists() else "python3")
     torch = find_pytorch(os.path.abspath(python) if "/" in python else python, not options.without_cuda)
-    build_trainer(build, folder, torch, not options.without_cuda)
+    build_trainer(build, folder, torch)
     if options.archive:
         write_archive(build, folder, options.archive)
 

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <system_error>
 
@@ -26,6 +27,8 @@ bool hasGpuTrainer() {
 }
 
 bool autoWantsGpu(const RunSpec& spec) {
+    // tests/gpu/run has yet to pass on a real GPU. Until then, only `cuda` may take one.
+    if (!std::getenv("RONDO_GPU_SUBSTITUTE")) return false;
     if (spec.device != ComputeDevice::Auto || keepsRecordedDevices || !whyNoGpu(spec).empty()) return false;
     try {
         return gainsFromGpu(spec, resolveRun(spec).model());
@@ -78,10 +81,10 @@ DeviceChoice chooseDeviceOfClass(RunSpec spec, std::span<const std::string> gpus
     if (gpus.empty() || serves(spec)) return {std::move(spec)};
     if (autoWantsGpu(spec)) spec.device = ComputeDevice::Cuda;
     if (usesGpu(spec)) return {std::move(spec)};
-    return {
-        std::move(spec),
-        "This run uses no GPU. The machines that joined with --gpu compute it with the LibTorch of their own "
-        "PyTorch, so its last digits may differ from those of other runs."};
+    return {std::move(spec),
+            "This run uses no GPU, although machines offer one; set device to cuda to use it. Those machines "
+            "compute with the LibTorch of their own PyTorch, so the last digits may differ from those of "
+            "other runs."};
 }
 
 void requireGpuFor(const RunSpec& spec) {

@@ -79,7 +79,7 @@ EngineService::EngineService(int descriptor) : events_(descriptor) {
 
 bool EngineService::carryOut(const ControlCommand& command) {
     if (const auto* speed = std::get_if<SetSpeed>(&command)) speed_ = speed->factor;
-    if (gpu_ && concernsRun(command)) return gpu_->send(command), true;
+    if (gpu_ && gpu_->isAlive() && concernsRun(command)) return gpu_->send(command), true;
     const auto steer = [&](void (RunControl::*action)()) {
         if (control_) ((*control_).*action)();
         return true;
@@ -269,6 +269,7 @@ void EngineService::beginOnGpu(StartRun start) {
     } catch (const std::system_error& error) {
         return refuse(error.what());
     }
+    outcome_ = {};  // if the GPU trainer crashes, an earlier run's model must not pass for this one's
     gpu_->send(SetSpeed{speed_});
     gpu_->start(start, run_);
 }

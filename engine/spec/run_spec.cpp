@@ -126,8 +126,8 @@ void RunSpec::describe(SpecVisitor& v) {
     choose(v,
            {.key = "device",
             .label = "Device",
-            .help = "Where the workers compute their passes. auto takes a GPU if Rondo has a GPU trainer and "
-                    "the model is large enough to gain. A simulated run keeps its modelled times",
+            .help = "Where the workers compute their passes. cuda is an NVIDIA GPU, and needs the GPU "
+                    "trainer that app/run --gpu builds. auto means the CPU in this version",
             .applies = trains,
             .unset = device == ComputeDevice::Auto},
            device);

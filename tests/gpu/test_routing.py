@@ -1,6 +1,7 @@
 """Which trainer gets a run: from the terminal, in a set of runs, from the window, and in a class."""
 import json
 import os
+import random
 import re
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ import sys
 import unittest
 import zlib
 from pathlib import Path
+from unittest import mock
 
 from trainers import ADAM, GIVEN, RING, TRAINER, Runner, TrainerTest, header_of, settings_with
 
@@ -20,11 +22,29 @@ CUDA = {"device": "cuda"}
 NONE = {"RONDO_GPU_TRAINER": ""}
 
 
-def blocks_in(stream):
-    """The unpacked blocks of a stream of events."""
-    stream.read(8)
-    while prefix := stream.read(12):
-        yield zlib.decompress(stream.read(int.from_bytes(prefix[:4], "little")))
+class EventProgram:
+    """One that writes a stream of events. `seen` has the unpacked blocks that were read."""
+
+    def __init__(self, process):
+        self.process, self.seen, self.blocks = process, b"", self.read_blocks()
+
+    def read_blocks(self):
+        self.process.stdout.read(8)
+        while prefix := self.process.stdout.read(12):
+            block = zlib.decompress(self.process.stdout.read(int.from_bytes(prefix[:4], "little")))
+            self.seen += block
+            yield block
+
+    def send(self, **command):
+        self.process.stdin.write(json.dumps(command).encode() + b"\n")
+        self.process.stdin.flush()
+
+    def wait_for(self, pattern):
+        return next(found for block in self.blocks if (found := re.search(pattern, block, re.DOTALL)))
+
+    def ending(self):
+        """The status and the device in the next report."""
+        return tuple(map(bytes.decode, self.wait_for(rb'\{"status":"(\w+)".*?"samples_per_second":[^,]*,"device":"(\w+)"').groups()))
 
 
 class Routing(TrainerTest):
@@ -43,6 +63,9 @@ class Routing(TrainerTest):
         spy.chmod(0o700)
         for changes in [], [LARGE, {"device": "cpu"}]:
             self.call("run", self.file_with(*changes), RONDO_GPU_TRAINER=str(spy))
+        with mock.patch.dict(os.environ):  # With a real GPU, auto means the CPU.
+            del os.environ["RONDO_GPU_SUBSTITUTE"]
+            self.call("run", self.file_with(LARGE), RONDO_GPU_TRAINER=str(spy))
         self.assertFalse((self.folder / "started").exists())
 
     def test_cuda_is_refused_with_its_reason(self):
@@ -74,7 +97,7 @@ class Routing(TrainerTest):
         self.assertIn("continues on the CPU", str(resumed["notices"]))
 
     def devices_of_sweep(self, *arguments, **environment):
-        return [report["device"] for report in self.report_of("run", *arguments, **environment)["reports"]]
+        return [report["device"] for report in self.report_of("run", *arguments, **environment)["runs"]]
 
     def test_sweep(self):
         self.assertEqual(self.devices_of_sweep(self.file_with(), "--sweep", "device=cuda,cpu,auto"), ["cuda", "cpu", "cpu"])
@@ -93,42 +116,51 @@ class Routing(TrainerTest):
         self.assertEqual([run["device"] for run in runs], ["cuda", "cpu", "cuda"])
         self.assertEqual(runs[0]["weights_sha256"], self.report_of("run", self.file_with(CUDA))["weights_sha256"])
 
+    def start(self, *arguments):
+        process = self.enterContext(subprocess.Popen([CLI, *arguments], cwd=self.folder, env=os.environ | {"HOME": str(self.folder)},
+                                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+        self.addCleanup(process.kill)
+        return EventProgram(process)
+
     def test_windows_engine_switches_between_trainers(self):
-        engine = self.enterContext(subprocess.Popen([CLI, "engine"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=self.folder))
-        self.addCleanup(engine.kill)
-        blocks = blocks_in(engine.stdout)
-
-        def send(**command):
-            engine.stdin.write(json.dumps(command).encode() + b"\n")
-            engine.stdin.flush()
-
-        def wait_for(pattern):
-            return next(found for block in blocks if (found := re.search(pattern, block, re.DOTALL)))
-
-        def ending():
-            return tuple(map(bytes.decode, wait_for(rb'\{"status":"(\w+)".*?"samples_per_second":[^,]*,"device":"(\w+)"').groups()))
-
+        engine = self.start("engine")
         for changes, device in (CUDA, "cuda"), ({}, "cpu"), (LARGE, "cuda"):
-            send(do="start", spec=json.dumps(settings_with(changes)), record=f"{device}.rondo")
-            self.assertEqual(ending(), ("finished", device))
-        send(do="model", file="model.safetensors")
-        wait_for(b"Saved the trained model")
+            engine.send(do="start", spec=json.dumps(settings_with(changes)), record=f"{device}.rondo")
+            self.assertEqual(engine.ending(), ("finished", device))
+        engine.send(do="model", file="model.safetensors")
+        engine.wait_for(b"Saved the trained model")
         self.assertIn("conv2.weight", header_of(self.folder / "model.safetensors")[0])
         self.assertEqual(json.loads(self.call("replay", "cuda.rondo", "--json").stdout)["device"], "cuda")
         endless = json.dumps(settings_with(CUDA, {"stop.steps": 10 ** 8}))
-        send(do="start", spec=endless)
-        wait_for(b"The workers train on")
-        send(do="stop")
-        self.assertEqual(ending(), ("stopped", "cuda"))
-        send(do="start", spec=endless)
-        wait_for(b"The workers train on")
-        subprocess.run(["pkill", "-KILL", "--parent", str(engine.pid)], check=True)
-        wait_for(b"the GPU trainer has ended unexpectedly")
-        send(do="start", spec=json.dumps(settings_with(CUDA)))
-        self.assertEqual(ending(), ("finished", "cuda"))
-        send(do="quit")
-        engine.communicate(timeout=100)
-        self.assertEqual(engine.returncode, 0)
+        engine.send(do="start", spec=endless)
+        engine.wait_for(b"The workers train on")
+        engine.send(do="stop")
+        self.assertEqual(engine.ending(), ("stopped", "cuda"))
+        engine.send(do="start", spec=endless)
+        engine.wait_for(b"The workers train on")
+        subprocess.run(["pkill", "-KILL", "--parent", str(engine.process.pid)], check=True)
+        engine.wait_for(b"the GPU trainer has ended unexpectedly")
+        engine.send(do="model", file="lost.safetensors")
+        engine.wait_for(b"The model was not saved")
+        engine.send(do="start", spec=json.dumps(settings_with(CUDA)))
+        self.assertEqual(engine.ending(), ("finished", "cuda"))
+        engine.send(do="quit")
+        engine.process.communicate(timeout=100)
+        self.assertEqual(engine.process.returncode, 0)
+
+    def test_viewers_see_the_windows_run_but_not_its_private_samples(self):
+        images = [random.Random(number).randbytes(28 * 28) for number in range(40)]
+        for number, pixels in enumerate(images):
+            (folder := self.folder / "images" / "ab"[number % 2]).mkdir(parents=True, exist_ok=True)
+            (folder / f"{number}.pgm").write_bytes(b"P5 28 28 255\n" + pixels)
+        engine = self.start("engine")
+        engine.send(do="open_room", listen="127.0.0.1:0", plain=True)
+        address, code = engine.wait_for(rb"--join (ws://[\d.:]+) --code (\w{3}-\w{3})").groups()
+        viewer = self.start("watch", "--join", address, "--code", code, "--plain", "--stream", "--json", "--quiet")
+        next(line for line in viewer.process.stderr if b'"joined"' in line)
+        engine.send(do="start", spec=json.dumps(settings_with(CUDA, {"data": {"kind": "images", "path": "images"}})))
+        self.assertEqual([engine.ending(), viewer.ending()], [("finished", "cuda")] * 2)
+        self.assertEqual([any(pixels in program.seen for pixels in images) for program in (engine, viewer)], [True, False])
 
     def host(self, changes, *workers):
         command = [CLI, "host", self.file_with(RING, {"workers": len(workers)}, *changes), "--listen", "127.0.0.1:0",

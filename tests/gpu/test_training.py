@@ -82,6 +82,10 @@ class SameResult(TrainerTest):
             with self.subTest(name):
                 self.compare(model, {"batch": 4, "stop.steps": 4, "optimizer.learning_rate": 0.003}, tolerance=TOLERANCE_WITH_KINKS)
 
+    def test_check_accepts_a_model_that_amplifies_rounding(self):
+        deep = ["conv 24 1x1 no bias", "norm batch", "relu"] * 50 + ["adaptive avgpool 1"]
+        self.assertEqual(self.train(CUDA, {"model.layers": ["avgpool 7", *deep], "stop.steps": 1})["device"], "cuda")
+
     def test_settings(self):
         teacher = {"distill": {"teacher": self.train(CPU, {"seed": 1, "stop.steps": 30})["file"], "weight": 0.8}}
         for role, strategy in {"single": {}, "ring": RING, "FedAvg": FEDAVG, "FedSGD": FEDSGD}.items():
@@ -105,7 +109,6 @@ class SameResult(TrainerTest):
                 self.assertAlmostEqual(found[key], expected[key], delta=0.02)
 
     def test_many_batch_sizes_and_workers(self):
-        """They outnumber the graphs that a replica keeps, and the streams."""
         clients = {"kind": "large_batch", "clients": 200, "fraction": 1}
         self.compare(FEDSGD, {"workers": 1, "run_on": "threads", "batch": 400, "data.train": 8000, "split.quantity_skew": 0.8,
                               "algorithm": clients, "stop": {"rounds": 2}})

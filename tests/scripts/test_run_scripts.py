@@ -49,6 +49,18 @@ class AppRun(Scripts):
         self.assertEqual(self.call("app/run", "ring", "--browser", "--port", "7000"), ["rondo ring --browser --port 7000"])
         self.assertEqual(self.errors.splitlines(), ["prepare rondo rondo-cli", "prepare --browser"])
 
+    def test_gpu_trainer_is_built_on_request_and_then_kept_up_to_date(self):
+        self.stand_in("bin/python3", 'echo "python3 $*"; exit "${FAILS-0}"')
+        started = ["prepare rondo rondo-cli", "rondo ring"]
+        self.assertEqual(self.call("app/run", "--gpu", "ring", DISPLAY=":0"), started)
+        self.assertIn("gpu_trainer.py", self.errors)
+        self.assertEqual(self.call("app/run", "--gpu", DISPLAY=":0", FAILS="1", code=1), [])
+        self.call("app/run", DISPLAY=":0")
+        self.assertNotIn("gpu_trainer.py", self.errors)
+        self.stand_in("build/gpu/rondo-gpu-trainer", "")
+        self.assertEqual(self.call("app/run", "ring", DISPLAY=":0", FAILS="1"), started)
+        self.assertRegex(self.errors, "(?s)gpu_trainer.py.*without the GPU trainer")
+
     def test_a_display_or_a_platform_gets_the_window(self):
         for environment in {"DISPLAY": ":0"}, {"WAYLAND_DISPLAY": "wayland-0"}, {"QT_QPA_PLATFORM": "vnc"}:
             self.assertEqual(self.call("app/run", "ring", **environment), ["prepare rondo rondo-cli", "rondo ring"])

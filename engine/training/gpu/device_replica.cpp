@@ -1,28 +1,17 @@
 #include "engine/training/gpu/device_replica.h"
 
-#include <algorithm>
+#include <torch/cuda.h>
+
+#include <mutex>
 #include <ranges>
 #include <stdexcept>
 #include <utility>
 
 #include "engine/algorithms/updates/gradient_clipping.h"
+#include "engine/comm/rank_threads.h"
+#include "engine/training/tensors/machine.h"
 
 namespace rondo {
-
-/// Both passes for one batch size, with the buffers that they read.
-struct DeviceReplica::Step {
-    struct Operand {
-        const FixedPlan* plan = nullptr;
-        std::vector<std::int64_t> inputShape;
-        torch::Tensor values;
-    };
-    Batch batch;
-    std::vector<Operand> operands;  ///< found by the first pass
-    torch::Tensor lossGradient;
-    bool accumulates = false;
-    torch::Tensor loss;                                   ///< holds autograd's graph between the passes
-    std::function<void()> replayForward, replayBackward;  ///< empty unless they are captured
-};
 
 namespace {
 
@@ -30,9 +19,24 @@ torch::Tensor hostTensorOver(std::span<const float> values) {
     return torch::from_blob(const_cast<float*>(values.data()), {std::ssize(values)});
 }
 
-/// The host's tensor is free again on return, because CUDA stages memory that is not pinned.
-void upload(const torch::Tensor& from, const torch::Tensor& to) {
-    if (from.defined()) to.copy_(from, /*non_blocking=*/true);
+/// Calls `work` on the process's one thread for the layers' kernels. The handles and plans of cuDNN and
+/// cuBLAS belong to a thread, and these libraries are not written for the small stack of a fiber.
+void onLaunchThread(FunctionRef<void()> work) {
+    static std::mutex mutex;
+    // The thread never ends: at the process's exit, CUDA may be gone before its handles are.
+    static ThreadLane& thread = *new ThreadLane;
+    const std::lock_guard lock(mutex);
+    std::exception_ptr failure;
+    thread.post([&] {
+        try {
+            useOneTorchThread();
+            work();
+        } catch (...) {
+            failure = std::current_exception();
+        }
+    });
+    thread.finish();
+    if (failure) std::rethrow_exception(failure);
 }
 
 }  // namespace
@@ -43,11 +47,7 @@ std::unique_ptr<DeviceReplica> DeviceReplica::on(const TrainingGpu* gpu, const M
 }
 
 DeviceReplica::DeviceReplica(const TrainingGpu& gpu, ModelPlan plan, DistillSpec distill)
-    : plan_(std::move(plan)),
-      distill_(std::move(distill)),
-      device_(gpu.device),
-      stream_(GpuStream::next(gpu)) {
-    const auto scope = enter();
+    : plan_(std::move(plan)), distill_(std::move(distill)), device_(gpu.device) {
     weights_ = torch::zeros({plan_.parameters()}, device_);
     const torch::Tensor gradients = torch::zeros_like(weights_);
     trainedWeights_ = weights_.narrow(0, plan_.frozenParameters(), plan_.trainedParameters());
@@ -67,140 +67,70 @@ DeviceReplica::DeviceReplica(const TrainingGpu& gpu, ModelPlan plan, DistillSpec
         statisticsSlots_ = torch::tensor(slots).to(device_);
         zeros_ = torch::zeros({std::ssize(slots)}, device_);
     }
-    if (device_.is_cuda()) graphs_ = cuda::makeGraphs();
-}
-
-DeviceReplica::~DeviceReplica() {
-    try {
-        wait();  // a graph's memory must not be reused while the graph runs
-    } catch (
-        const c10::Error&) {  // NOLINT(bugprone-empty-catch): the run has already failed with this error.
-    }
 }
 
 void DeviceReplica::putWeights(std::span<const float> weights) {
-    const auto scope = enter();
     weights_.copy_(hostTensorOver(weights));
 }
 
 void DeviceReplica::getWeights(std::span<float> weights) {
-    const auto scope = enter();
     hostTensorOver(weights).copy_(weights_);
 }
 
 void DeviceReplica::getGradients(std::span<float> trained) {
-    const auto scope = enter();
     if (statisticsSlots_.defined())
         trainedGradients_.index_copy_(0, statisticsSlots_, trainedWeights_.index_select(0, statisticsSlots_));
     hostTensorOver(trained).copy_(trainedGradients_);
 }
 
-void DeviceReplica::forward(const Batch& batch, std::int64_t divisor, bool accumulates) {
-    const auto scope = enter();
-    open_ = stepFor(batch, divisor, accumulates);
-    Step& step = *open_;
-    step.batch.keys = batch.keys;
-    upload(batch.inputs, step.batch.inputs);
-    upload(batch.targets, step.batch.targets);
-    upload(batch.answers, step.batch.answers);
-    for (const Step::Operand& operand : step.operands)
-        if (operand.plan->kind == Fixed::Dropout)
-            upload(hostOperand(*operand.plan, operand.inputShape, batch.keys), operand.values);
-    if (step.replayForward)
-        step.replayForward();
-    else
-        stream_.launch([&] { computeForward(step); });
-}
-
-void DeviceReplica::backward() {
-    const auto scope = enter();
-    const std::shared_ptr<Step> step = std::exchange(open_, nullptr);
-    if (!step) throw std::logic_error("a backward pass on the GPU has no forward pass");
-    if (step->replayBackward)
-        step->replayBackward();
-    else
-        stream_.launch([&] { computeBackward(*step); });
-}
-
-std::shared_ptr<DeviceReplica::Step> DeviceReplica::stepFor(const Batch& batch, std::int64_t divisor,
-                                                            bool accumulates) {
-    // Clients that train on all their samples at once may each have another batch size.
-    constexpr std::size_t kMaxSteps = 64;
-    const StepKey key{batch.inputs.size(0), divisor, accumulates};
-    if (const auto known = steps_.find(key); known != steps_.end()) {
-        if (graphs_ && !known->second->replayForward) capture(*known->second);
-        return known->second;
-    }
-    const auto bufferFor = [this](const torch::Tensor& host) {
-        return host.defined() ? torch::empty(host.sizes(), host.options().device(device_)) : host;
-    };
-    auto step = std::make_shared<Step>();
-    step->batch = {bufferFor(batch.inputs), bufferFor(batch.targets), bufferFor(batch.answers)};
-    step->lossGradient = torch::full({}, 1 / static_cast<double>(divisor), device_);
-    step->accumulates = accumulates;
-    if (steps_.size() < kMaxSteps) steps_.emplace(key, step);
-    return step;
-}
-
-/// The step has run once, so cuDNN and cuBLAS have set themselves up, which they cannot do during a capture.
-void DeviceReplica::capture(Step& step) {
-    stream_.launch([&] {
-        std::function<void()> replayForward = graphs_->capture([&] { computeForward(step); });
-        step.replayBackward = graphs_->capture([&] { computeBackward(step); });
-        step.replayForward = std::move(replayForward);
+void DeviceReplica::forward(const Batch& batch) {
+    const torch::Tensor inputs = batch.inputs.to(device_), targets = batch.targets.to(device_);
+    const torch::Tensor answers = batch.answers.defined() ? batch.answers.to(device_) : batch.answers;
+    onLaunchThread([&] {
+        const torch::Tensor outputs = applyModel(plan_, tensors_, inputs, Differentiation::Any, {batch.keys});
+        loss_ = trainingLossSum(distill_, plan_.loss, outputs, targets, answers);
+        lossSum_.add_(loss_.detach());
     });
 }
 
-void DeviceReplica::computeForward(Step& step) {
-    const auto operandOf = [&](const FixedPlan& fixed, torch::IntArrayRef inputShape) {
-        const auto known = std::ranges::find(step.operands, &fixed, &Step::Operand::plan);
-        if (known != step.operands.end()) return known->values;
-        const torch::Tensor values = hostOperand(fixed, inputShape, step.batch.keys).to(device_);
-        return step.operands.emplace_back(&fixed, inputShape.vec(), values).values;
-    };
-    const OperandSource source = operandOf;
-    const Batch& batch = step.batch;
-    const torch::Tensor outputs = applyModel(plan_, tensors_, batch.inputs, Differentiation::Any,
-                                             {.keys = batch.keys, .operands = &source});
-    step.loss = trainingLossSum(distill_, plan_.loss, outputs, batch.targets, batch.answers);
-    lossSum_.add_(step.loss.detach());
+void DeviceReplica::backward(std::int64_t divisor, bool accumulates) {
+    if (!loss_.defined()) throw std::logic_error("a backward pass on the GPU has no forward pass");
+    onLaunchThread([&] {
+        const auto gradients =
+            torch::autograd::grad({std::exchange(loss_, {}) / static_cast<double>(divisor)}, learned_);
+        std::vector<torch::Tensor> parts;
+        auto gradient = gradients.begin();
+        std::int64_t offset = 0;
+        for (const torch::Tensor& tensor : tensors_) {
+            if (tensor.requires_grad())
+                parts.push_back((gradient++)->reshape({-1}));
+            else if (offset >= plan_.frozenParameters())
+                parts.push_back(zeros_.narrow(0, 0, tensor.numel()));
+            offset += tensor.numel();
+        }
+        if (accumulates)
+            trainedGradients_.add_(torch::cat(parts));
+        else
+            torch::cat_out(trainedGradients_, parts);
+    });
 }
 
-/// All gradients reach the flat buffer together. Accumulating each in its place would take a kernel for each.
-void DeviceReplica::computeBackward(Step& step) {
-    const auto gradients =
-        torch::autograd::grad({std::exchange(step.loss, {})}, learned_, {step.lossGradient});
-    std::vector<torch::Tensor> parts;
-    auto gradient = gradients.begin();
-    std::int64_t offset = 0;
-    for (const torch::Tensor& tensor : tensors_) {
-        if (tensor.requires_grad())
-            parts.push_back((gradient++)->reshape({-1}));
-        else if (offset >= plan_.frozenParameters())
-            parts.push_back(zeros_.narrow(0, 0, tensor.numel()));
-        offset += tensor.numel();
-    }
-    if (step.accumulates)
-        trainedGradients_.add_(torch::cat(parts));
-    else
-        torch::cat_out(trainedGradients_, parts);
+void DeviceReplica::wait() const {
+    if (device_.is_cuda()) torch::cuda::synchronize(device_.index());
 }
 
 double DeviceReplica::takeLoss() {
-    const auto scope = enter();
     const auto sum = lossSum_.item<double>();
     lossSum_.zero_();
     return sum;
 }
 
 void DeviceReplica::clipGradients(double maxNorm) {
-    const auto scope = enter();
     const torch::Tensor norm = torch::linalg_vector_norm(trainedGradients_, 2, {}, false, torch::kDouble);
     trainedGradients_.mul_((maxNorm / (norm + kClippingEpsilon)).clamp_max(1));
 }
 
 void DeviceReplica::update(Optimizer& optimizer, double rate) {
-    const auto scope = enter();
     if (!statisticsSlots_.defined()) return optimizer.update(trainedWeights_, trainedGradients_, rate);
     const torch::Tensor statistics = trainedWeights_.index_select(0, statisticsSlots_);
     optimizer.update(trainedWeights_, trainedGradients_, rate);
@@ -208,10 +138,9 @@ void DeviceReplica::update(Optimizer& optimizer, double rate) {
 }
 
 torch::Tensor DeviceReplica::outputs(const torch::Tensor& inputs) {
-    const auto scope = enter();
     const torch::Tensor onDevice = inputs.to(device_);
     torch::Tensor result;
-    stream_.launch([&] {
+    onLaunchThread([&] {
         const torch::NoGradGuard noGrad;
         result = applyModel(plan_, tensors_, onDevice);
     });

@@ -8,7 +8,6 @@
 #include <stdexcept>
 
 #include "engine/base/random.h"
-#include "engine/model/running_statistics.h"
 #include "engine/training/gpu/device_replica.h"
 
 namespace rondo {
@@ -40,26 +39,29 @@ Batch randomBatch(const RunSpec& spec, const SampleShape& shape, std::uint64_t a
     return randomised(batchOf(samples, all), spec, attempt, all);
 }
 
-/// The larger of the relative differences of the loss and of the gradient; infinite for a NaN.
-double differenceOfStep(Replica& host, DeviceReplica& device, const RunSpec& spec, const Batch& batch) {
-    torch::Tensor gradient = torch::empty_like(host.trainedGradients());
-    const std::span values(gradient.data_ptr<float>(), static_cast<std::size_t>(gradient.numel()));
+struct StepResult {
     double loss = 0;
-    for (int pass = 0; pass < 2; ++pass) {  // the second one is a graph, as nearly all of a run's are
-        device.putWeights(host.weights());
-        device.forward(batch, kCheckedSamples, false);
-        device.backward();
-        loss = device.takeLoss();
-    }
-    device.getGradients(values);
-    RunningStatistics(host.plan()).extract(values);
+    torch::Tensor gradient;
+};
 
-    const torch::Tensor outputs = host.forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys});
+StepResult stepOnCpu(Replica& replica, const RunSpec& spec, const Batch& batch) {
+    const torch::Tensor outputs = replica.forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys});
     const torch::Tensor sum =
-        trainingLossSum(spec.distill, host.plan().loss, outputs, batch.targets, batch.answers);
-    host.trainedGradients().zero_();
+        trainingLossSum(spec.distill, replica.plan().loss, outputs, batch.targets, batch.answers);
+    replica.trainedGradients().zero_();
     (sum / static_cast<double>(kCheckedSamples)).backward();
+    return {sum.item<double>(), replica.trainedGradients().clone()};
+}
 
+StepResult stepOnGpu(DeviceReplica& device, const Replica& host, const Batch& batch) {
+    device.putWeights(host.weights());
+    device.forward(batch);
+    device.backward(kCheckedSamples, false);
+    return {device.takeLoss(), device.trainedGradients().cpu().clone()};
+}
+
+/// The larger of the relative differences of the loss and of the gradient; infinite for a NaN.
+double difference(const StepResult& found, const StepResult& expected) {
     const auto relative = [](double error, double size) {
         if (std::isnan(error)) return std::numeric_limits<double>::infinity();
         return error == 0 ? 0 : error / std::abs(size);
@@ -67,8 +69,18 @@ double differenceOfStep(Replica& host, DeviceReplica& device, const RunSpec& spe
     const auto normOf = [](const torch::Tensor& flat) {
         return flat.to(torch::kDouble).norm().item<double>();
     };
-    return std::max(relative(std::abs(loss - sum.item<double>()), sum.item<double>()),
-                    relative(normOf(gradient - host.trainedGradients()), normOf(host.trainedGradients())));
+    return std::max(relative(std::abs(found.loss - expected.loss), expected.loss),
+                    relative(normOf(found.gradient - expected.gradient), normOf(expected.gradient)));
+}
+
+/// Each weight changes by about as much as a long sum is rounded.
+std::vector<float> nudged(std::span<const float> weights) {
+    constexpr double kRounding = 1e-6;
+    Random random(1);
+    const auto nudge = [&](float weight) {
+        return static_cast<float>(weight * (1 + random.uniform(-kRounding, kRounding)));
+    };
+    return weights | std::views::transform(nudge) | std::ranges::to<std::vector>();
 }
 
 }  // namespace
@@ -77,22 +89,34 @@ void checkGpu(const TrainingGpu& gpu, const RunSpec& spec, const ModelPlan& mode
     constexpr double kTolerance = 1e-3;
     // If rounding moves one input of a ReLU across zero, two right gradients can differ by more than that.
     // This happens with some batches, while a faulty GPU is wrong with all of them.
-    constexpr std::uint64_t kAttempts = 12;
+    constexpr std::uint64_t kAttempts = 8;
     Replica host(model, static_cast<std::uint64_t>(spec.seed));
     DeviceReplica device(gpu, model, spec.distill);
     double closest = std::numeric_limits<double>::infinity();
     for (std::uint64_t attempt = 0; attempt < kAttempts; ++attempt) {
-        closest =
-            std::min(closest, differenceOfStep(host, device, spec, randomBatch(spec, model.input, attempt)));
+        const Batch batch = randomBatch(spec, model.input, attempt);
+        const StepResult onGpu = stepOnGpu(device, host, batch);
+        closest = std::min(closest, difference(onGpu, stepOnCpu(host, spec, batch)));
         if (closest <= kTolerance) return;
     }
-    throw std::runtime_error(
-        std::format("the GPU ({}) failed its check: the loss or the gradient of one step differs from the "
-                    "CPU's by a relative "
-                    "{:.2g}, and at most {} is allowed. Nothing was trained on it. Set device to cpu, or "
-                    "update the driver and "
-                    "PyTorch",
-                    gpu.name, closest, kTolerance));
+    // In a deep network such as MobileNetV2, it happens with every batch. The CPU then differs from itself
+    // too.
+    Replica twin(model, nudged(host.weights()));
+    double closestOnCpu = std::numeric_limits<double>::infinity();
+    for (std::uint64_t attempt = 0; attempt < kAttempts; ++attempt) {
+        const Batch batch = randomBatch(spec, model.input, attempt);
+        closestOnCpu =
+            std::min(closestOnCpu, difference(stepOnCpu(twin, spec, batch), stepOnCpu(host, spec, batch)));
+    }
+    constexpr double kMaxMultiple = 3;
+    const double allowed =
+        std::max(kTolerance, std::isfinite(closestOnCpu) ? kMaxMultiple * closestOnCpu : 0);
+    if (closest <= allowed) return;
+    throw std::runtime_error(std::format(
+        "the GPU ({}) failed its check: the loss or the gradient of one step differs from the CPU's by a "
+        "relative {:.2g}, and at most {:.2g} is allowed. Nothing was trained on it. Set device to cpu, or "
+        "update the driver and PyTorch",
+        gpu.name, closest, allowed));
 }
 
 }  // namespace rondo

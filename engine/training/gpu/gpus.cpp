@@ -1,13 +1,14 @@
 #include "engine/training/gpu/gpus.h"
 
 #include <ATen/Context.h>
+#include <dlfcn.h>
+#include <torch/cuda.h>
 #include <torch/version.h>
 
+#include <array>
 #include <format>
 #include <optional>
 #include <vector>
-
-#include "engine/training/gpu/cuda_calls.h"
 
 namespace rondo {
 
@@ -15,12 +16,25 @@ namespace {
 
 std::optional<TrainingGpu> substitutedGpu;
 
+/// LibTorch tells it only through CUDA's headers, which PyTorch may lack. The driver's C interface needs
+/// none.
+std::string productName(int index) {
+    void* const driver = ::dlopen("libcuda.so.1", RTLD_NOW | RTLD_NOLOAD);
+    if (!driver) return std::format("GPU {}", index);
+    const auto getDevice = reinterpret_cast<int (*)(int*, int)>(::dlsym(driver, "cuDeviceGet"));
+    const auto getName = reinterpret_cast<int (*)(char*, int, int)>(::dlsym(driver, "cuDeviceGetName"));
+    int device = 0;
+    std::array<char, 256> name{};
+    const bool isNamed = getDevice && getName && getDevice(&device, index) == 0 &&
+                         getName(name.data(), name.size() - 1, device) == 0;
+    return isNamed ? std::string(name.data()) : std::format("GPU {}", index);
+}
+
 std::vector<TrainingGpu> findGpus() {
     if (substitutedGpu) return {*substitutedGpu};
     std::vector<TrainingGpu> gpus;
-    for (std::string& name : cuda::deviceNames())
-        gpus.emplace_back(c10::Device(c10::kCUDA, static_cast<c10::DeviceIndex>(gpus.size())),
-                          std::move(name));
+    for (int index = 0; index < static_cast<int>(torch::cuda::device_count()); ++index)
+        gpus.emplace_back(c10::Device(c10::kCUDA, static_cast<c10::DeviceIndex>(index)), productName(index));
     if (gpus.empty()) return gpus;
     // TF32 keeps only 10 bits of the mantissa, and cuDNN's fastest algorithms add in any order.
     at::globalContext().setAllowTF32CuDNN(false);

@@ -102,22 +102,14 @@ ClientWork TorchClients::trainHere() {
     ClientWork work;
     work.own = static_cast<std::int64_t>(samples.size());
     chosen_.assign(samples.begin(), samples.end());
-    const auto compute = [&] {
-        if (samples.empty())
-            replica_.trainedGradients().zero_();
-        else if (averaging_)
-            trainLocally(samples, seed, work);
-        else
-            takeGradient(samples, seed, work);
-    };
-    if (!device_) {
-        compute();
-        return work;
-    }
-    const auto scope = device_->enter();
-    device_->putWeights(replica_.weights());
-    compute();
-    work.lossSum = device_->takeLoss();
+    if (device_) device_->putWeights(replica_.weights());
+    if (samples.empty())
+        replica_.trainedGradients().zero_();
+    else if (averaging_)
+        trainLocally(samples, seed, work);
+    else
+        takeGradient(samples, seed, work);
+    if (device_) work.lossSum = device_->takeLoss();
     return work;
 }
 
@@ -172,7 +164,7 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
         timed(Phase::Load, 0, [&] { batch = randomised(batchOf(*trainedWith_, part), spec_, step, part); });
         torch::Tensor loss;
         timed(Phase::Forward, forward, [&] {
-            if (device_) return device_->forward(batch, std::ssize(samples), microBatch > 0);
+            if (device_) return device_->forward(batch);
             loss =
                 trainingLossSum(spec_.distill, replica_.plan().loss,
                                 replica_.forward(batch.inputs, Differentiation::BackwardOnly, {batch.keys}),
@@ -180,7 +172,7 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
             work.lossSum += loss.item<double>();
         });
         timed(Phase::BackwardInput, bothPasses - forward, [&] {
-            if (device_) return device_->backward();
+            if (device_) return device_->backward(std::ssize(samples), microBatch > 0);
             if (microBatch == 0) replica_.trainedGradients().zero_();
             (loss / static_cast<double>(samples.size())).backward();
         });

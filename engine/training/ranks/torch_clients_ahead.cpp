@@ -13,7 +13,7 @@ namespace rondo {
 
 struct TorchClients::Helper {
     explicit Helper(const TorchClients& worker)
-        : replica(worker.replica_.plan(), worker.replica_.weights(), hostMemoryFor(worker.gpu_)),
+        : replica(worker.replica_.plan(), worker.replica_.weights()),
           clients(worker.spec_, worker.rates_, worker.samples_, worker.data_, worker.buckets_, replica,
                   worker.lane_, worker.gpu_) {}
 

@@ -223,18 +223,18 @@ class TorchDataParallelWorker final : public TorchWorker,
     }
 
     /// Returns the sum of the losses.
-    double forwardOnDevice(const Batch& part, bool accumulates) {
+    double forwardOnDevice(const Batch& part) {
         if (newestWeights_ == NewestWeights::Host) {
             device_->putWeights(replica_->weights());
             newestWeights_ = NewestWeights::Both;
         }
-        device_->forward(part, slice_.globalBatch, accumulates);
+        device_->forward(part);
         return device_->takeLoss();
     }
 
     /// Leaves the host with what a backward pass on the CPU would, unless the GPU also updates the weights.
     void backwardOnDevice(int microBatch) {
-        device_->backward();
+        device_->backward(slice_.globalBatch, accumulation().begin(microBatch) > 0);
         if (updatesOnDevice_ || microBatch < accumulation().last()) return device_->wait();
         device_->getGradients(gradients().floats());
         std::vector<float> statistics = statistics_.extract(gradients().floats());
@@ -298,7 +298,7 @@ class TorchDataParallelWorker final : public TorchWorker,
             if (!computes() || slice_.samples.empty()) return;
             const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
             if (device_) {
-                lossSum = forwardOnDevice(part, split.begin(microBatch) > 0);
+                lossSum = forwardOnDevice(part);
                 return;
             }
             const ParallelPass parallel;

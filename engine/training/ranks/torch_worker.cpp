@@ -8,7 +8,6 @@
 #include "engine/base/pulse.h"
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/results/time_split.h"
-#include "engine/training/gpu/device_replica.h"
 #include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/tensor_floats.h"
 #include "engine/training/ranks/torch_clients.h"
@@ -39,11 +38,10 @@ double flopsOfUpdate(std::int64_t parameters) {
 
 namespace {
 
-std::unique_ptr<Replica> replicaFor(const SharedRun& shared, Rank rank) {
+std::unique_ptr<Replica> replicaFor(const SharedRun& shared) {
     if (shared.spec.weights.modelled || shared.parts || traitsOf(shared.spec).sharding) return nullptr;
-    const HostMemory memory = hostMemoryFor(trainingGpuOf(shared.spec, rank));
-    if (!shared.initial.empty()) return std::make_unique<Replica>(shared.model, shared.initial, memory);
-    return std::make_unique<Replica>(shared.model, static_cast<std::uint64_t>(shared.spec.seed), memory);
+    if (!shared.initial.empty()) return std::make_unique<Replica>(shared.model, shared.initial);
+    return std::make_unique<Replica>(shared.model, static_cast<std::uint64_t>(shared.spec.seed));
 }
 
 /// Gossip averages weights that the step has already updated.
@@ -72,7 +70,7 @@ TorchWorker::TorchWorker(SharedRun& shared, Rank rank)
       sequence_{shared.run, rank},
       compute_(shared.runtime, sequence_, Lane::Compute, sink()),
       communication_(shared.runtime, sequence_, Lane::Communication, sink()),
-      replica_(replicaFor(shared, rank)),
+      replica_(replicaFor(shared)),
       optimizer_(makeOptimizer(updateRule(shared.spec))),
       batches_(batchPlanFor(shared, rank)),
       step_{shared.startOf(rank).step.value - 1},

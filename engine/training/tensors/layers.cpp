@@ -47,8 +47,10 @@ torch::Tensor geluInAnyLayout(const torch::Tensor& x) {
 }
 
 /// A sample's mask depends only on its key and the layer, so every way of dividing the work draws the same.
-torch::Tensor dropoutMask(const FixedPlan::Dropout& dropout, std::vector<std::int64_t> shape,
+torch::Tensor withDropout(const FixedPlan::Dropout& dropout, const torch::Tensor& x,
                           std::span<const std::uint64_t> keys) {
+    if (keys.empty()) return x;
+    std::vector<std::int64_t> shape = x.sizes().vec();
     if (dropout.channels) std::fill(shape.begin() + 2, shape.end(), 1);
     const torch::Tensor mask = torch::empty(shape);
     const std::int64_t size = mask.numel() / std::ssize(keys);
@@ -60,16 +62,11 @@ torch::Tensor dropoutMask(const FixedPlan::Dropout& dropout, std::vector<std::in
         next = std::generate_n(
             next, size, [&] { return scale * static_cast<float>(random.uniform() >= dropout.probability); });
     }
-    return mask;
+    return x * mask.to(x.device());
 }
 
-torch::Tensor byChannel(const std::vector<double>& values) {
-    return torch::tensor(values, torch::kFloat).view({-1, 1, 1});
-}
-
-torch::Tensor operandFor(const FixedPlan& fixed, const torch::Tensor& x, const TrainingPass& pass) {
-    if (pass.operands) return (*pass.operands)(fixed, x.sizes());
-    return hostOperand(fixed, x.sizes(), pass.keys).to(x.device());
+torch::Tensor byChannel(const std::vector<double>& values, torch::Device device) {
+    return torch::tensor(values, torch::kFloat).view({-1, 1, 1}).to(device);
 }
 
 torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tensor& x,
@@ -82,12 +79,11 @@ torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tenso
         case Fixed::AdaptivePool:
             return fixed.average ? torch::adaptive_avg_pool2d(x, fixed.size.list())
                                  : std::get<0>(torch::adaptive_max_pool2d(x, fixed.size.list()));
-        case Fixed::Normalise: {
-            const torch::Tensor meanAndDeviation = operandFor(fixed, x, pass);
-            return (x - meanAndDeviation[0]) / meanAndDeviation[1];
-        }
+        case Fixed::Normalise:
+            return (x - byChannel(fixed.normalisation.mean, x.device())) /
+                   byChannel(fixed.normalisation.std, x.device());
         case Fixed::Dropout:
-            return pass.keys.empty() ? x : x * operandFor(fixed, x, pass);
+            return withDropout(fixed.dropout, x, pass.keys);
         case Fixed::Tanh:
             return torch::tanh(x);
         case Fixed::Sigmoid:
@@ -130,10 +126,9 @@ torch::Tensor batchNorm(const OpPlan& op, const torch::Tensor& x, std::span<cons
 }
 
 /// Convolutions run channels-last, and pooling inherits that layout. oneDNN then needs no reordering, and max
-/// pooling is vectorised over the channels. The weights keep their layout. cuDNN's kernels for float32 prefer
-/// planes.
+/// pooling is vectorised over the channels. The weights keep their layout. A GPU keeps PyTorch's usual one.
 torch::Tensor channelsLast(const torch::Tensor& images) {
-    if (images.is_cuda()) return images;
+    if (!images.is_cpu()) return images;
     return images.to(images.options(), false, false, torch::MemoryFormat::ChannelsLast);
 }
 
@@ -205,12 +200,6 @@ std::mutex& generatorLock() {
 }
 
 }  // namespace
-
-torch::Tensor hostOperand(const FixedPlan& fixed, torch::IntArrayRef inputShape,
-                          std::span<const std::uint64_t> keys) {
-    if (fixed.kind == Fixed::Dropout) return dropoutMask(fixed.dropout, inputShape.vec(), keys);
-    return torch::stack({byChannel(fixed.normalisation.mean), byChannel(fixed.normalisation.std)});
-}
 
 Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
            Differentiation differentiation, const TrainingPass& pass) {

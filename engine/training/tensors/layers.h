@@ -16,18 +16,10 @@ using Flow = std::vector<torch::Tensor>;
 /// which is then faster (accumulating_linear.h).
 enum class Differentiation { Any, BackwardOnly };
 
-/// What the host makes for a fixed operation on an input of this shape: dropout's mask for samples with these
-/// keys, or the means and deviations of a normalisation.
-torch::Tensor hostOperand(const FixedPlan& fixed, torch::IntArrayRef inputShape,
-                          std::span<const std::uint64_t> keys);
-/// Supplies hostOperand() on the device of the pass.
-using OperandSource = FunctionRef<torch::Tensor(const FixedPlan&, torch::IntArrayRef)>;
-
 /// What the forward pass of a training step needs. Without keys, dropout is off.
 struct TrainingPass {
     std::span<const std::uint64_t> keys = {};  ///< one for each sample (Batch::keys)
     bool recomputes = false;                   ///< the running statistics already include these samples
-    const OperandSource* operands = nullptr;   ///< null: they are made during the pass
 };
 
 /// Applies one operation to its input. `parameters` are its tensors in the plan's order. Doesn't sum over

@@ -12,22 +12,16 @@ torch::Tensor copyOf(std::span<const float> weights) {
     std::copy(weights.begin(), weights.end(), copy.data_ptr<float>());
     return copy;
 }
-
-torch::Tensor placedIn(HostMemory memory, const torch::Tensor& buffer) {
-    return memory == HostMemory::Pinned ? buffer.pin_memory() : buffer;
-}
 }  // namespace
 
-Replica::Replica(const ModelPlan& plan, std::uint64_t seed, HostMemory memory)
-    : Replica(plan, initialWeights(plan, seed), memory) {}
+Replica::Replica(const ModelPlan& plan, std::uint64_t seed) : Replica(plan, initialWeights(plan, seed)) {}
 
-Replica::Replica(const ModelPlan& plan, std::span<const float> weights, HostMemory memory)
-    : Replica(plan, copyOf(weights), memory) {}
+Replica::Replica(const ModelPlan& plan, std::span<const float> weights) : Replica(plan, copyOf(weights)) {}
 
-Replica::Replica(const ModelPlan& plan, const torch::Tensor& weights, HostMemory memory)
+Replica::Replica(const ModelPlan& plan, torch::Tensor weights)
     : plan_(plan),
-      weights_(placedIn(memory, weights)),
-      gradients_(placedIn(memory, torch::zeros({plan_.parameters()}))),
+      weights_(std::move(weights)),
+      gradients_(torch::zeros({plan_.parameters()})),
       trainedWeights_(weights_.narrow(0, plan_.frozenParameters(), plan_.trainedParameters())),
       trainedGradients_(gradients_.narrow(0, plan_.frozenParameters(), plan_.trainedParameters())),
       tensors_(tensorsOver(plan_, weights_, gradients_)) {

@@ -8,9 +8,6 @@
 
 namespace rondo {
 
-/// A GPU reads and writes pinned memory several times faster.
-enum class HostMemory { Pageable, Pinned };
-
 /// One rank's copy of a model. All weights are in one buffer and all gradients in another, in the plan's
 /// order, so that a bucket, a chunk or a server's shard is a range of it. The tensors that LibTorch works on
 /// are views of these buffers.
@@ -20,9 +17,9 @@ enum class HostMemory { Pageable, Pinned };
 class Replica {
   public:
     /// Initialised like LibTorch's own layers, drawn from the seed: equal seeds give equal bits.
-    Replica(const ModelPlan& plan, std::uint64_t seed, HostMemory memory = HostMemory::Pageable);
+    Replica(const ModelPlan& plan, std::uint64_t seed);
     /// With a copy of these weights.
-    Replica(const ModelPlan& plan, std::span<const float> weights, HostMemory memory = HostMemory::Pageable);
+    Replica(const ModelPlan& plan, std::span<const float> weights);
     Replica(const Replica&) = delete;
     Replica& operator=(const Replica&) = delete;
 
@@ -55,7 +52,7 @@ class Replica {
     const std::vector<Parameter>& parameters() const { return parameters_; }
 
   private:
-    Replica(const ModelPlan& plan, const torch::Tensor& weights, HostMemory memory);
+    Replica(const ModelPlan& plan, torch::Tensor weights);
     static std::span<float> spanOf(torch::Tensor& t) {
         return {t.data_ptr<float>(), static_cast<std::size_t>(t.numel())};
     }

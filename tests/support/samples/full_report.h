@@ -114,7 +114,7 @@ inline Report fullReport() {
     testAccuracy = 0.9, testLoss = 0.2, trainLoss = 0.1;
     classes = {{20, 21, 19}, {10, 9, 8}};
     seconds = 0.5, wallSeconds = 0.7, samplesPerSecond = 256.5;
-    device = ComputeDevice::Cuda, libTorch = "2.11.0", gpu = "NVIDIA H200";
+    spec.device = device = ComputeDevice::Cuda, libTorch = "2.11.0", gpu = "NVIDIA H200";
     weightsSha256 = "ab", weightsL2 = 3.5, updateL2 = 1.5;
     history = {entry};
     links = {{Rank{0}, Rank{1}, {400, 420, 4}}, {Rank{1}, Rank{0}, {800, 820, 4}}};

@@ -109,7 +109,7 @@ QFormLayout* JoinDialog::makeForm(const JoinPlace& known, const Theme& theme) {
     if (role_ == JoinProcess::Role::Worker && !gpuTrainerPath().empty()) {
         gpu_ = new QCheckBox(tr("Offer this computer's &GPU"));
         gpu_->setObjectName(QStringLiteral("joinGpu"));
-        gpu_->setToolTip(tr("Runs with a large model then train on it"));
+        gpu_->setToolTip(tr("Runs whose Device is GPU (CUDA) then train on it"));
         gpu_->setChecked(known.gpu);
         form_->addRow(QString(), gpu_);
     }

@@ -313,6 +313,19 @@ class tst_class_panel final : public QObject {
         QTRY_COMPARE_WITH_TIMEOUT(room.cell(1, ClassModel::Name), QString("Ada"), 30'000);
     }
 
+    void gpuColumn_appearsWhileAMachineOffersOne() {
+        Room room;
+        room.hostAt(":7077");
+        QVERIFY(room.full());
+        QVERIFY(room.panel.table().isColumnHidden(ClassModel::Gpu));
+        room.keeper.take(std::vector<Event>{GpuOffered{{}, 2, "NVIDIA GeForce RTX 4060"}});
+        QTRY_VERIFY(!room.panel.table().isColumnHidden(ClassModel::Gpu));
+        QCOMPARE(room.cell(1, ClassModel::Gpu), QString("NVIDIA GeForce RTX 4060"));
+        QCOMPARE(room.cell(0, ClassModel::Gpu), QString("–"));
+        room.keeper.take(std::vector<Event>{GpuOffered{{}, 2, ""}});
+        QTRY_VERIFY(room.panel.table().isColumnHidden(ClassModel::Gpu));
+    }
+
     void deleteKey_asksBeforeItRemovesAMember() {
         Room room;
         room.hostAt(":7077");
