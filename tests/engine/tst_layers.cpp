@@ -34,7 +34,8 @@ class TestLayers : public QObject {
                                                        << ""
                                                        << "^(ui|net|app)/|^Q[A-Z]|^Qt|^boost/(asio|beast)";
         const QString training =
-            "engine/(training/(tensors|ranks|gradient_inversion|coordinator|live|serving_ranks|serving_run)";
+            "engine/(training/"
+            "(tensors|gpu|ranks|gradient_inversion|coordinator|live|serving_ranks|serving_run)";
         const QString torch = "^(torch|ATen|c10|gloo)/|^" + training + ")/";
         QTest::newRow("only the training folders of engine include LibTorch")
             << "engine" << training + "|comm/gloo)/" << torch;
