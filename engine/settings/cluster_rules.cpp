@@ -6,6 +6,7 @@
 #include "engine/settings/rules.h"
 #include "engine/settings/validate.h"
 #include "engine/spec/link_sharing.h"
+#include "engine/spec/sites.h"
 
 namespace rondo {
 

@@ -47,8 +47,9 @@ at::Tensor toDevice(const at::Tensor& result, const std::vector<at::Tensor>& ope
         if (realStorage(operand).is_alias_of(result.storage()))
             return tensorOver(operand.storage(), c10::DispatchKey::PrivateUse1, result);
     // NOLINTNEXTLINE(performance-no-int-to-ptr): nothing is at this address.
+    void* const nowhere = reinterpret_cast<void*>(1ULL << 60);
     c10::DataPtr unreadable(
-        reinterpret_cast<void*>(1ULL << 60), new c10::Storage(result.storage()),
+        nowhere, new c10::Storage(result.storage()),
         [](void* real) { delete static_cast<c10::Storage*>(real); }, kDevice);
     return tensorOver({c10::Storage::use_byte_size_t{}, result.storage().nbytes(), std::move(unreadable)},
                       c10::DispatchKey::PrivateUse1, result);

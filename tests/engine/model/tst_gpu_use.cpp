@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "engine/base/resources.h"
+#include "engine/data/sources/data_files.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/model/gpu_use.h"
 #include "engine/results/demo_file.h"
