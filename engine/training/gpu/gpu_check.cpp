@@ -14,14 +14,17 @@ namespace rondo {
 
 namespace {
 
-constexpr std::int64_t kCheckedSamples = 4;
+struct Trial {
+    std::int64_t samples = 0;
+    double maxMultiple = 0;  ///< of the CPU's difference from itself
+};
 
 /// The run's own samples may be blank on this machine, or all alike.
-Batch randomBatch(const RunSpec& spec, const SampleShape& shape, std::uint64_t attempt) {
+Batch randomBatch(const RunSpec& spec, const SampleShape& shape, std::int64_t count, std::uint64_t attempt) {
     Random random(seedFor(attempt, "GPU check"));
     const auto classes = std::max<std::int64_t>(1, shape.classes);
-    const auto drawn = [](std::int64_t perSample, auto draw) {
-        std::vector<decltype(draw())> values(static_cast<std::size_t>(kCheckedSamples * perSample));
+    const auto drawn = [count](std::int64_t perSample, auto draw) {
+        std::vector<decltype(draw())> values(static_cast<std::size_t>(count * perSample));
         std::ranges::generate(values, draw);
         return values;
     };
@@ -35,7 +38,7 @@ Batch randomBatch(const RunSpec& spec, const SampleShape& shape, std::uint64_t a
     else
         samples.values = drawn(shape.features(), value);
     if (!spec.distill.from.empty()) samples.answers = drawn(classes, value);
-    const auto all = std::views::iota(std::int64_t{0}, kCheckedSamples) | std::ranges::to<std::vector>();
+    const auto all = std::views::iota(std::int64_t{0}, count) | std::ranges::to<std::vector>();
     return randomised(batchOf(samples, all), spec, attempt, all);
 }
 
@@ -49,14 +52,14 @@ StepResult stepOnCpu(Replica& replica, const RunSpec& spec, const Batch& batch) 
     const torch::Tensor sum =
         trainingLossSum(spec.distill, replica.plan().loss, outputs, batch.targets, batch.answers);
     replica.trainedGradients().zero_();
-    (sum / static_cast<double>(kCheckedSamples)).backward();
+    (sum / static_cast<double>(batch.inputs.size(0))).backward();
     return {sum.item<double>(), replica.trainedGradients().clone()};
 }
 
 StepResult stepOnGpu(DeviceReplica& device, const Replica& host, const Batch& batch) {
     device.putWeights(host.weights());
     device.forward(batch);
-    device.backward(kCheckedSamples, false);
+    device.backward(batch.inputs.size(0), false);
     return {device.takeLoss(), device.trainedGradients().cpu().clone()};
 }
 
@@ -83,9 +86,20 @@ std::vector<float> nudged(std::span<const float> weights) {
     return weights | std::views::transform(nudge) | std::ranges::to<std::vector>();
 }
 
-}  // namespace
+/// The same layers without the kinks of ReLU and max pooling.
+ModelPlan smoothed(ModelPlan model) {
+    for (LayerPlan& layer : model.layers)
+        for (OpPlan& op : layer.ops)
+            for (FixedPlan& fixed : op.before) {
+                if (fixed.kind == Fixed::Relu || fixed.kind == Fixed::Relu6 || fixed.kind == Fixed::LeakyRelu)
+                    fixed.kind = Fixed::Silu;
+                if (fixed.kind == Fixed::Pool || fixed.kind == Fixed::AdaptivePool) fixed.average = true;
+            }
+    return model;
+}
 
-void checkGpu(const TrainingGpu& gpu, const RunSpec& spec, const ModelPlan& model) {
+/// Returns false if the GPU passes only because this model amplifies rounding. Throws if it does not pass.
+bool agreesClosely(const TrainingGpu& gpu, const RunSpec& spec, const ModelPlan& model, Trial trial) {
     constexpr double kTolerance = 1e-3;
     // If rounding moves one input of a ReLU across zero, two right gradients can differ by more than that.
     // This happens with some batches, while a faulty GPU is wrong with all of them.
@@ -94,29 +108,37 @@ void checkGpu(const TrainingGpu& gpu, const RunSpec& spec, const ModelPlan& mode
     DeviceReplica device(gpu, model, spec.distill);
     double closest = std::numeric_limits<double>::infinity();
     for (std::uint64_t attempt = 0; attempt < kAttempts; ++attempt) {
-        const Batch batch = randomBatch(spec, model.input, attempt);
+        const Batch batch = randomBatch(spec, model.input, trial.samples, attempt);
         const StepResult onGpu = stepOnGpu(device, host, batch);
         closest = std::min(closest, difference(onGpu, stepOnCpu(host, spec, batch)));
-        if (closest <= kTolerance) return;
+        if (closest <= kTolerance) return true;
     }
     // In a deep network such as MobileNetV2, it happens with every batch. The CPU then differs from itself
     // too.
     Replica twin(model, nudged(host.weights()));
     double closestOnCpu = std::numeric_limits<double>::infinity();
     for (std::uint64_t attempt = 0; attempt < kAttempts; ++attempt) {
-        const Batch batch = randomBatch(spec, model.input, attempt);
+        const Batch batch = randomBatch(spec, model.input, trial.samples, attempt);
         closestOnCpu =
             std::min(closestOnCpu, difference(stepOnCpu(twin, spec, batch), stepOnCpu(host, spec, batch)));
     }
-    constexpr double kMaxMultiple = 3;
     const double allowed =
-        std::max(kTolerance, std::isfinite(closestOnCpu) ? kMaxMultiple * closestOnCpu : 0);
-    if (closest <= allowed) return;
+        std::max(kTolerance, std::isfinite(closestOnCpu) ? trial.maxMultiple * closestOnCpu : 0);
+    if (closest <= allowed) return false;
     throw std::runtime_error(std::format(
         "the GPU ({}) failed its check: the loss or the gradient of one step differs from the CPU's by a "
         "relative {:.2g}, and at most {:.2g} is allowed. Nothing was trained on it. Set device to cpu, or "
         "update the driver and PyTorch",
         gpu.name, closest, allowed));
+}
+
+}  // namespace
+
+void checkGpu(const TrainingGpu& gpu, const RunSpec& spec, const ModelPlan& model) {
+    if (agreesClosely(gpu, spec, model, {.samples = 4, .maxMultiple = 3})) return;
+    // Without kinks, and with more samples to normalise over, the same convolutions and products hide far
+    // less.
+    agreesClosely(gpu, spec, smoothed(model), {.samples = 32, .maxMultiple = 10});
 }
 
 }  // namespace rondo
