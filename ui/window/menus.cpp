@@ -230,8 +230,10 @@ ViewMenu::ViewMenu(QMainWindow& window, Session& session, Focus& focus)
     });
     fullScreen_.setShortcut(Qt::Key_F11);
     fullScreen_.setCheckable(true);
-    connect(&fullScreen_, &QAction::triggered, &window,
-            [&window](bool on) { on ? window.showFullScreen() : window.showNormal(); });
+    // A maximised window stays maximised underneath. In a browser, it would otherwise be restored at once.
+    connect(&fullScreen_, &QAction::triggered, &window, [&window](bool on) {
+        window.setWindowState(window.windowState().setFlag(Qt::WindowFullScreen, on));
+    });
     onThemeChange(window, this, [this, &window] {
         for (QAction* choice : themes_.actions())
             choice->setChecked(choice->data().toString() == themeOf(window).name);
