@@ -128,13 +128,13 @@ static std::string describe(const boost::json::value& r) {
     std::string text =
         "ranks       bytes  collective         median µs      min µs   bus GB/s   memcpy GB/s   ratio\n";
     for (const auto& o : r.at("results").as_array())
-        text += formatText("%5.0f %11.0f  %-16s %11.1f %11.1f %10.3f %13.2f %7.3f\n", numberAt(o, "ranks"),
-                           numberAt(o, "bytes"), o.at("collective").as_string().c_str(),
+        text += formatText("{:5.0f} {:11.0f}  {:<16} {:11.1f} {:11.1f} {:10.3f} {:13.2f} {:7.3f}\n",
+                           numberAt(o, "ranks"), numberAt(o, "bytes"), o.at("collective").as_string().c_str(),
                            numberAt(o, "latency_us"), numberAt(o, "least_latency_us"),
                            numberAt(o, "bus_gb_per_s"), numberAt(o, "memcpy_gb_per_s"),
                            numberAt(o, "ratio_to_memcpy"));
     return text + formatText(
-                      "Each row has %d trials. Bus bandwidth is 2(N−1)/N × bytes / time.\nThe baseline is a "
+                      "Each row has {} trials. Bus bandwidth is 2(N−1)/N × bytes / time.\nThe baseline is a "
                       "single-threaded memcpy of the same size, timed between trials.",
                       kRounds);
 }

@@ -144,12 +144,12 @@ static std::string describe(const boost::json::value& r) {
         "ranks       bytes  collective             ws µs     Gloo µs    ws GB/s  Gloo GB/s  vs Gloo\n";
     for (const auto& o : r.at("results").as_array())
         text +=
-            formatText("%5.0f %11.0f  %-16s %11.1f %11.1f %10.3f %10.3f %7.2f×\n", numberAt(o, "ranks"),
-                       numberAt(o, "bytes"), o.at("collective").as_string().c_str(),
+            formatText("{:5.0f} {:11.0f}  {:<16} {:11.1f} {:11.1f} {:10.3f} {:10.3f} {:7.2f}×\n",
+                       numberAt(o, "ranks"), numberAt(o, "bytes"), o.at("collective").as_string().c_str(),
                        numberAt(o, "latency_us"), numberAt(o, "gloo_latency_us"), numberAt(o, "bus_gb_per_s"),
                        numberAt(o, "gloo_bus_gb_per_s"), numberAt(o, "bandwidth_to_gloo"));
     return text + formatText(
-                      "Medians of %d trials, alternating with Gloo's all-reduce. Ranks are threads connected "
+                      "Medians of {} trials, alternating with Gloo's all-reduce. Ranks are threads connected "
                       "over loopback.\nGB/s is the bus bandwidth, 2(N−1)/N × bytes / time.",
                       kRounds);
 }

@@ -118,8 +118,9 @@ static boost::json::object run() {
 static std::string describe(const boost::json::value& r) {
     std::string text = "model        batch      fused        B        W     B + W  ratio\n";
     for (const auto& o : r.at("results").as_array())
-        text += formatText("%-12s %5.0f %10.3f %8.3f %8.3f %9.3f  %5.3f\n", o.at("model").as_string().c_str(),
-                           numberAt(o, "batch"), numberAt(o, "backward_ms"), numberAt(o, "backward_input_ms"),
+        text += formatText("{:<12} {:5.0f} {:10.3f} {:8.3f} {:8.3f} {:9.3f}  {:5.3f}\n",
+                           o.at("model").as_string().c_str(), numberAt(o, "batch"),
+                           numberAt(o, "backward_ms"), numberAt(o, "backward_input_ms"),
                            numberAt(o, "backward_weight_ms"), numberAt(o, "split_ms"), numberAt(o, "ratio"));
     return text +
            "CPU time in ms of a fused backward pass, and of input gradients (B) followed by weight gradients "

@@ -51,8 +51,8 @@ static boost::json::object run() {
 
 static std::string describe(const boost::json::value& r) {
     return formatText(
-        "%s\n%d × %d matrix multiplication on one thread: %.1f GFLOP/s, %.1f× a naive triple loop (%.1f "
-        "GFLOP/s)%s",
+        "{}\n{} × {} matrix multiplication on one thread: {:.1f} GFLOP/s, {:.1f}× a naive triple loop "
+        "({:.1f} GFLOP/s){}",
         r.at("description").as_string().c_str(), kSize, kSize, numberAt(r, "gflops"),
         numberAt(r, "ratio_to_plain_loops"), numberAt(r, "plain_loops_gflops"),
         r.at("optimised").as_bool()

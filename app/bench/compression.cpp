@@ -95,7 +95,7 @@ static boost::json::object run() {
 static std::string describe(const boost::json::value& result) {
     std::string text = "                   batch    real simulated  simulated / real\n";
     for (const auto& row : result.at("results").as_array())
-        text += formatText("%-18s %5.0f %7.2f %9.2f %17.2f\n", row.at("name").as_string().c_str(),
+        text += formatText("{:<18} {:5.0f} {:7.2f} {:9.2f} {:17.2f}\n", row.at("name").as_string().c_str(),
                            numberAt(row, "batch"), numberAt(row, "real"), numberAt(row, "simulated"),
                            numberAt(row, "simulated") / numberAt(row, "real"));
     return text +

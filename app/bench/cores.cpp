@@ -88,12 +88,12 @@ static boost::json::object run() {
 static std::string describe(const boost::json::value& r) {
     std::string text = "run         one core   two cores   speed-up   weights\n";
     for (const auto& row : r.at("results").as_array())
-        text += formatText("%-10s %7.2f s %9.2f s %9.2f×   %s\n", row.at("run").as_string().c_str(),
+        text += formatText("{:<10} {:7.2f} s {:9.2f} s {:9.2f}×   {}\n", row.at("run").as_string().c_str(),
                            numberAt(row, "one_core_seconds"), numberAt(row, "two_cores_seconds"),
                            numberAt(row, "speed_up"),
                            row.at("identical_weights").as_bool() ? "identical" : "differ");
     return text +
-           formatText("Medians of %.0f alternating rounds of simulated runs, without making their data.",
+           formatText("Medians of {:.0f} alternating rounds of simulated runs, without making their data.",
                       numberAt(r, "rounds"));
 }
 

@@ -77,10 +77,10 @@ boost::json::array measureCourseModels(DdpPeer& ddp, FunctionRef<void(const std:
         for (const int workers : {1, 2}) {
             const boost::json::object row =
                 measureCourseModel(name, workers, data, workers == 1 ? alone : ddp);
-            printRow(formatText("%-17s %7d %11.0f ", name, workers, numberAt(row, "samples_per_second")) +
+            printRow(formatText("{:<17} {:7} {:11.0f} ", name, workers, numberAt(row, "samples_per_second")) +
                      (row.contains("ratio_to_pytorch")
-                          ? formatText("%11.2f×", numberAt(row, "ratio_to_pytorch"))
-                          : formatText("%12s", "-")));
+                          ? formatText("{:11.2f}×", numberAt(row, "ratio_to_pytorch"))
+                          : formatText("{:>12}", "-")));
             results.push_back(row);
         }
         if (isSmallest()) break;

@@ -58,12 +58,12 @@ static boost::json::object run() {
 
 static std::string describe(const boost::json::value& r) {
     std::string text = formatText(
-        "A round of 100 clients × 10 local steps (2NN) takes %.3f s. Aggregation time relative to that:",
+        "A round of 100 clients × 10 local steps (2NN) takes {:.3f} s. Aggregation time relative to that:",
         numberAt(r, "seconds_per_round"));
     for (const auto& [name, fraction] : r.at("to_round").as_object())
-        text += formatText("\n  %-17s%5.1f%%", withStandardNames(name, "defence.kind").as_string().c_str(),
+        text += formatText("\n  {:<17}{:5.1f}%", withStandardNames(name, "defence.kind").as_string().c_str(),
                            100 * fraction.to_number<double>());
-    return text + formatText("\nMedians of %d trials.", kTrials);
+    return text + formatText("\nMedians of {} trials.", kTrials);
 }
 
 const Measurement measurement{run, describe};

@@ -143,14 +143,14 @@ static std::string describe(const boost::json::value& r) {
     const boost::json::value& many = r.at("many");
     const std::string pytorch =
         r.as_object().contains("ratio_to_pytorch")
-            ? formatText(" and %.2f× as fast as PyTorch", numberAt(r, "ratio_to_pytorch"))
+            ? formatText(" and {:.2f}× as fast as PyTorch", numberAt(r, "ratio_to_pytorch"))
             : "";
     return formatText(
-        "10 clients × 50 local steps (2NN): %.3f s per round, %.2f× as fast as a plain LibTorch "
-        "loop%s\n%s clients × 10 samples, %.0f clients per round: %.3f s per round, %.0f MB peak "
-        "memory\nThe first line shows medians of %d trials. PyTorch baseline: %s",
-        numberAt(r, "seconds_per_round"), numberAt(r, "ratio_to_plain_libtorch"), pytorch.c_str(),
-        groupedDigits(many.at("clients").as_int64()).c_str(), numberAt(many, "chosen"),
+        "10 clients × 50 local steps (2NN): {:.3f} s per round, {:.2f}× as fast as a plain LibTorch "
+        "loop{}\n{} clients × 10 samples, {:.0f} clients per round: {:.3f} s per round, {:.0f} MB peak "
+        "memory\nThe first line shows medians of {} trials. PyTorch baseline: {}",
+        numberAt(r, "seconds_per_round"), numberAt(r, "ratio_to_plain_libtorch"), pytorch,
+        groupedDigits(many.at("clients").as_int64()), numberAt(many, "chosen"),
         numberAt(many, "seconds_per_round"), numberAt(many, "peak_mb"), kTimes,
         r.at("peer").as_string().c_str());
 }

@@ -51,10 +51,10 @@ static boost::json::object run() {
 }
 
 static std::string describe(const boost::json::value& r) {
-    std::string text =
-        formatText("policy %7.0f jobs %7.0f jobs  ratio\n", numberAt(r, "jobs"), 10 * numberAt(r, "jobs"));
+    std::string text = formatText("policy {:7.0f} jobs {:7.0f} jobs  ratio\n", numberAt(r, "jobs"),
+                                  10 * numberAt(r, "jobs"));
     for (const auto& o : r.at("results").as_array())
-        text += formatText("%-6s %10.3f s %10.3f s %6.1f\n", o.at("policy").as_string().c_str(),
+        text += formatText("{:<6} {:10.3f} s {:10.3f} s {:6.1f}\n", o.at("policy").as_string().c_str(),
                            numberAt(o, "seconds"), numberAt(o, "tenfold_seconds"), numberAt(o, "ratio"));
     return text + "Wall-clock time to validate and simulate plain jobs on 1,024 devices at 95% load.";
 }

@@ -98,8 +98,8 @@ static boost::json::object run() {
 
 static std::string describe(const boost::json::value& r) {
     return formatText(
-        "%d workers are ready after %.2f s. As many processes that only load LibTorch take %.2f s (ratio "
-        "%.2f).\nEach worker uses %.0f MB (proportional set size). Medians of %d trials.",
+        "{} workers are ready after {:.2f} s. As many processes that only load LibTorch take {:.2f} s (ratio "
+        "{:.2f}).\nEach worker uses {:.0f} MB (proportional set size). Medians of {} trials.",
         kWorkers, numberAt(r, "seconds_until_ready"), numberAt(r, "seconds_to_start_empty"),
         numberAt(r, "ratio_to_start"), numberAt(r, "megabytes_per_worker"), kRounds);
 }

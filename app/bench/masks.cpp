@@ -27,8 +27,8 @@ static boost::json::object run() {
 
 static std::string describe(const boost::json::value& r) {
     return formatText(
-        "A round of 100 clients × 50 local steps (2NN) takes %.3f s. Secure aggregation adds "
-        "%.0f%%.\nMedians of %d alternating trials.",
+        "A round of 100 clients × 50 local steps (2NN) takes {:.3f} s. Secure aggregation adds "
+        "{:.0f}%.\nMedians of {} alternating trials.",
         numberAt(r, "seconds_per_round"), 100 * numberAt(r, "masks_to_round"), kTrials);
 }
 

@@ -86,11 +86,11 @@ Report reportOfRun(const RunSpec& spec) {
 
 std::string rowText(const boost::json::value& row) {
     std::string text =
-        formatText("%-20s %9.1f %9.1f %+8.1f%%", row.at("name").as_string().c_str(),
+        formatText("{:<20} {:9.1f} {:9.1f} {:+8.1f}%", row.at("name").as_string().c_str(),
                    1e3 * numberAt(row, "simulated_step_seconds"), 1e3 * numberAt(row, "paced_step_seconds"),
                    100 * (numberAt(row, "ratio") - 1));
     if (!row.at("paced_bubble").is_null())
-        text += formatText(" %15.1f%% %12.1f%%", 100 * numberAt(row, "simulated_bubble"),
+        text += formatText(" {:15.1f}% {:12.1f}%", 100 * numberAt(row, "simulated_bubble"),
                            100 * numberAt(row, "paced_bubble"));
     return text + (row.at("same_weights").as_bool() ? "" : "  The weights differ!");
 }
@@ -118,7 +118,7 @@ static std::string describe(const boost::json::value& r) {
     std::string text = "                     simulated     paced     error simulated bubble  paced bubble\n";
     for (const auto& row : r.at("results").as_array()) text += rowText(row) + '\n';
     return text + formatText(
-                      "Milliseconds per step of %d workers, or 6 in sites: in simulated time, and on paced "
+                      "Milliseconds per step of {} workers, or 6 in sites: in simulated time, and on paced "
                       "and shaped "
                       "processes.",
                       kWorkers);

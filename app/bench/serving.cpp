@@ -155,14 +155,15 @@ static boost::json::object run() {
 static std::string describe(const boost::json::value& r) {
     std::string text = "model workers  requests/s     baseline   speedup   speedup in CPU time\n";
     for (const auto& o : r.at("results").as_array())
-        text += formatText("%-5s %7.0f %11.0f %12.0f %8.2f× %20.2f×\n", o.at("model").as_string().c_str(),
-                           numberAt(o, "workers"), numberAt(o, "answers_per_second"),
-                           numberAt(o, "plain_answers_per_second"), numberAt(o, "ratio_to_plain_libtorch"),
-                           numberAt(o, "ratio_of_processor_time"));
-    return text + formatText(
-                      "Throughput at full load with batch size %.0f; medians of %d alternating trials.\nThe "
-                      "baseline is a plain LibTorch loop on the same number of threads.",
-                      double{kBenchBatch}, kRounds);
+        text += formatText("{:<5} {:7.0f} {:11.0f} {:12.0f} {:8.2f}× {:20.2f}×\n",
+                           o.at("model").as_string().c_str(), numberAt(o, "workers"),
+                           numberAt(o, "answers_per_second"), numberAt(o, "plain_answers_per_second"),
+                           numberAt(o, "ratio_to_plain_libtorch"), numberAt(o, "ratio_of_processor_time"));
+    return text +
+           formatText(
+               "Throughput at full load with batch size {:.0f}; medians of {} alternating trials.\nThe "
+               "baseline is a plain LibTorch loop on the same number of threads.",
+               double{kBenchBatch}, kRounds);
 }
 
 const Measurement measurement{run, describe};

@@ -67,12 +67,12 @@ static std::string describe(const boost::json::value& r) {
     std::string text =
         "      bytes   TCP GB/s   unmasked GB/s   masked GB/s   unmasked vs TCP   masked vs TCP\n";
     for (const auto& o : r.at("results").as_array())
-        text += formatText("%11.0f %10.2f %15.2f %13.2f %16.2f× %14.2f×\n", numberAt(o, "bytes"),
+        text += formatText("{:11.0f} {:10.2f} {:15.2f} {:13.2f} {:16.2f}× {:14.2f}×\n", numberAt(o, "bytes"),
                            numberAt(o, "tcp_gb_per_s"), numberAt(o, "unmasked_gb_per_s"),
                            numberAt(o, "masked_gb_per_s"), numberAt(o, "unmasked_to_tcp"),
                            numberAt(o, "masked_to_tcp"));
     return text + formatText(
-                      "One-way bandwidth over loopback; medians of %d trials.\nA WebSocket server sends "
+                      "One-way bandwidth over loopback; medians of {} trials.\nA WebSocket server sends "
                       "unmasked frames, and a client sends masked frames.",
                       kRounds);
 }

@@ -19,23 +19,23 @@ namespace {
 std::string event(const char* category, const std::string& name, int thread, double begin, double length,
                   const std::string& arguments) {
     return formatText(
-        "\n  {\n    \"ph\": \"X\", \"cat\": \"%s\", \"name\": \"%s\", \"pid\": 4321, \"tid\": %d,\n"
-        "    \"ts\": %.3f, \"dur\": %.3f,\n    \"args\": {\n      %s\n    }\n  },",
-        category, name.c_str(), thread, begin, length, arguments.c_str());
+        "\n  {{\n    \"ph\": \"X\", \"cat\": \"{}\", \"name\": \"{}\", \"pid\": 4321, \"tid\": {},\n"
+        "    \"ts\": {:.3f}, \"dur\": {:.3f},\n    \"args\": {{\n      {}\n    }}\n  }},",
+        category, name, thread, begin, length, arguments);
 }
 
 /// Two nested operators, their launch and its kernel. Every 100th kernel is an all-reduce, and 1,000 make a
 /// step.
 std::string eventsOfKernel(int index) {
     const double at = 4e12 + 50.0 * index;
-    const std::string ids = formatText(R"("External id": %d, "correlation": %d)", index, index);
+    const std::string ids = formatText(R"("External id": {}, "correlation": {})", index, index);
     const std::string shapes = formatText(
-        R"("Sequence number": %d, "Input type": ["float", "float"], "Input Dims": [[64, 512], [512, 512]])",
+        R"("Sequence number": {}, "Input type": ["float", "float"], "Input Dims": [[64, 512], [512, 512]])",
         index);
     const std::string kernel = index % 100 == 99 ? "ncclDevKernel_AllReduce_Sum_f32_RING_LL"
-                                                 : formatText("ampere_sgemm_128x%d_nn", index % 100);
+                                                 : formatText("ampere_sgemm_128x{}_nn", index % 100);
     return (index % 1000 == 0
-                ? event("user_annotation", formatText("ProfilerStep#%d", index / 1000), 1, at, 50'000, ids)
+                ? event("user_annotation", formatText("ProfilerStep#{}", index / 1000), 1, at, 50'000, ids)
                 : "") +
            event("cpu_op", "aten::matmul", 1, at + 1, 30, shapes) +
            event("cpu_op", "aten::mm", 1, at + 2, 25, shapes) +
@@ -93,14 +93,14 @@ static boost::json::object run() {
 }
 
 static std::string describe(const boost::json::value& r) {
-    return formatText("Reading a trace of %.0f MB takes %.3f s", numberAt(r, "bytes") / 1e6,
+    return formatText("Reading a trace of {:.0f} MB takes {:.3f} s", numberAt(r, "bytes") / 1e6,
                       numberAt(r, "seconds")) +
            (numberAt(r, "ratio") > 0
-                ? formatText(", which is %.1f× as fast as Python's json.load.\n", numberAt(r, "ratio"))
+                ? formatText(", which is {:.1f}× as fast as Python's json.load.\n", numberAt(r, "ratio"))
                 : ". Python is not installed.\n") +
            formatText(
-               "Reading and analysing %.0f MB takes %.1f s, and this process peaks at %.0f MB, including "
-               "LibTorch.",
+               "Reading and analysing {:.0f} MB takes {:.1f} s, and this process peaks at {:.0f} MB, "
+               "including LibTorch.",
                numberAt(r, "large_bytes") / 1e6, numberAt(r, "large_seconds"),
                numberAt(r, "large_peak_bytes") / 1e6);
 }

@@ -111,10 +111,11 @@ BenchModel convertedResnet() {
 
 std::string rowOf(const boost::json::value& result) {
     const bool hasPeer = result.as_object().contains("ratio_to_ddp_gloo");
-    return formatText("%-6s %6.0f %11.0f %15.3f× %13.3f× ", result.at("model").as_string().c_str(),
+    return formatText("{:<6} {:6.0f} {:11.0f} {:15.3f}× {:13.3f}× ", result.at("model").as_string().c_str(),
                       numberAt(result, "workers"), numberAt(result, "samples_per_second"),
                       numberAt(result, "ratio_to_independent"), numberAt(result, "watched_ratio")) +
-           (hasPeer ? formatText("%7.2f×", numberAt(result, "ratio_to_ddp_gloo")) : formatText("%8s", "-"));
+           (hasPeer ? formatText("{:7.2f}×", numberAt(result, "ratio_to_ddp_gloo"))
+                    : formatText("{:>8}", "-"));
 }
 
 boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
@@ -149,8 +150,8 @@ boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
 std::string describe(const boost::json::value& result) {
     return formatText(
         "Independent workers never synchronise. \"With events\" is the throughput while streaming events to "
-        "a window,\nrelative to none. Medians of %d alternating trials, or of up to 3 for the CIFAR-sized "
-        "models, where one worker\nmay use all cores on both sides. DDP baseline: %s",
+        "a window,\nrelative to none. Medians of {} alternating trials, or of up to 3 for the CIFAR-sized "
+        "models, where one worker\nmay use all cores on both sides. DDP baseline: {}",
         rounds(), result.at("peer").as_string().c_str());
 }
 

@@ -58,16 +58,16 @@ static boost::json::object run() {
 static std::string describe(const boost::json::value& r) {
     std::string text = "model processes   samples/s   DDP samples/s   vs DDP\n";
     for (const auto& o : r.at("results").as_array()) {
-        text += formatText("%-5s %9.0f %11.0f ", o.at("model").as_string().c_str(), numberAt(o, "workers"),
-                           numberAt(o, "samples_per_second"));
+        text += formatText("{:<5} {:9.0f} {:11.0f} ", o.at("model").as_string().c_str(),
+                           numberAt(o, "workers"), numberAt(o, "samples_per_second"));
         text += o.as_object().contains("ratio_to_ddp_gloo")
-                    ? formatText("%15.0f %7.2f×\n", numberAt(o, "ddp_gloo_samples_per_second"),
+                    ? formatText("{:15.0f} {:7.2f}×\n", numberAt(o, "ddp_gloo_samples_per_second"),
                                  numberAt(o, "ratio_to_ddp_gloo"))
-                    : formatText("%15s %8s\n", "-", "-");
+                    : formatText("{:>15} {:>8}\n", "-", "-");
     }
     return text + formatText(
-                      "Ring all-reduce over loopback WebSockets, with one process per worker.\nMedians of %d "
-                      "alternating trials. Baseline: %s",
+                      "Ring all-reduce over loopback WebSockets, with one process per worker.\nMedians of {} "
+                      "alternating trials. Baseline: {}",
                       kRounds, r.at("peer").as_string().c_str());
 }
 

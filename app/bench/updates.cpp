@@ -153,14 +153,14 @@ static std::string describe(const boost::json::value& r) {
     std::string text =
         "      bytes   updates/s     GB/s   vs TCP   with broadcast: updates/s   GB/s both ways\n";
     for (const auto& o : r.at("results").as_array())
-        text += formatText("%11.0f %11.0f %8.2f %7.2f× %27.0f %16.2f\n", numberAt(o, "bytes"),
+        text += formatText("{:11.0f} {:11.0f} {:8.2f} {:7.2f}× {:27.0f} {:16.2f}\n", numberAt(o, "bytes"),
                            numberAt(o, "updates_per_second"), numberAt(o, "gb_per_s"),
                            numberAt(o, "ratio_to_tcp"), numberAt(o, "with_model_back_updates_per_second"),
                            numberAt(o, "with_model_back_gb_per_s"));
     return text + formatText(
-                      "In each round, %d clients send an update over a WebSocket. The server computes the "
+                      "In each round, {} clients send an update over a WebSocket. The server computes the "
                       "weighted mean,\nthen acknowledges it or broadcasts the model. All are threads "
-                      "connected over loopback.\nThe baseline is a single TCP stream. Medians of %d trials.",
+                      "connected over loopback.\nThe baseline is a single TCP stream. Medians of {} trials.",
                       kClients, kRounds);
 }
 

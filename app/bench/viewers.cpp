@@ -115,8 +115,8 @@ static boost::json::object run() {
 
 static std::string describe(const boost::json::value& r) {
     return formatText(
-        "A step takes %.0f µs with %d viewers and %.0f µs with none (ratio %.3f).\nEach viewer received %.0f "
-        "kB per run. Medians of %d trials on %.0f cores.",
+        "A step takes {:.0f} µs with {} viewers and {:.0f} µs with none (ratio {:.3f}).\nEach viewer "
+        "received {:.0f} kB per run. Medians of {} trials on {:.0f} cores.",
         numberAt(r, "microseconds_a_step_watched"), kViewers, numberAt(r, "microseconds_a_step"),
         numberAt(r, "ratio"), numberAt(r, "kilobytes_a_viewer_and_run"), kRounds, numberAt(r, "cores"));
 }

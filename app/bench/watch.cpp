@@ -19,8 +19,9 @@ static boost::json::object run() {
 
 static std::string describe(const boost::json::value& r) {
     if (!(numberAt(r, "ratio") > 0)) return "Watching cannot be measured, because PyTorch is not installed.";
-    return formatText("A DDP step takes %.1f ms of CPU time. Under rondo_watch.py, that changes by %+.1f%%.",
-                      1e3 * numberAt(r, "seconds"), 100 * (numberAt(r, "ratio") - 1));
+    return formatText(
+        "A DDP step takes {:.1f} ms of CPU time. Under rondo_watch.py, that changes by {:+.1f}%.",
+        1e3 * numberAt(r, "seconds"), 100 * (numberAt(r, "ratio") - 1));
 }
 
 const Measurement measurement{run, describe};

@@ -75,14 +75,15 @@ static std::string describe(const boost::json::value& r) {
     std::string text = "stage   owned   ledger peak   resident   less baseline   sent per step\n";
     for (const auto& row : r.at("results").as_array()) {
         const auto megabytes = [&](std::string_view key) { return numberAt(row, key) / 1e6; };
-        text += formatText("%5.0f %7.0f %13.0f %10.0f %15.0f %15.0f\n", numberAt(row, "stage"),
+        text += formatText("{:5.0f} {:7.0f} {:13.0f} {:10.0f} {:15.0f} {:15.0f}\n", numberAt(row, "stage"),
                            megabytes("owned_bytes"), megabytes("peak_bytes"), megabytes("resident_bytes"),
                            megabytes("resident_bytes") - baseline, megabytes("sent_bytes_per_step"));
     }
-    return text + formatText(
-                      "MB for one of %d worker processes, which train an MLP of %.0f MB with Adam.\nResident "
-                      "is the peak resident set size. The baseline, %.0f MB, is measured with a tiny model.",
-                      kWorkers, numberAt(r, "parameters") * 4 / 1e6, baseline);
+    return text +
+           formatText(
+               "MB for one of {} worker processes, which train an MLP of {:.0f} MB with Adam.\nResident "
+               "is the peak resident set size. The baseline, {:.0f} MB, is measured with a tiny model.",
+               kWorkers, numberAt(r, "parameters") * 4 / 1e6, baseline);
 }
 
 const Measurement measurement{run, describe};

@@ -27,8 +27,8 @@ std::string phaseWords(std::string_view name) {
 /// Two numbers with as many digits as tell them apart.
 std::pair<std::string, std::string> apart(double a, double b) {
     int digits = 4;
-    while (digits < 17 && formatText("%#.*g", digits, a) == formatText("%#.*g", digits, b)) ++digits;
-    return {formatText("%#.*g", digits, a), formatText("%#.*g", digits, b)};
+    while (digits < 17 && formatText("{:#.{}g}", a, digits) == formatText("{:#.{}g}", b, digits)) ++digits;
+    return {formatText("{:#.{}g}", a, digits), formatText("{:#.{}g}", b, digits)};
 }
 
 /// Characters of a cell; a table with longer ones wouldn't fit a terminal.
@@ -105,7 +105,7 @@ std::string differenceOf(const FigurePair& pair, bool percent) {
     if (pair.a == pair.b) return "equal";
     if (!pair.a.is_number() || !pair.b.is_number()) return "different";
     const double a = pair.a.to_number<double>(), b = pair.b.to_number<double>();
-    if (percent) return formatText("%+.2g points", 100 * (b - a));
+    if (percent) return formatText("{:+.2g} points", 100 * (b - a));
     return a == 0 ? "" : (b / a < 1 ? "" : "+") + roundedNumber(100 * (b / a - 1), 3) + "%";
 }
 
@@ -176,7 +176,7 @@ std::string timesText(const TimesComparison& times, const std::string& letter) {
         return "Times: all steps that both runs recorded are identical to the nanosecond.";
     const auto end = [](const std::string& run, const std::optional<Span>& span) {
         return run +
-               (span ? formatText(" it ends at %.9f s", secondsOf(span->stamp.at)) : " it does not occur");
+               (span ? formatText(" it ends at {:.9f} s", secondsOf(span->stamp.at)) : " it does not occur");
     };
     const Span& span = times.firstDifferent->either();
     return "Times: the first difference is in the " + phaseWords(nameOf(span.phase)) + " phase of rank " +

@@ -98,7 +98,7 @@ std::string clusterText(const PlanRequest& request) {
     if (request.memoryGb) text += " with " + memoryText(gpu.memoryBytes);
     if (request.devices <= gpu.perMachine) return text;
     return text + ", " + std::to_string(gpu.perMachine) + " per machine, " +
-           formatText("%g Gbit/s per machine", gpu.machineBandwidth * 8 / 1e9);
+           formatText("{:g} Gbit/s per machine", gpu.machineBandwidth * 8 / 1e9);
 }
 
 std::string requestText(const PlanRequest& request) {
@@ -127,14 +127,14 @@ std::string planTableText(const PlanRequest& request, std::span<const RankedPlan
         const auto& [plan, estimate] = ranked;
         const StepBreakdown& time = estimate.time;
         const auto percent = [&time](double seconds) {
-            return formatText("%.0f%%", 100 * seconds / time.seconds());
+            return formatText("{:.0f}%", 100 * seconds / time.seconds());
         };
         lines.push_back(
             {std::string(nameOf(plan.layers.recompute)), std::to_string(plan.tensor),
              std::to_string(plan.context), std::to_string(plan.pipeline), std::to_string(plan.data),
              std::to_string(plan.expert), std::to_string(plan.microBatch), std::to_string(plan.chunks),
-             std::to_string(plan.zero), formatText("%.*f s", time.seconds() < 1 ? 3 : 2, time.seconds()),
-             formatText("%.1f%%", 100 * estimate.mfu), memoryText(estimate.memory.peak),
+             std::to_string(plan.zero), formatText("{:.{}f} s", time.seconds(), time.seconds() < 1 ? 3 : 2),
+             formatText("{:.1f}%", 100 * estimate.mfu), memoryText(estimate.memory.peak),
              percent(time.compute + time.update), percent(time.recompute), percent(time.transfers()),
              percent(time.bubble), fitsText(request, ranked)});
     }

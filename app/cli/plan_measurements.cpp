@@ -40,8 +40,8 @@ constexpr auto kRunGroups = std::to_array<RunGroup>({
 });
 
 std::vector<std::string> errorRow(std::string title, const ErrorSummary& errors) {
-    return {std::move(title), std::to_string(errors.runs), formatText("%.1f%%", 100 * errors.mean),
-            formatText("%+.0f%%", 100 * errors.lowest), formatText("%+.0f%%", 100 * errors.highest)};
+    return {std::move(title), std::to_string(errors.runs), formatText("{:.1f}%", 100 * errors.mean),
+            formatText("{:+.0f}%", 100 * errors.lowest), formatText("{:+.0f}%", 100 * errors.highest)};
 }
 
 }  // namespace
@@ -56,8 +56,8 @@ int printMeasuredRuns(bool json) {
         const PlanEstimate estimate = estimatePlan(run);
         const double estimated = estimate.stepSeconds(), error = estimated / measured.seconds - 1;
         lines.push_back({measured.title, groupedDigits(run.plan.gpus()) + " × " + run.gpu.title,
-                         describePlan(run.plan), formatText("%.2f s", measured.seconds),
-                         formatText("%.2f s", estimated), formatText("%+.1f%%", 100 * error),
+                         describePlan(run.plan), formatText("{:.2f} s", measured.seconds),
+                         formatText("{:.2f} s", estimated), formatText("{:+.1f}%", 100 * error),
                          measured.fitted     ? "fitted"
                          : measured.outdated ? "outdated"
                                              : "left out",
@@ -75,7 +75,7 @@ int printMeasuredRuns(bool json) {
         const double peak = *measured.peakGib * (1 << 30);
         peaks.push_back(
             {measured.title, describePlan(run.plan), memoryText(peak), memoryText(estimate.memory.peak),
-             formatText("%+.0f%%", 100 * (static_cast<double>(estimate.memory.peak) / peak - 1))});
+             formatText("{:+.0f}%", 100 * (static_cast<double>(estimate.memory.peak) / peak - 1))});
     }
     boost::json::object result;
     std::vector<std::vector<std::string>> summary{{"Runs", "Count", "Mean error", "Lowest", "Highest"}};
@@ -96,7 +96,7 @@ int printMeasuredRuns(bool json) {
         std::vector<std::string>& row =
             kinds.emplace_back(errorRow(runKindText(kind), summariseErrors(isOfKind)));
         row.push_back(std::to_string(unseen.runs));
-        row.push_back(unseen.runs > 0 ? formatText("%.1f%%", 100 * unseen.mean) : "");
+        row.push_back(unseen.runs > 0 ? formatText("{:.1f}%", 100 * unseen.mean) : "");
     }
     result["runs"] = std::move(rows);
     std::puts((json ? prettyPrint(result)

@@ -214,28 +214,27 @@ std::string jsonOf(const Outcome& outcome) {
 std::string textOf(const Outcome& outcome) {
     const PlayedSchedule& whole = outcome.played.whole;
     std::string text =
-        formatText("bubble %.4f: the stages' mean idle time in the steady state\n", outcome.steadyBubble);
-    text += formatText("bubble %.4f with the first fill and the last drain, over %s\n",
-                       meanIdleFraction(whole), counted(std::ssize(outcome.played.bubbles), "step").c_str());
-    text += formatText("longest stage %s, makespan %s, bubble fraction %.4f of the longest stage\n",
-                       roundedNumber(whole.cost, 6).c_str(), roundedNumber(whole.makespan, 6).c_str(),
-                       whole.bubbleRate);
+        formatText("bubble {:.4f}: the stages' mean idle time in the steady state\n", outcome.steadyBubble);
+    text += formatText("bubble {:.4f} with the first fill and the last drain, over {}\n",
+                       meanIdleFraction(whole), counted(std::ssize(outcome.played.bubbles), "step"));
+    text += formatText("longest stage {}, makespan {}, bubble fraction {:.4f} of the longest stage\n",
+                       roundedNumber(whole.cost, 6), roundedNumber(whole.makespan, 6), whole.bubbleRate);
     if (outcome.played.bubbles.size() > 1) {
         text += "bubble fraction per step:";
-        for (const double bubble : outcome.played.bubbles) text += formatText(" %.4f", bubble);
+        for (const double bubble : outcome.played.bubbles) text += formatText(" {:.4f}", bubble);
         text += '\n';
     }
     text += "peak activations per stage:";
-    for (const double peak : outcome.peakActivations) text += formatText(" %.4g", peak);
+    for (const double peak : outcome.peakActivations) text += formatText(" {:.4g}", peak);
     if (outcome.order.recompute) {
         text += "\npeak stored inputs per stage:";
-        for (const int peak : outcome.peakInputs) text += formatText(" %d", peak);
+        for (const int peak : outcome.peakInputs) text += formatText(" {}", peak);
     }
     text += '\n';
     if (!outcome.order.placement.isLoop()) {
         text += "stage of each model chunk:";
         for (int part = 0; part < outcome.order.partCount(); ++part)
-            text += formatText(" %d", outcome.order.stageOf(part));
+            text += formatText(" {}", outcome.order.stageOf(part));
         text += '\n';
     }
     if (!outcome.theory) return text;
@@ -243,7 +242,7 @@ std::string textOf(const Outcome& outcome) {
     for (const ClosedForm& line : outcome.theory->lines) {
         const std::string value = roundedNumber(line.value);
         const std::string equation = line.formula == value ? value : line.formula + " = " + value;
-        text += formatText("  %s: %s (%s)\n", line.label.c_str(), equation.c_str(), line.source.c_str());
+        text += formatText("  {}: {} ({})\n", line.label, equation, line.source);
     }
     return text;
 }

@@ -58,7 +58,7 @@ std::string clusterSeconds(Nanoseconds time) {
     return clusterSeconds(secondsOf(time));
 }
 std::string clusterPercent(double fraction) {
-    return formatText("%.1f%%", 100 * fraction);
+    return formatText("{:.1f}%", 100 * fraction);
 }
 std::string countOrNothing(std::int64_t count) {
     return count > 0 ? roundedNumber(static_cast<double>(count)) : "";

@@ -36,10 +36,7 @@ using Figure = std::optional<double>;
 
 /// A line of the table; nothing if `text` is empty.
 std::string row(const char* label, const std::string& text) {
-    const auto continuationBytes =
-        std::ranges::count_if(std::string_view(label), [](char byte) { return (byte & 0xC0) == 0x80; });
-    return text.empty() ? text
-                        : formatText("%-*s ", 18 + static_cast<int>(continuationBytes), label) + text + '\n';
+    return text.empty() ? text : formatText("{:<18} {}\n", label, text);
 }
 
 std::string metricRows(const Report& report, const std::vector<Metric>& metrics) {
@@ -61,11 +58,11 @@ std::string explainRow(const Report& report) {
 std::string withUnit(Figure value, const char* unit = "", int digits = 6) {
     return value ? roundedNumber(*value, digits) + unit : "";
 }
-std::string printed(const char* pattern, Figure value) {
+std::string printed(FormatString<double> pattern, Figure value) {
     return value ? formatText(pattern, *value) : "";
 }
 std::string asPercent(Figure fraction, const char* rest = "") {
-    return fraction ? formatText("%.2f%%%s", 100 * *fraction, rest) : "";
+    return fraction ? formatText("{:.2f}%{}", 100 * *fraction, rest) : "";
 }
 std::string predictedNote(const std::string& value) {
     return value.empty() ? "" : "  (predicted " + value + ")";
@@ -165,7 +162,7 @@ std::string timeText(const Report& report, const Prediction& prediction) {
         text += predictedNote(withUnit(seconds, report.faults.empty() || report.spec.runOn == RunOn::Lab
                                                     ? " s"
                                                     : " s without faults") +
-                              formatText(", %+.2f%%", 100 * (report.seconds / *seconds - 1)));
+                              formatText(", {:+.2f}%", 100 * (report.seconds / *seconds - 1)));
     return text;
 }
 
@@ -182,7 +179,7 @@ std::string timeSplitRow(const Report& report) {
     const double total = sum.compute + sum.transfer + sum.waiting;
     if (!(total > 0)) return {};
     return row("time split",
-               formatText("%.0f%% compute, %.0f%% transfer, %.0f%% waiting", 100 * sum.compute / total,
+               formatText("{:.0f}% compute, {:.0f}% transfer, {:.0f}% waiting", 100 * sum.compute / total,
                           100 * sum.transfer / total, 100 * sum.waiting / total));
 }
 
@@ -192,7 +189,7 @@ std::string largeModelRows(const LargeRun& run, const LargeModelReport& throughp
                                         groupedDigits(run.plan.gpus()) + " × " + run.gpu.title) +
                        row("plan", describePlan(run.plan));
     if (throughput.mfu > 0) {
-        text += row("estimated MFU", formatText("%.1f%%", 100 * throughput.mfu)) +
+        text += row("estimated MFU", formatText("{:.1f}%", 100 * throughput.mfu)) +
                 row("estimated speed", withUnit(throughput.tokensPerSecond, " tokens/s", 3));
     }
     return text + row("note", "All times are estimates. Traffic and memory are those of one GPU per stage.");
@@ -202,7 +199,14 @@ std::string compressionRows(const CompressionReport& compression, Figure predict
     if (!compression.ratio()) return row("compression", "no gradients were sent");
     return row("compression ratio",
                withUnit(compression.ratio(), "×") + predictedNote(withUnit(predictedRatio, "×"))) +
-           row("compression error", printed("%.3g of the gradient's L2 norm", compression.error));
+           row("compression error", printed("{:.3g} of the gradient's L2 norm", compression.error));
+}
+
+std::string faultTarget(const FaultHappened& fault, bool ofClients) {
+    const std::int32_t worker = fault.stamp.rank.value;
+    if (ofClients) return formatText("client {}", worker);
+    if (fault.peer.value == kNone) return formatText("worker {}", worker);
+    return formatText("link between ranks {} and {}", worker, fault.peer.value);
 }
 
 std::string faultRows(const std::vector<FaultHappened>& faults, bool ofClients) {
@@ -210,19 +214,14 @@ std::string faultRows(const std::vector<FaultHappened>& faults, bool ofClients) 
     std::string text;
     for (std::size_t i = 0; i < std::min(faults.size(), kMaxListed); ++i) {
         const FaultHappened& fault = faults[i];
-        const std::int32_t worker = fault.stamp.rank.value;
         text += row(i == 0 ? "faults" : "",
-                    std::string(nameOf(fault.kind)) +
-                        (ofClients ? formatText(": client %d", worker)
-                         : fault.peer.value == kNone
-                             ? formatText(": worker %d", worker)
-                             : formatText(": link between ranks %d and %d", worker, fault.peer.value)) +
-                        " at " + withUnit(secondsOf(fault.stamp.at), " s") +
-                        formatText(" (%s %d)", ofClients ? "round" : "step", fault.step + 1) +
+                    std::string(nameOf(fault.kind)) + ": " + faultTarget(fault, ofClients) + " at " +
+                        withUnit(secondsOf(fault.stamp.at), " s") +
+                        formatText(" ({} {})", ofClients ? "round" : "step", fault.step + 1) +
                         (std::isfinite(fault.seconds) ? ", for " + withUnit(fault.seconds, " s") : ""));
     }
     if (faults.size() > kMaxListed)
-        text += row("", formatText("and %zu more; --json lists them all", faults.size() - kMaxListed));
+        text += row("", formatText("and {} more; --json lists them all", faults.size() - kMaxListed));
     return text;
 }
 
@@ -243,8 +242,7 @@ std::string classRows(const MeasuredClass& measured) {
                                       {"states", sent.states},
                                       {"events", sent.events},
                                       {"probe", sent.probe}})
-        if (bytes > 0)
-            parts += formatText("%s%s %s", parts.empty() ? "" : ", ", name, memoryText(bytes).c_str());
+        if (bytes > 0) parts += formatText("{}{} {}", parts.empty() ? "" : ", ", name, memoryText(bytes));
     std::string text = row("besides payload", parts) + row("host's link", measured.host.bandwidthText());
     if (measured.mediumMbitPerS)
         text += row("shared medium", formatBandwidth(*measured.mediumMbitPerS / 1e3));
@@ -266,8 +264,7 @@ std::string memoryRows(const std::optional<MemoryReport>& memory, const RunSpec&
                                       {"optimiser state", fullest.optimizer},
                                       {"activations", fullest.activations},
                                       {"buffers", fullest.buffers}})
-        if (bytes > 0)
-            parts += formatText("%s%s %s", parts.empty() ? "" : ", ", name, memoryText(bytes).c_str());
+        if (bytes > 0) parts += formatText("{}{} {}", parts.empty() ? "" : ", ", name, memoryText(bytes));
     std::optional<std::int64_t> resident;
     for (const RankMemory& each : memory->perRank) resident = std::max(resident, each.resident);
     std::string text =
@@ -285,7 +282,7 @@ std::string memoryRows(const std::optional<MemoryReport>& memory, const RunSpec&
 std::string machineEpsilonText(const Report& report) {
     const auto& machine = report.machinePrivacy;
     if (!machine || machine->clients == 1 || !report.epsilon || !std::isfinite(*report.epsilon)) return {};
-    return formatText(" for one client, %.4g for a machine with its own data", machine->epsilon);
+    return formatText(" for one client, {:.4g} for a machine with its own data", machine->epsilon);
 }
 
 /// "clients 2, 5, 9"; a long list is cut off.
@@ -296,7 +293,7 @@ std::string participantsText(const std::vector<std::int64_t>& numbers, const Run
         std::string(traitsOf(spec).hasClients() ? "client" : "worker") + (numbers.size() > 1 ? "s" : "");
     for (std::size_t i = 0; i < std::min(kMaxListed, numbers.size()); ++i)
         text += (i == 0 ? " " : ", ") + std::to_string(numbers[i]);
-    return numbers.size() > kMaxListed ? text + formatText(" and %zu more", numbers.size() - kMaxListed)
+    return numbers.size() > kMaxListed ? text + formatText(" and {} more", numbers.size() - kMaxListed)
                                        : text;
 }
 
@@ -342,22 +339,23 @@ std::string reportText(const Report& report) {
         text +=
             metricRows(report, {mainScoreOf(report), Metric::Auc, Metric::TestRmse}) + leakRows(report.data) +
             majorityRow(report.data) +
-            row("test loss", printed("%.4f", report.testLoss) +
-                                 printed("  (exact least-squares solution: %.4f)", report.exactTestLoss)) +
-            row("train loss",
-                printed(traitsOf(report.spec).trainsLocally() ? "%.4f, the clients' local loss" : "%.4f",
-                        report.trainLoss));
+            row("test loss", printed("{:.4f}", report.testLoss) +
+                                 printed("  (exact least-squares solution: {:.4f})", report.exactTestLoss)) +
+            row("train loss", printed(traitsOf(report.spec).trainsLocally()
+                                          ? FormatString<double>("{:.4f}, the clients' local loss")
+                                          : "{:.4f}",
+                                      report.trainLoss));
     if (const auto large = largeRunOf(report.spec))
         text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;
     text += row(simulated ? "simulated time" : "time", timeText(report, predicted));
     if (const std::string slowed = slowdownLabel(report.spec); !slowed.empty())
         text += row("measured on", slowed);
-    if (simulated) text += row("wall-clock time", printed("%.2f s", report.wallSeconds));
+    if (simulated) text += row("wall-clock time", printed("{:.2f} s", report.wallSeconds));
     if (!report.serving && report.samplesPerSecond > 0)
         text += row("throughput", withUnit(report.samplesPerSecond, " samples/s", 3));
     text +=
-        row("payload sent", printed("%.3f MB in ", static_cast<double>(report.traffic.payloadBytes) / 1e6) +
+        row("payload sent", printed("{:.3f} MB in ", static_cast<double>(report.traffic.payloadBytes) / 1e6) +
                                 countedInGroups(report.traffic.messages, "message"));
     text += classRows(report.measuredClass);
     if (report.steps > 0) text += timeSplitRow(report);
@@ -374,14 +372,14 @@ std::string reportText(const Report& report) {
         text += row("staleness", "mean " + withUnit(mean, "", 3) + ", max " +
                                      counted(report.staleness->size() - 1, "update")) +
                 row("clock spread", "max " + counted(report.clockSpreadMax, "step") + " between workers");
-    text += row("second eigenvalue", printed("%.4f", report.secondEigenvalue));
+    text += row("second eigenvalue", printed("{:.4f}", report.secondEigenvalue));
     if (!report.liars.empty()) text += row("Byzantine", participantsText(report.liars, report.spec));
     if (report.leftOut) text += row("mostly rejected", participantsText(*report.leftOut, report.spec));
     text += row("backdoor accuracy", asPercent(report.backdoorAccuracy, " of test images with the trigger")) +
-            row("epsilon spent", printed("%.4g", report.epsilon) + machineEpsilonText(report)) +
+            row("epsilon spent", printed("{:.4g}", report.epsilon) + machineEpsilonText(report)) +
             faultRows(report.faults, traitsOf(report.spec).hasClients());
     if (report.weightsL2 && report.updateL2 && !report.serving)
-        text += row("weights", formatText("L2 norm %.6f, distance from the initial weights %.6f",
+        text += row("weights", formatText("L2 norm {:.6f}, distance from the initial weights {:.6f}",
                                           *report.weightsL2, *report.updateL2));
     if (const auto privacy = summarisePrivacy(report.spec, report.rounds, report.secureRounds, report.epsilon,
                                               report.machinePrivacy))

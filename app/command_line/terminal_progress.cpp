@@ -31,8 +31,8 @@ int terminalWidth() {
 
 std::string duration(double seconds) {
     const auto whole = static_cast<long>(seconds + 0.5);
-    return whole < 3600 ? formatText("%ld:%02ld", whole / 60, whole % 60)
-                        : formatText("%ld:%02ld:%02ld", whole / 3600, whole / 60 % 60, whole % 60);
+    return whole < 3600 ? formatText("{}:{:02}", whole / 60, whole % 60)
+                        : formatText("{}:{:02}:{:02}", whole / 3600, whole / 60 % 60, whole % 60);
 }
 
 /// Outside a simulation, a few workers take turns to train the clients of a federated run.
@@ -97,6 +97,7 @@ void TerminalProgress::take(const Event& event) {
             },
             [&](const RunStateChanged& e) {
                 if (e.state == RunState::Preparing) prepare(e.detail);
+                if (e.state == RunState::Paused && running_) line("paused");
                 preparing_ = e.state == RunState::Preparing;
                 if (e.state == RunState::Running && !running_) began_ = Clock::now();
                 running_ = e.state == RunState::Running;
@@ -115,13 +116,13 @@ void TerminalProgress::take(const Event& event) {
                          preciseText(e.score(), infoOf(mainScoreOf(e)).unit);
                 std::string scores;
                 for (const auto& [metric, value] : scoresIn(e))
-                    scores += formatText("   %s %7s", infoOf(metric).lowerLabel().c_str(),
-                                         preciseText(value, infoOf(metric).unit).c_str());
+                    scores += formatText("   {} {:>7}", infoOf(metric).lowerLabel(),
+                                         preciseText(value, infoOf(metric).unit));
                 // A secure private run withholds its training loss; a diverged run has no test loss either.
                 const bool withheld = std::isnan(e.trainLoss) && !std::isnan(e.testLoss);
-                line(formatText("step %6d   train loss %8s   test loss %8.4f%s", e.step,
-                                withheld ? "-" : formatText("%.4f", e.trainLoss).c_str(), e.testLoss,
-                                scores.c_str()));
+                line(formatText("step {:6}   train loss {:>8}   test loss {:8.4f}{}", e.step,
+                                withheld ? "-" : formatText("{:.4f}", e.trainLoss).c_str(), e.testLoss,
+                                scores));
             },
             [&](const StepCompleted& e) {
                 step_ = std::int64_t{e.step} + 1;
@@ -129,8 +130,8 @@ void TerminalProgress::take(const Event& event) {
             },
             [&](const ServingMeasured& e) {
                 step_ = e.answered;
-                serving_ = formatText("  %lld queued", static_cast<long long>(e.waiting));
-                if (std::isfinite(e.p95)) serving_ += formatText("  p95 latency %.3g ms", e.p95);
+                serving_ = formatText("  {} queued", e.waiting);
+                if (std::isfinite(e.p95)) serving_ += formatText("  p95 latency {:.3g} ms", e.p95);
             },
             [&](const Throughput& e) { rate_ = e.samplesPerSecond; },
             [&](const MemberChanged& e) { showMember(e); },
@@ -177,19 +178,18 @@ void TerminalProgress::showRelayed() {
     constexpr std::size_t kNamed = 8;
     std::string pairs;
     for (std::size_t i = 0; i < std::min(relayed_.size(), kNamed); ++i)
-        pairs += (i > 0 ? ", " : "") + formatText("%d and %d", relayed_[i].second, relayed_[i].first);
-    if (relayed_.size() > kNamed) pairs += formatText(" and %zu more pairs", relayed_.size() - kNamed);
+        pairs += (i > 0 ? ", " : "") + formatText("{} and {}", relayed_[i].second, relayed_[i].first);
+    if (relayed_.size() > kNamed) pairs += formatText(" and {} more pairs", relayed_.size() - kNamed);
     line("traffic is relayed by the host between ranks " + pairs);
     relayed_.clear();
 }
 
 void TerminalProgress::redraw() {
     drawn_ = Clock::now();
-    std::string text = !serving_.empty() ? serving_
-                       : modelled_       ? std::string()
-                                         : formatText("  loss %.4f", loss_);
+    std::string text = serving_;
+    if (text.empty() && !modelled_) text = formatText("  loss {:.4f}", loss_);
     text += score_;
-    if (rate_ > 0) text += formatText("  %.0f samples/s", *rate_);
+    if (rate_ > 0) text += formatText("  {:.0f} samples/s", *rate_);
     if (rate_ == 0) {
         text += "  waiting";
     } else if (planned_ > 0 && step_ > 0) {
@@ -197,9 +197,8 @@ void TerminalProgress::redraw() {
         text += "  " + duration(passed / static_cast<double>(step_) * static_cast<double>(planned_ - step_)) +
                 " left";
     }
-    const std::string count = planned_ > 0 ? formatText("%lld/%lld", static_cast<long long>(step_),
-                                                        static_cast<long long>(planned_))
-                                           : formatText("step %lld", static_cast<long long>(step_));
+    const std::string count =
+        planned_ > 0 ? formatText("{}/{}", step_, planned_) : formatText("step {}", step_);
     const int width = std::clamp(terminalWidth() - static_cast<int>(text.size() + count.size()) - 5, 0, 40);
     std::string bar;
     if (planned_ > 0 && width >= 5) {

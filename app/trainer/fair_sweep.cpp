@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/invariant.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
 #include "engine/model/learning_rates.h"
@@ -123,7 +124,7 @@ void FairSweep::addRuns(const Race& race, Study& study) const {
             values.insert(values.end(),
                           {plainNumber(configuredRate(seeded->spec)), std::to_string(seeded->spec.seed)});
             const auto report = std::ranges::find(reports_, seeded->spec, &Report::spec);
-            if (report == reports_.end()) throw std::logic_error("a fair sweep has lost a report");
+            checkInvariant(report != reports_.end(), "a fair sweep has the report of each of its runs");
             study.runs.push_back({std::move(values), *report});
         }
 }

@@ -102,7 +102,7 @@ std::string classifyImage(const InferOptions& options, const SavedModel& model) 
     classes.resize(std::min(classes.size(), kMaxLines));
     std::string lines;
     for (const std::size_t label : classes) {
-        lines += formatText("%4zu  %5.1f%%", label, 100 * static_cast<double>(probabilities[label]));
+        lines += formatText("{:4}  {:5.1f}%", label, 100 * static_cast<double>(probabilities[label]));
         if (const std::string name = schema.className(static_cast<std::int64_t>(label));
             name != std::to_string(label))
             lines += "  " + withoutCommands(name);
@@ -144,16 +144,16 @@ std::string classifyTable(const InferOptions& options, const SavedModel& model) 
         if (options.json)
             predictions.emplace_back(predictionJson(probabilities, schema));
         else
-            lines.push_back({std::to_string(row + 1), withoutCommands(schema.className(best)),
-                             formatText("%.1f%%", 100 * static_cast<double>(std::ranges::max(probabilities))),
-                             remark});
+            lines.push_back(
+                {std::to_string(row + 1), withoutCommands(schema.className(best)),
+                 formatText("{:.1f}%", 100 * static_cast<double>(std::ranges::max(probabilities))), remark});
     }
     const double accuracy =
         static_cast<double>(correct) / static_cast<double>(std::max<std::int64_t>(labelled, 1));
     if (!options.json)
         return inColumns(lines, 2) +
                (labelled == 0 ? ""
-                              : formatText("Accuracy: %.1f%% (", 100 * accuracy) + std::to_string(correct) +
+                              : formatText("Accuracy: {:.1f}% (", 100 * accuracy) + std::to_string(correct) +
                                     " of " + counted(labelled, "labelled row") + ")\n");
     boost::json::object json{{"classes", classNamesJson(schema, model.plan.input.classes)}};
     if (labelled > 0) json["accuracy"] = accuracy;

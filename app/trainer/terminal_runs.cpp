@@ -22,9 +22,9 @@ std::string resultLine(const OrderResult& result, RunPurpose purpose) {
     if (result.inversion) return text + ", mean squared error " + roundedNumber(result.inversion->distance);
     if (report.spec.weights.modelled) return text + ", " + roundedNumber(report.seconds, 6) + " s";
     const std::string set = purpose == RunPurpose::Tuning ? "validation" : "test";
-    if (report.testAccuracy) text += formatText(", %.2f%% ", 100 * *report.testAccuracy) + set + " accuracy";
+    if (report.testAccuracy) text += formatText(", {:.2f}% ", 100 * *report.testAccuracy) + set + " accuracy";
     if (report.testR2) text += ", " + set + " R² " + preciseText(*report.testR2, MetricUnit::R2);
-    if (report.testLoss) text += ", " + set + formatText(" loss %.4f", *report.testLoss);
+    if (report.testLoss) text += ", " + set + formatText(" loss {:.4f}", *report.testLoss);
     return purpose == RunPurpose::Tuning ? text : text + ", " + roundedNumber(report.seconds, 6) + " s";
 }
 

@@ -85,16 +85,17 @@ std::string formatPercent(double fraction) {
     if (fraction > kRoundingError && fraction < 0.0005) return "<0.1%";
     const bool nearAnEnd =
         (fraction >= 0.0005 && fraction < 0.0095) || (fraction >= 0.995 && fraction < 0.9995);
-    return nearAnEnd ? formatText("%.1f%%", std::round(1000 * fraction) / 10)
+    return nearAnEnd ? formatText("{:.1f}%", std::round(1000 * fraction) / 10)
                      : groupedDigits(std::llround(100 * fraction)) + "%";
 }
 
 std::string formatRatio(double ratio) {
-    return (ratio >= 9.95 ? quantityText(ratio, Quantity::Count) : formatText("%.1f", ratio)) + "×";
+    return (ratio >= 9.95 ? quantityText(ratio, Quantity::Count) : formatText("{:.1f}", ratio)) + "×";
 }
 
 std::string formatEpsilon(double epsilon) {
-    return std::isfinite(epsilon) ? formatText(epsilon < 1e6 ? "%.2f" : "%.3g", epsilon) : "∞";
+    if (!std::isfinite(epsilon)) return "∞";
+    return epsilon < 1e6 ? formatText("{:.2f}", epsilon) : formatText("{:.3g}", epsilon);
 }
 
 std::string formatBandwidth(double gbitPerS) {

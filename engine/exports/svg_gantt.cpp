@@ -27,7 +27,7 @@ class GanttDrawing {
                 counted(jobs_.plan.cluster.devices(), "device") + ", scheduled by " +
                 std::string(nameOf(jobs_.plan.spec.scheduler.kind)));
         addLine("Mean completion time " + roundedNumber(outcome.meanCompletionSeconds) +
-                formatText(" s, utilisation %.0f%%", 100 * outcome.utilisation));
+                formatText(" s, utilisation {:.0f}%", 100 * outcome.utilisation));
         if (rows_ < std::ssize(outcome.jobs))
             addLine("The chart shows the first " + counted(rows_, "job") + ".");
         if (const auto end = outcome.history.segmentsEnd; end && sinceBegin(*end) < seconds_)

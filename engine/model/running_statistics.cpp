@@ -1,8 +1,8 @@
 #include "engine/model/running_statistics.h"
 
 #include <algorithm>
-#include <stdexcept>
 
+#include "engine/base/invariant.h"
 #include "engine/base/scope_exit.h"
 
 namespace rondo {
@@ -10,8 +10,8 @@ namespace rondo {
 namespace {
 
 void requireSlots(std::span<const FloatRange> ranges, std::span<const float> trained) {
-    if (!ranges.empty() && ranges.back().end > std::ssize(trained))
-        throw std::logic_error("the running statistics lie outside these parameters");
+    checkInvariant(ranges.empty() || ranges.back().end <= std::ssize(trained),
+                   "the running statistics lie within the parameters");
 }
 
 }  // namespace

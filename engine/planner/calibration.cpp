@@ -67,8 +67,8 @@ std::string accuracyText(const PlanRequest& request) {
     const ErrorSummary errors = summariseErrors(
         [kind](const MeasuredRun& run) { return !run.outdated && runKindOf(run.request) == kind; });
     std::string text = formatText(
-        "On %d published %s, the estimated step is from %.0f%% too short to %.0f%% too long.",
-        static_cast<int>(errors.runs), runKindText(kind).c_str(), -100 * errors.lowest, 100 * errors.highest);
+        "On {} published {}, the estimated step is from {:.0f}% too short to {:.0f}% too long.",
+        static_cast<int>(errors.runs), runKindText(kind), -100 * errors.lowest, 100 * errors.highest);
     if (!gpuOf(request.gpu).fitted) text += " None of them used this GPU.";
     if (request.optimizerBits == 8) text += " No measurement supports the time of the 8-bit optimiser.";
     if (kind == PlannedRunKind::SmallDense && request.devices > request.gpu.perMachine)

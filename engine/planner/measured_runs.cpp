@@ -27,7 +27,7 @@ MeasuredRun publishedGpt(const char* source, const PublishedShape& shape, std::i
                               4 * shape.width, 2048,         vocabulary,  true};
     const double billions = static_cast<double>(model.parameters()) / 1e9;
     return {.source = source,
-            .title = formatText("GPT %.*fB", billions < 10 ? 1 : 0, billions),
+            .title = formatText("GPT {:.{}f}B", billions, billions < 10 ? 1 : 0),
             .request = {.model = model,
                         .devices = plan.devices,
                         .batch = plan.batch,

@@ -27,13 +27,13 @@ void addGpuAssumptions(const PlanRequest& request, std::vector<std::string>& all
                       ". If your GPU is another one, choose it or set its peak throughput.");
     if (request.gpu.nvlinkGbPerS || request.devices == 1 || gpu.perMachine == 1) return;
     if (!gpu.hasNvlink)
-        all.push_back(formatText("The GPUs of a machine are assumed to communicate over PCIe, at %g GB/s.",
+        all.push_back(formatText("The GPUs of a machine are assumed to communicate over PCIe, at {:g} GB/s.",
                                  gpu.nvlinkBandwidth / 1e9));
     else if (gpu.title != published.title)
         all.push_back(formatText(
-            "Your GPUs are assumed to have the NVLink of the %s, at %g GB/s. If they have only PCIe, "
-            "set the NVLink bandwidth to about %g GB/s, which may change the best plan.",
-            published.title.c_str(), gpu.nvlinkBandwidth / 1e9, kPcieBandwidth / 1e9));
+            "Your GPUs are assumed to have the NVLink of the {}, at {:g} GB/s. If they have only PCIe, "
+            "set the NVLink bandwidth to about {:g} GB/s, which may change the best plan.",
+            published.title, gpu.nvlinkBandwidth / 1e9, kPcieBandwidth / 1e9));
 }
 
 void addModelAssumptions(const PlanRequest& request, std::vector<std::string>& all) {
@@ -47,7 +47,7 @@ void addModelAssumptions(const PlanRequest& request, std::vector<std::string>& a
             request.imbalance.value_or(1) == 1
                 ? "Routing is assumed to be balanced. In published runs, real routing took up to 25% longer."
                 : formatText(
-                      "The load imbalance gives the busiest expert rank %g× the mean number of tokens.",
+                      "The load imbalance gives the busiest expert rank {:g}× the mean number of tokens.",
                       *request.imbalance));
     if (model.hasLinearAttention())
         all.emplace_back("Times and activations are rough, because no run with linear attention was fitted.");

@@ -75,7 +75,7 @@ std::string largestOverhead(const StepBreakdown& time) {
     const auto& largest = *std::ranges::max_element(overheads, {}, [](const auto& one) { return one.first; });
     const double percent = 100 * largest.first / time.seconds();
     if (percent < 1) return "Forward and backward passes take almost the whole step.";
-    return std::string(largest.second) + formatText(" takes %.0f%% of each step.", percent);
+    return std::string(largest.second) + formatText(" takes {:.0f}% of each step.", percent);
 }
 
 std::string withoutCountSuffix(std::string text) {

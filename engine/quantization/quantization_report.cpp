@@ -157,7 +157,7 @@ std::string textOf(const QuantizationReport& report) {
         line.emplace_back();
         lines.push_back(std::move(line));
     };
-    const auto percent = [](double fraction) { return formatText("%.2f%%", 100 * fraction); };
+    const auto percent = [](double fraction) { return formatText("{:.2f}%", 100 * fraction); };
     add("",
         [](const auto& model) { return std::string(kHeadings[static_cast<std::size_t>(model.precision)]); });
     add("test accuracy", [&](const auto& model) { return percent(model.accuracy); });

@@ -37,7 +37,7 @@ std::optional<double> rateOfAlternative(const RunSpec& spec, const ExampleContro
     if (!from || !to || rates[*from] <= 0) return std::nullopt;
     const double scaled = configuredRate(spec) / rates[*from] * rates[*to];
     // The way back must lead to exactly the rate that the user typed.
-    const double rounded = typedNumber(formatText("%.9e", scaled), false).value();
+    const double rounded = typedNumber(formatText("{:.9e}", scaled), false).value();
     return std::abs(rounded - scaled) < 1e-14 * scaled ? rounded : scaled;
 }
 

@@ -515,7 +515,7 @@ std::string preciseText(double value, MetricUnit unit) {
             return quantityText(
                 value, value == std::floor(value) || value >= 100 ? Quantity::Count : Quantity::Number);
         case MetricUnit::Fraction:
-            return formatText("%.2f%%", 100 * value);
+            return formatText("{:.2f}%", 100 * value);
         case MetricUnit::Seconds:
             return roundedNumber(value, 6) + " s";
         case MetricUnit::Milliseconds:
@@ -525,7 +525,7 @@ std::string preciseText(double value, MetricUnit unit) {
         case MetricUnit::Joules:
             return roundedNumber(value, 4) + " J";
         case MetricUnit::R2:
-            return value > -100 ? formatText("%.4f", value) : roundedNumber(value, 4);
+            return value > -100 ? formatText("{:.4f}", value) : roundedNumber(value, 4);
         case MetricUnit::Target:
         case MetricUnit::Loss:
             return roundedNumber(value, 6);

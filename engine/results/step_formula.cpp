@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/algorithms/pipeline/pipeline_theory.h"
+#include "engine/base/format_text.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
@@ -24,7 +25,7 @@ std::string timeOfTerm(double seconds) {
     const double value = seconds / unit.size;
     if (!(value >= 1 && value < 99.95) || std::abs(value - std::round(value)) < 1e-9 * value)
         return quantityText(seconds, Quantity::Time);
-    return formatText("%.*f\u00a0%s", value < 9.995 ? 2 : 1, value, unit.name);
+    return formatText("{:.{}f}\u00a0{}", value, value < 9.995 ? 2 : 1, unit.name);
 }
 
 /// "Step = symbols = numbers = total", with a term for what the symbols leave of `stepSeconds`.

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <numeric>
-#include <stdexcept>
 #include <utility>
+
+#include "engine/base/invariant.h"
 
 namespace rondo {
 
@@ -23,7 +24,7 @@ StepTotals::StepTotals(int workers, std::int64_t keepEvery, Grouping grouping, c
       samplesTrained_(before.samples) {}
 
 StepTotals::Open& StepTotals::at(Step step) {
-    if (step.value < firstOpen_) throw std::logic_error("a step that is over");
+    checkInvariant(step.value >= firstOpen_, "nothing is added to the totals of a finished step");
     while (firstOpen_ + static_cast<std::int32_t>(open_.size()) <= step.value) {
         const auto n = static_cast<std::size_t>(workers_);
         open_.push_back({std::vector<double>(n), std::vector<std::int64_t>(n), payloadBytes_, left_, left_});

@@ -30,7 +30,7 @@ std::string shortest(double value) {
                    : std::string(text, std::to_chars(text, text + sizeof text, value).ptr);
 }
 
-std::string rounded(const char* pattern, const std::optional<double>& value) {
+std::string rounded(FormatString<double> pattern, const std::optional<double>& value) {
     return value ? formatText(pattern, *value) : "-";
 }
 
@@ -88,9 +88,10 @@ std::string summaryCell(Metric metric, const std::optional<SweepSummary>& summar
     if (!summary) return "-";
     const MetricUnit unit = infoOf(metric).unit;
     const bool isBounded = unit == MetricUnit::Fraction || unit == MetricUnit::R2 || unit == MetricUnit::Loss;
-    std::string mean = formatText(isBounded ? "%.4f" : "%.6g", summary->mean);
+    std::string mean = isBounded ? formatText("{:.4f}", summary->mean) : formatText("{:.6g}", summary->mean);
     if (std::isnan(summary->deviation)) return mean;
-    return mean + " ± " + formatText(isBounded ? "%.4f" : "%.2g", summary->deviation);
+    return isBounded ? formatText("{} ± {:.4f}", mean, summary->deviation)
+                     : formatText("{} ± {:.2g}", mean, summary->deviation);
 }
 
 /// A terminal has room for only some of the summarised metrics.
@@ -106,11 +107,11 @@ bool isShownInSummary(Metric metric) {
 /// Scripts rely on the names and the order of these columns.
 SweepTable::SweepTable(std::vector<std::string> keys, std::span<const RunSpec> specs)
     : keys_(std::move(keys)),
-      columns_{{Metric::Steps, "%.0f"},
-               {Metric::Seconds, "%.6g"},
-               {Metric::Traffic, "%.0f"},
-               {Metric::TestAccuracy, "%.4f"},
-               {Metric::TrainLoss, "%.4f"}} {
+      columns_{{Metric::Steps, "{:.0f}"},
+               {Metric::Seconds, "{:.6g}"},
+               {Metric::Traffic, "{:.0f}"},
+               {Metric::TestAccuracy, "{:.4f}"},
+               {Metric::TrainLoss, "{:.4f}"}} {
     using enum Metric;
     const bool measuresTrust = std::ranges::any_of(specs, trustIsMeasured);
     const auto add = [this](std::initializer_list<Column> more) { columns_.insert(columns_.end(), more); };
@@ -125,9 +126,9 @@ SweepTable::SweepTable(std::vector<std::string> keys, std::span<const RunSpec> s
     } else if (measuresTrust ||
                std::ranges::any_of(specs, [](const RunSpec& spec) { return traitsOf(spec).hasClients(); })) {
         add({{BestAccuracy},
-             {ClientDownload, "%.4g", "device_mb_down", 1e6},
-             {ClientUpload, "%.4g", "device_mb_up", 1e6},
-             {ClientEnergy, "%.4g", "device_joules"}});
+             {ClientDownload, "{:.4g}", "device_mb_down", 1e6},
+             {ClientUpload, "{:.4g}", "device_mb_up", 1e6},
+             {ClientEnergy, "{:.4g}", "device_joules"}});
         if (measuresTrust) add({{BackdoorAccuracy}, {Epsilon}});
     }
     for (const Metric metric : metricsIn(kInSweepTable)) add({{metric}});
@@ -138,13 +139,13 @@ SweepTable::SweepTable(std::vector<std::string> keys, std::span<const RunSpec> s
     alwaysSummarised_.insert(alwaysSummarised_.end(), {TestR2, TestRmse});
     if (regressions < std::ssize(specs)) {
         columns_.insert(columns_.end() - std::ssize(metricsIn(kInSweepTable)),
-                        {{TestR2, "%.4f"}, {TestRmse}});
+                        {{TestR2, "{:.4f}"}, {TestRmse}});
         return;
     }
     std::erase(alwaysSummarised_, TestAccuracy);
     for (Column& column : columns_)
         if (const Metric other = counterpartOf(column.metric, TestR2); other != column.metric)
-            column = {other, "%.6g"};
+            column = {other, "{:.6g}"};
 }
 
 std::optional<double> SweepTable::Column::valueIn(const SweepRow& row) const {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/format_text.h"
 #include "engine/results/metrics.h"
 
 namespace rondo {
@@ -60,7 +61,7 @@ class SweepTable {
   private:
     struct Column {
         Metric metric;
-        const char* pattern = "%.4g";  ///< for a terminal
+        FormatString<double> pattern = "{:.4g}";  ///< for a terminal
         const char* key = infoOf(metric).column;
         double unit = 1;  ///< of the column, in the metric's unit
 

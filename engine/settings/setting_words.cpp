@@ -264,7 +264,7 @@ std::string settingPhrase(const RunSpec& spec, const FormRow& row, const boost::
     if (row.path == "algorithm.schedule" && text == "manual") return "a manual schedule";
     // An order is too long for a sentence, so a checksum tells it from others.
     if (row.path == "algorithm.order")
-        return formatText("order #%04x", static_cast<unsigned>(seedFor(0, text) & 0xffffU));
+        return formatText("order #{:04x}", static_cast<unsigned>(seedFor(0, text) & 0xffffU));
     std::string shown = asCommonNoun(valueName(row, value));
     for (const auto& [path, option, pattern] : kSettingPhrases) {
         if (path != row.path || (!option.empty() && option != text)) continue;

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TOOLS = all(map(shutil.which, ["git", "clang-format", "flake8", "clang-tidy-22", "mypy", "shellcheck", "eslint", "tsc", "tidy"]))
+TOOLS = all(map(shutil.which, ["git", "clang-format-22", "flake8", "clang-tidy-22", "mypy", "shellcheck", "eslint", "tsc", "tidy"]))
 FINDING = "inline int* {}() {{\n    return 0;\n}}\n"  # modernize-use-nullptr
 
 
@@ -53,6 +53,15 @@ class Style(unittest.TestCase):
         output = self.check(1)
         self.assertIn("engine/core/old.cpp:5:", output)
         self.assertNotIn("engine/core/old.cpp:2:", output)
+
+    def test_nested_conditionals_and_layout_count_on_new_lines(self):
+        self.commit("engine/core/old.cpp", "int  old();\n")
+        self.write("engine/core/old.cpp", "int  old();\nint sign(int x) {\n    return x < 0 ? -1 : x > 0 ? 1 : 0;\n}\n")
+        output = self.check(1, self.root / "build", "HEAD")
+        self.assertIn("nested-conditional-operator", output)
+        self.assertNotIn("clang-format", output)
+        self.write("engine/core/old.cpp", "int  old();\nint  added();\n")
+        self.assertIn("clang-format would change it", self.check(1, self.root / "build", "HEAD"))
 
     def test_a_branch_is_checked_from_where_it_left_its_upstream(self):
         self.commit("engine/core/landed.h", FINDING.format("landed"))

@@ -1,12 +1,12 @@
 #include "engine/algorithms/pipeline/play_schedule.h"
 
 #include <algorithm>
-#include <cassert>
 #include <limits>
 #include <numeric>
 
 #include "engine/algorithms/pipeline/schedule_check.h"
 #include "engine/algorithms/pipeline/schedule_stream.h"
+#include "engine/base/invariant.h"
 
 namespace rondo {
 
@@ -28,7 +28,7 @@ class ScheduleSimulation {
           forwardEnd_(static_cast<std::size_t>(parts_) * static_cast<std::size_t>(schedule.microBatches),
                       kNotYet),
           backwardEnd_(forwardEnd_) {
-        assert(times.parts.size() == static_cast<std::size_t>(parts_));
+        checkInvariant(std::ssize(times.parts) == parts_, "each part of a pipeline has its compute times");
         played_.stages.resize(schedule.stages.size());
         for (std::size_t stage = 0; stage < schedule.stages.size(); ++stage)
             played_.stages[stage].reserve(schedule.stages[stage].size());

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <stdexcept>
 #include <utility>
 
 #include "engine/algorithms/updates/private_round.h"
+#include "engine/base/invariant.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
 
@@ -109,8 +109,8 @@ void LocalCohort::reveal(SecureSum& sum) {
 
 std::size_t placeInCohort(std::span<const std::int64_t> clients, std::int64_t client) {
     const auto place = std::ranges::lower_bound(clients, client);
-    if (place == clients.end() || *place != client)
-        throw std::logic_error("a client is not in the secure aggregation cohort of this round");
+    checkInvariant(place != clients.end() && *place == client,
+                   "each client is in the secure aggregation cohort of its round");
     return static_cast<std::size_t>(place - clients.begin());
 }
 

@@ -1,10 +1,10 @@
 #include "engine/comm/control/standstill_watch.h"
 
 #include <algorithm>
-#include <cassert>
 #include <limits>
 #include <utility>
 
+#include "engine/base/invariant.h"
 #include "engine/base/phrases.h"
 
 namespace rondo {
@@ -13,7 +13,7 @@ StandstillWatch::StandstillWatch(std::size_t workers, std::function<std::string(
     : workers_(workers), nameOf_(std::move(nameOf)) {}
 
 std::vector<Notice> StandstillWatch::check(std::span<const std::int64_t> pulses) {
-    assert(pulses.size() == workers_.size());
+    checkInvariant(pulses.size() == workers_.size(), "each worker has a pulse");
     std::vector<std::string> stopped, continued;
     int seconds = std::numeric_limits<int>::max();
     for (std::size_t rank = 0; rank < workers_.size(); ++rank) {

@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <limits>
 #include <queue>
-#include <stdexcept>
 #include <utility>
+
+#include "engine/base/invariant.h"
 
 namespace rondo {
 
@@ -169,8 +170,8 @@ void SharedLinks::assertCapacities() const {
     for (const int index : touched_) {
         double carried = 0;
         for (const FlowId id : links_[index].flows) carried += flows_[id].rate;
-        if (carried > kRounding * links_[index].bytesPerSecond)
-            throw std::logic_error("a simulated link carries more than its capacity");
+        checkInvariant(carried <= kRounding * links_[index].bytesPerSecond,
+                       "no simulated link carries more than its capacity");
     }
 }
 

@@ -59,7 +59,8 @@ LearningChange valueChange(const RunSpec& spec, const FormRow& row, const boost:
 }
 
 double toDigits(double value, int digits) {
-    return std::isfinite(value) ? typedNumber(formatText("%.*e", digits - 1, value), false).value() : value;
+    return std::isfinite(value) ? typedNumber(formatText("{:.{}e}", value, digits - 1), false).value()
+                                : value;
 }
 
 RunSpec withRate(RunSpec spec, double rate, int digits) {

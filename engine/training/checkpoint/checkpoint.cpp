@@ -9,10 +9,10 @@
 #include <filesystem>
 #include <fstream>
 #include <optional>
-#include <stdexcept>
 
 #include "engine/base/atomic_file.h"
 #include "engine/base/functions.h"
+#include "engine/base/invariant.h"
 #include "engine/base/json/read_json.h"
 #include "engine/base/sha256.h"
 #include "engine/base/text.h"
@@ -77,7 +77,7 @@ std::string headerOf(const Checkpoint& checkpoint) {
     std::size_t offset = 0;
     eachTensor(checkpoint, [&](const std::string& name, const std::vector<float>& values) {
         const std::size_t bytes = values.size() * sizeof(float);
-        if (header.contains(name)) throw std::logic_error("a rank's state has two entries named " + name);
+        checkInvariant(!header.contains(name), "the entries of a rank's state have different names");
         header[name] = described("F32", values.size(), offset, bytes);
         offset += bytes;
     });

@@ -154,12 +154,10 @@ class PastRun final : public EventSink {
         if (recorded == recorded_.end() || isSameLoss(recorded->second, loss->second)) return true;
         if (mismatch_.empty())
             mismatch_ = formatText(
-                "the recorded steps could not be reproduced, so a branch would not share them. At step %d "
-                "the "
-                "%s loss is %.9g, but the recording has %.9g. This happens if the run was made on another "
-                "processor or by another version, if its data has changed, or if it depended on real timing "
-                "or "
-                "on secure random numbers. Run its settings again here, and branch from that run",
+                "the recorded steps could not be reproduced, so a branch would not share them. At step {} "
+                "the {} loss is {:.9g}, but the recording has {:.9g}. This happens if the run was made on "
+                "another processor or by another version, if its data has changed, or if it depended on real "
+                "timing or on secure random numbers. Run its settings again here, and branch from that run",
                 loss->first.step, loss->first.of == LossKey::Of::Test ? "test" : "training", loss->second,
                 recorded->second);
         return false;

@@ -4,10 +4,10 @@
 
 #include <mutex>
 #include <ranges>
-#include <stdexcept>
 #include <utility>
 
 #include "engine/algorithms/updates/gradient_clipping.h"
+#include "engine/base/invariant.h"
 #include "engine/comm/rank_threads.h"
 #include "engine/training/tensors/machine.h"
 
@@ -94,7 +94,7 @@ void DeviceReplica::forward(const Batch& batch) {
 }
 
 void DeviceReplica::backward(std::int64_t divisor, bool accumulates) {
-    if (!loss_.defined()) throw std::logic_error("a backward pass on the GPU has no forward pass");
+    checkInvariant(loss_.defined(), "a backward pass on the GPU follows a forward pass");
     onLaunchThread([&] {
         const auto gradients =
             torch::autograd::grad({std::exchange(loss_, {}) / static_cast<double>(divisor)}, learned_);
