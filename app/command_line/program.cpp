@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <utility>
@@ -46,10 +47,23 @@ int parseAndCarryOut(int argc, char** argv) {
     }
 }
 
+/// At exit, LibTorch unregisters its operators one by one, which takes longer than a short run. Exit handlers
+/// run in reverse order, so everything that is created after this call is still destroyed.
+void skipLibraryTeardown() {
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they report in their own handlers
+    const auto leave = [](int code, void* /*argument*/) {
+        std::fflush(nullptr);
+        ::_exit(code);
+    };
+    ::on_exit(leave, nullptr);
+#endif
+}
+
 }  // namespace
 
 int runProgram(int argc, char** argv) {
     if (const auto code = runAsSshHelper(argc, argv)) return *code;
+    skipLibraryTeardown();
     guardStandardStreams();
     explainFullMemory();
     signal(SIGXFSZ, SIG_IGN);  // a write beyond the file size limit then fails with an error that is reported
