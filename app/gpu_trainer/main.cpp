@@ -1,4 +1,4 @@
-// Of the GPU trainer, which carries out the commands of rondo-trainer.
+// The entry point of the GPU trainer, which runs the same commands as rondo-trainer.
 #include <cstdio>
 #include <cstdlib>
 #include <ranges>

@@ -20,6 +20,7 @@
 #include "app/room/worker_session.h"
 #include "engine/base/platform/descriptors.h"
 #include "engine/base/platform/process.h"
+#include "engine/base/timeouts.h"
 
 namespace rondo::cli {
 
@@ -143,8 +144,6 @@ class ForkServer {
     std::string unread_, url_, code_;
 };
 
-/// How long the server may take to end before it is killed.
-constexpr std::chrono::seconds kEndsWithin{5};
 /// Loading LibTorch takes a second, more on a busy computer.
 constexpr int kMostMilliseconds = 120'000;
 
@@ -183,7 +182,7 @@ void runForkServer() {
 LocalWorkers::~LocalWorkers() {
     if (server_ == 0) return;
     ::close(input_);
-    const auto due = std::chrono::steady_clock::now() + kEndsWithin;
+    const auto due = std::chrono::steady_clock::now() + timeouts().forkServerExit;
     while (::waitpid(server_, nullptr, WNOHANG) == 0) {
         if (std::chrono::steady_clock::now() > due) ::kill(server_, SIGKILL);  // its workers end with it
         std::this_thread::sleep_for(std::chrono::milliseconds(2));

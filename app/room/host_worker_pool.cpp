@@ -8,6 +8,7 @@
 
 #include "app/room/rank_endpoint.h"
 #include "app/room/rank_transport.h"
+#include "engine/base/timeouts.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
 #include "engine/training/messages/control_commands.h"
@@ -450,7 +451,7 @@ void HostWorkerPool::endProcess(MemberId member) {
     const auto isConnected = [member](const net::MemberInfo& info) {
         return info.member == member && info.present();
     };
-    const Nanoseconds due = steadyNow() + kReturnWithin;
+    const Nanoseconds due = steadyNow() + timeouts().workerReturn;
     while (std::ranges::any_of(host_.roster(), isConnected) && steadyNow() < due)
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
 }
@@ -465,7 +466,7 @@ std::chrono::seconds HostWorkerPool::replacementTimeout() {
 }
 
 bool HostWorkerPool::wasSuspended() {
-    return suspensions_.resumedWithin(kReturnWithin);
+    return suspensions_.resumedWithin(timeouts().workerReturn);
 }
 
 bool HostWorkerPool::hasOwnData(MemberId member) {

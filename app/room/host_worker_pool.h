@@ -15,6 +15,7 @@
 #include "app/room/sample_transfer.h"
 #include "app/room/stall_detector.h"
 #include "engine/base/platform/suspend_watch.h"
+#include "engine/base/timeouts.h"
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/training/coordinator/worker_pool.h"
 #include "engine/training/ranks/remote_rank.h"
@@ -30,13 +31,11 @@ namespace rondo::cli {
 /// removed; messages of a run or a world that is over are dropped.
 class HostWorkerPool final : public WorkerPool {
   public:
-    /// A laptop needs some seconds to find its network again, and a worker's attempt to dial may take 28 s.
-    static constexpr std::chrono::seconds kReturnWithin{60};
-
     /// `gloo`: the store by which ranks connect; null: they connect over WebSockets. The host must outlive
     /// the pool.
     HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& events,
-                   std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin = kReturnWithin,
+                   std::shared_ptr<const GlooStore> gloo,
+                   std::chrono::seconds returnWithin = timeouts().workerReturn,
                    int quietReports = StallDetector::kQuietReports);
     ~HostWorkerPool() override;
 

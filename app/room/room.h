@@ -7,6 +7,7 @@
 
 #include "app/room/fork_server.h"
 #include "app/room/host_worker_pool.h"
+#include "engine/base/timeouts.h"
 #include "engine/training/coordinator/training_run.h"
 #include "net/membership/relay.h"
 #include "net/websocket/io_thread.h"
@@ -26,7 +27,7 @@ class Room {
         /// Gets RespondentsChanged, VoteCast and PhonesChanged, which neither viewers nor recordings may
         /// have. May be null.
         EventSink* votes = nullptr;
-        std::chrono::seconds returnWithin = HostWorkerPool::kReturnWithin;  ///< if no worker is left
+        std::chrono::seconds returnWithin = timeouts().workerReturn;  ///< if no worker is left
         /// For a machine that the remaining workers cannot continue without. By default, it is the same.
         std::optional<std::chrono::seconds> replaceWithin = {};
         int quietReports = StallDetector::kQuietReports;  ///< until a link counts as stalled

@@ -3,13 +3,11 @@
 #include <regex>
 
 #include "engine/base/scope_exit.h"
+#include "engine/base/timeouts.h"
 
 namespace rondo::cli {
 
 namespace {
-
-/// After the last prompt. A gateway may wait for a confirmation on the user's phone.
-constexpr std::chrono::seconds kGatewayLoginTimeout{120};
 
 /// True if the user's SSH configuration shares connections, and has one to this gateway.
 bool hasOwnMaster(const std::string& program, const std::string& arguments, const std::stop_token& stop) {
@@ -86,7 +84,7 @@ std::unique_ptr<SshConnection> Gateways::connect(Gateway& gateway, const std::st
         arguments;
     auto connection = std::make_unique<SshConnection>(SshLogin{"gateway " + arguments, true, gateway.mayAsk},
                                                       command, std::vector<std::string>(), helpers(), stop_);
-    if (!connection->nextMessage(kGatewayLoginTimeout))
+    if (!connection->nextMessage(timeouts().gatewayLogin))
         throw SshEnded("it has not completed the login", SshEnded::Cause::Unknown);
     return connection;
 }

@@ -7,6 +7,7 @@
 
 #include "app/ssh/remote_script.h"
 #include "app/ssh/ssh_connection.h"
+#include "engine/base/timeouts.h"
 #include "engine/base/version.h"
 #include "engine/training/messages/join_status.h"
 
@@ -16,15 +17,7 @@ namespace {
 
 using Stage = LaunchStatus::Kind;
 
-constexpr std::chrono::seconds kLoginTimeout{30}, kScriptTimeout{120};
-/// A firewall that drops packets gives no answer.
-constexpr std::chrono::seconds kDirectJoinTimeout{8};
 constexpr std::chrono::seconds kFirstRestartPause{2}, kMaxRestartPause{30};
-/// After a change of address. By then, a connection that works has sent a heartbeat, and the host has dropped
-/// the old workers, so that the new ones get their names.
-constexpr std::chrono::seconds kSilenceAfterMove{6};
-/// An address that has vanished without a successor may return, and the workers with their state.
-constexpr std::chrono::seconds kAddressMayReturn{30};
 
 /// Below the ports that Linux hands out by itself.
 std::uint16_t randomTunnelPort() {
@@ -67,7 +60,7 @@ class WorkerLauncher::Attempt {
     /// False if the workers cannot reach the host directly. Throws for any other failure.
     bool startWorkers() {
         ssh_.send(kRemoteScript);
-        const net::Url url = chooseUrl(nextReply(kLoginTimeout).text);
+        const net::Url url = chooseUrl(nextReply(timeouts().sshLogin).text);
         ssh_.checkTunnel(tunnelPort_);
         utsname system{};
         ::uname(&system);
@@ -125,7 +118,8 @@ class WorkerLauncher::Attempt {
         const bool isOffline = current.front().host == "127.0.0.1";
         if (isOffline || includesAll(current, addresses_)) return false;
         const bool hasSuccessor = !includesAll(addresses_, current);
-        if (SshConnection::Clock::now() - changedAt < (hasSuccessor ? kSilenceAfterMove : kAddressMayReturn))
+        if (SshConnection::Clock::now() - changedAt <
+            (hasSuccessor ? timeouts().addressChange : timeouts().addressReturn))
             return false;
         const bool isSilent = ssh_.heardAt() < changedAt;
         if (isSilent) launcher_.gateways_.distrustBefore(changedAt);
@@ -138,7 +132,7 @@ class WorkerLauncher::Attempt {
         ssh_.send(line + '\n');
     }
 
-    Reply nextReply(std::chrono::seconds timeout = kScriptTimeout) {
+    Reply nextReply(std::chrono::seconds timeout = timeouts().sshScript) {
         const auto line = ssh_.nextMessage(timeout);
         if (!line)
             throw SshEnded("it has not responded for " + std::to_string(timeout.count()) + " s",
@@ -191,7 +185,7 @@ class WorkerLauncher::Attempt {
         bool dialling = false;
         for (int joined = 0; joined < host_.workers;) {
             const bool mayBeBlocked = dialling && joined == 0 && tunnelPort_ == 0;
-            const auto line = ssh_.nextMessage(mayBeBlocked ? kDirectJoinTimeout : kScriptTimeout);
+            const auto line = ssh_.nextMessage(mayBeBlocked ? timeouts().directJoin : timeouts().sshScript);
             if (line && line->starts_with(kExited))
                 throw SshEnded(crashReason(*line), SshEnded::Cause::Unusable);
             const auto status = parseJoinStatus(line.value_or(""));

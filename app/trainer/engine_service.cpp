@@ -88,7 +88,10 @@ bool EngineService::carryOut(const ControlCommand& command) {
         Overloaded{
             [&](const StartRun& start) { return begin(start), true; },
             [&](const PauseRun&) { return steer(&RunControl::pause); },
-            [&](const ResumeRun&) { return steer(&RunControl::resume); },
+            [&](const ResumeRun& command) {
+                if (control_ && command.pauseAfter > 0) control_->pauseAfter(command.pauseAfter);
+                return steer(&RunControl::resume);
+            },
             [&](const StepRun&) { return steer(&RunControl::stepOnce); },
             [&](const StopRun&) { return steer(&RunControl::stop); },
             [&](const SetSpeed&) {
@@ -334,6 +337,7 @@ void EngineService::begin(const StartRun& start) {
     events_.setLossless(traitsOf(running_).represented || limitsMessages(running_));
     control_ = std::make_shared<RunControl>(static_cast<int>(spec->workers), ranksAreFibers(*spec));
     control_->setSpeed(speed_);
+    if (start.pauseAfter > 0) control_->pauseAfter(start.pauseAfter);
     auto events = std::make_unique<RunEvents>(events_, viewers_, std::move(recorder));
     options.source = data_.source();
     std::promise<Outcome> ended;

@@ -13,6 +13,7 @@
 #include "app/trainer/kept_room.h"
 #include "app/trainer/listed_workers.h"
 #include "app/trainer/run_files.h"
+#include "app/trainer/scheduled_pause.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
@@ -199,6 +200,7 @@ int hostCommand(const HostOptions& options) {
 
     ListedWorkers listed(options, static_cast<int>(spec.workers));  // its tunnels must outlive the room
     RunControl control(static_cast<int>(spec.workers), false);
+    schedulePauseFromEnvironment(control);
     const Interrupt interrupt([&] {
         std::fputs("\nStopping at the next step (press Ctrl-C again to abort) …\n", stderr);
         control.stop();

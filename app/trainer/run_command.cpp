@@ -11,6 +11,7 @@
 #include "app/trainer/device_choice.h"
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
+#include "app/trainer/scheduled_pause.h"
 #include "engine/explanation/ablation.h"
 #include "engine/results/run_again.h"
 #include "engine/training/coordinator/training_run.h"
@@ -80,6 +81,7 @@ int runCommand(const RunOptions& options) {
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
+    schedulePauseFromEnvironment(control);
     std::optional<Interrupt> interrupt(std::in_place, [&] {
         std::fputs("\nStopping at the next step (press Ctrl-C again to abort) …\n", stderr);
         control.stop();

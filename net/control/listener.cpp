@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "engine/base/timeouts.h"
 #include "net/control/ws_connection.h"
 #include "net/websocket/upgrade.h"
 
@@ -16,8 +17,6 @@ namespace rondo::net {
 using boost::system::error_code;
 
 namespace {
-
-constexpr std::chrono::seconds kNameWithin{5};
 
 /// The usual soft limit of 1,024 open files is less than a lecture hall needs. If it can't be raised, further
 /// connections wait in the kernel.
@@ -112,7 +111,7 @@ Result<std::uint16_t> Listener::open(const ListenOptions& options, Accept accept
     std::optional<asio::ip::address> address;
     if (!options.address.empty()) {
         NameLookup lookup(options.address, options.port);
-        if (!lookup.await(options.calledOff, std::chrono::steady_clock::now() + kNameWithin))
+        if (!lookup.await(options.calledOff, std::chrono::steady_clock::now() + timeouts().nameLookup))
             return Problem{"listen", "the DNS lookup of " + options.address + " timed out"};
         error_code error;
         const auto found = endpointsOf(lookup.answer(), error);

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/base/pulse.h"
-#include "engine/comm/control/progress_rule.h"
+#include "engine/base/timeouts.h"
 
 namespace rondo::net {
 
@@ -59,7 +59,7 @@ void WsCommunicator::requireConnection(Rank other) {
     if (peer(other).connection || other == options_.rank || !options_.deferred) return;
     options_.deferred->connect(other, options_.lane);
     runUntil([&] { return peer(other).connection || cancelled(); },
-             deadlineOfCall().value_or(std::chrono::steady_clock::now() + kMaxWaitWithoutProgress));
+             deadlineOfCall().value_or(std::chrono::steady_clock::now() + timeouts().noProgress));
     if (!peer(other).connection)
         throwAfterWithdrawal(CommError::Kind::Deadline, options_.deferred->whyUnconnected());
 }

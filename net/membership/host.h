@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/result.h"
+#include "engine/base/timeouts.h"
 #include "engine/events/event_sink.h"
 #include "net/browser/browser_limits.h"
 #include "net/control/connection.h"
@@ -44,10 +45,8 @@ struct HostOptions {
     bool viewersGetSamples = true;  ///< also spans and messages of steps, which cost a run a little time
 
     // Deadlines; tests make them short.
-    std::chrono::steady_clock::duration handshake = std::chrono::seconds(5),
-                                        heartbeat = std::chrono::seconds(1),
-                                        silence = std::chrono::seconds(5),
-                                        firstDelay = std::chrono::seconds(1),
+    std::chrono::steady_clock::duration handshake = timeouts().handshake, heartbeat = std::chrono::seconds(1),
+                                        silence = timeouts().silence, firstDelay = std::chrono::seconds(1),
                                         mostDelay = std::chrono::seconds(8);
     std::chrono::steady_clock::duration feedInterval =
         std::chrono::milliseconds(33);  ///< between blocks of events to viewers

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "engine/base/clock.h"
+#include "engine/base/timeouts.h"
 #include "net/control/connection.h"
 #include "net/security/join_code.h"
 #include "net/websocket/io_thread.h"
@@ -32,10 +33,8 @@ struct MemberOptions {
     /// itself.
     std::int64_t credit = 1 << 20;
 
-    std::chrono::steady_clock::duration joinWithin =
-        std::chrono::seconds(20);  ///< a wrong code is refused after up to 8 s
-    std::chrono::steady_clock::duration heartbeat = std::chrono::seconds(1),
-                                        silence = std::chrono::seconds(5);
+    std::chrono::steady_clock::duration joinWithin = timeouts().join;
+    std::chrono::steady_clock::duration heartbeat = std::chrono::seconds(1), silence = timeouts().silence;
     /// How long a silent host may be waited for on the same connection (see
     /// MemberHandlers::awaitsSilentHost).
     std::chrono::steady_clock::duration maxSuspension = std::chrono::minutes(10);

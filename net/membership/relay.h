@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "engine/base/timeouts.h"
 #include "engine/comm/probe/transfer_slice.h"
 #include "net/membership/host.h"
 
@@ -20,7 +21,7 @@ class Relay {
         std::chrono::steady_clock::duration patience =
             std::chrono::seconds(10);  ///< until the second rank must have come
         /// When a member is gone, its relay connections end after so long without a byte.
-        std::chrono::steady_clock::duration silence = std::chrono::seconds(5);
+        std::chrono::steady_clock::duration silence = timeouts().silence;
         /// With more bytes waiting for one rank, nothing is read from the other.
         std::size_t ahead = std::size_t{4} << 20;
         std::size_t mostLinks = 4096;  ///< pairs, and ranks that wait for the other

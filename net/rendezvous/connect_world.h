@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/comm/control/progress_rule.h"
+#include "engine/base/timeouts.h"
 #include "engine/events/event.h"
 #include "engine/spec/run_spec.h"
 #include "engine/training/messages/rank_messages.h"
@@ -42,7 +42,7 @@ struct WorldPlan {
     /// Called for each peer that is connected at the start, and on a lane's thread for each later connection.
     std::function<void(Rank, const PeerRoute&)> routeChosen = {};
     /// The longest wait without progress.
-    std::chrono::milliseconds deadline = kMaxWaitWithoutProgress;
+    std::chrono::milliseconds deadline = timeouts().noProgress;
     /// Changes while bytes move to or from any rank, which may be receiving its data or state.
     std::function<std::int64_t()> progress = [] { return 0; };
     /// After this time the rank that should be dialled dials too: a firewall may allow one direction only.

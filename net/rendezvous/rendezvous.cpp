@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/base/scope_exit.h"
+#include "engine/base/timeouts.h"
 
 namespace rondo::net {
 
@@ -17,11 +18,8 @@ constexpr std::chrono::milliseconds kPause{100};  // between two attempts
 /// Each of a peer's addresses is dialled this long before the next one, since a firewall gives no answer.
 constexpr std::chrono::milliseconds kHeadStart{150};
 constexpr std::size_t kMaxDialledAddresses = Ready::kMaxAddresses + 1;
-constexpr std::chrono::milliseconds kOneDial{5'000};
 /// A peer that was reached this way may still be getting ready: no relay is opened for this long.
 constexpr std::chrono::milliseconds kAnsweredFor{8'000};
-/// Longer than the host waits for the second rank.
-constexpr std::chrono::milliseconds kOneRelay{15'000};
 /// The host takes too many unproven connections for a flood (HostOptions::mostUntrusted).
 constexpr int kMaxJoiningRelays = 2;
 
@@ -184,7 +182,7 @@ asio::awaitable<void> Rendezvous::dialOnce(Pair& pair, Dialling& attempts) {
     auto connection = std::make_unique<WebSocket>(StreamSocket::Socket(io_.context().get_executor()), true);
     attempts.connection = connection.get();
     Timer limit(io_);
-    closeAt(limit, *connection, std::chrono::steady_clock::now() + kOneDial);
+    closeAt(limit, *connection, std::chrono::steady_clock::now() + timeouts().peerDial);
     co_await connection->socket.connect(endpoints);
     if (tls_) co_await encrypt(connection->socket, *tls_, TlsSession::Side::Client, place.host);
     attempts.answered = pair.reachable = true;
@@ -246,7 +244,7 @@ asio::awaitable<void> Rendezvous::relayOnce(Pair& pair) {
     auto connection = std::make_unique<WebSocket>(StreamSocket::Socket(io_.context().get_executor()), true);
     pair.relaying.connection = connection.get();
     Timer limit(io_);
-    closeAt(limit, *connection, std::chrono::steady_clock::now() + kOneRelay);
+    closeAt(limit, *connection, std::chrono::steady_clock::now() + timeouts().relay);
     const RelayPart part{plan_.generation, pair.place.rank, pair.lane};
     co_await joinRelay(*connection, endpoints, *plan_.relay, part);
     joining.reset();

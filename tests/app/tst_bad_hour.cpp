@@ -92,7 +92,7 @@ class TestBadHour : public QObject {
     }
 
     void repeatedCommand_keepsTheCheckpointOfTheCrashedRun() {
-        // The model must learn, whenever the crash comes: a run at chance level keeps the earlier file too.
+        // The model must learn: a run at chance level keeps the earlier file too.
         const QStringList command = kRun + QStringList{"--set",
                                                        "data.kind=moons",
                                                        "--set",
@@ -103,11 +103,12 @@ class TestBadHour : public QObject {
                                                        "10",
                                                        "--report",
                                                        "report.json"};
+        const std::int64_t saved = 10;
         {
-            const Program crashed(command, folder_->path());
-            QTRY_VERIFY_WITH_TIMEOUT(stepsIn("state.safetensors") > 0, 60'000);
+            const PausedProgram crashed(command, 15, folder_->path());
+            QVERIFY2(crashed.hasPaused, qPrintable(crashed.errors));
+            QTRY_COMPARE_WITH_TIMEOUT(stepsIn("state.safetensors"), saved, 60'000);
         }
-        const std::int64_t saved = stepsIn("state.safetensors");
         const QString kept = QString("state-step-%1.safetensors").arg(saved);
         const auto finishes = [&](const QStringList& more, std::int64_t steps) {
             Program run(command + more + QStringList{"--set", QString("stop.steps=%1").arg(steps)},

@@ -288,12 +288,8 @@ class TestCli : public QObject {
     }
 
     void ctrlC_stopsCleanlyAndStillReports() {
-        QProcess process;
-        startCli(process, {"run", kRuns + "welcome.json", "--set", "stop.steps=1000000", "--report",
-                           at("stopped.json"), "--json"});
-        QVERIFY(process.waitForStarted());
-        QByteArray errors;
-        QTRY_VERIFY_WITH_TIMEOUT((errors += process.readAllStandardError()).contains("step     50"), 60'000);
+        PausedProgram process(quick({"--report", at("stopped.json"), "--json"}), 12);
+        QVERIFY2(process.hasPaused, qPrintable(process.errors));
         ::kill(static_cast<pid_t>(process.processId()), SIGINT);
         QVERIFY(process.waitForFinished(60'000));
         QCOMPARE(process.exitCode(), 0);
@@ -301,7 +297,7 @@ class TestCli : public QObject {
         QVERIFY(report.open(QIODevice::ReadOnly));
         const auto json = QJsonDocument::fromJson(report.readAll()).object();
         QCOMPARE(json["status"].toString(), "stopped");
-        QVERIFY(json["steps"].toInt() >= 50);
+        QCOMPARE(json["steps"].toInt(), 12);
         QVERIFY(json["test_accuracy"].isDouble());
     }
 

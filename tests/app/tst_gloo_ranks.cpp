@@ -7,6 +7,7 @@
 #include "engine/comm/gloo/store_server.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
+#include "tests/support/reserved_port.h"
 #include "tests/support/test_main.h"
 
 namespace tst_gloo_ranks {
@@ -69,7 +70,7 @@ class TestGlooRanks : public QObject {
             call(settings(3, algorithm) + QStringList{"--set", "run_on=threads"}).json();
         QCOMPARE(threads["status"].toString(), QString("finished"));
         const QStringList gloo = settings(3, algorithm) + QStringList{"--set", "run_on=gloo"};
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         // Ranks start in reverse order.
         RankProcess two(gloo + place(2, 3, port)), one(gloo + place(1, 3, port)),
             zero(gloo + place(0, 3, port));
@@ -87,7 +88,7 @@ class TestGlooRanks : public QObject {
     }
 
     void environment_namesTheRankWhereNoOptionDoes() {
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         const auto launched = [&](int rank) {
             return QStringList{"RANK=" + QString::number(rank), "WORLD_SIZE=2", "MASTER_ADDR=127.0.0.1",
                                "MASTER_PORT=" + port};
@@ -100,7 +101,7 @@ class TestGlooRanks : public QObject {
     }
 
     void loopbackAddressOfTheOwnName_reachesRankZero() {
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         const auto launched = [&](int rank) {
             return QStringList{"RANK=" + QString::number(rank), "WORLD_SIZE=2", "MASTER_ADDR=127.0.1.1",
                                "MASTER_PORT=" + port};
@@ -140,7 +141,7 @@ class TestGlooRanks : public QObject {
     }
 
     void options_overrideTheEnvironment() {
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         const QStringList wrong{"RANK=7", "WORLD_SIZE=9", "MASTER_ADDR=nowhere", "MASTER_PORT=1"};
         RankProcess zero(onGloo(2) + place(0, 2, port), wrong), one(onGloo(2) + place(1, 2, port), wrong);
         QVERIFY2(zero.code() == 0, qPrintable(zero.errors()));
@@ -195,7 +196,7 @@ class TestGlooRanks : public QObject {
     }
 
     void masterThatDoesNotAnswer_isNamedAfterTheDeadline() {
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         RankProcess one(onGloo(2) +
                         QStringList{"--rank", "1", "--world-size", "2", "--master", "127.0.0.1:" + port} +
                         QStringList{"--timeout", "1"});
@@ -204,17 +205,17 @@ class TestGlooRanks : public QObject {
     }
 
     void missingRanks_areNamedAfterTheDeadline() {
-        RankProcess zero(
-            onGloo(4) +
-            QStringList{"--rank", "0", "--world-size", "4", "--master", "127.0.0.1:" + freePort()} +
-            QStringList{"--timeout", "2"});
+        RankProcess zero(onGloo(4) +
+                         QStringList{"--rank", "0", "--world-size", "4", "--master",
+                                     "127.0.0.1:" + QString::number(reservedPort())} +
+                         QStringList{"--timeout", "2"});
         QCOMPARE(zero.code(), 1);
         QVERIFY2(zero.errors().contains("ranks 1, 2 and 3 did not connect within 2 s"),
                  qPrintable(zero.errors()));
     }
 
     void secondProcessOfARank_isRefused_andTheOthersTrain() {
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         RankProcess zero(onGloo(3) + place(0, 3, port)), one(onGloo(3) + place(1, 3, port));
         QVERIFY2(one.prints("joined as rank-1"), qPrintable(one.errors()));
         RankProcess again(onGloo(3) + place(1, 3, port));
@@ -227,7 +228,7 @@ class TestGlooRanks : public QObject {
     }
 
     void rankWithOtherSettings_isRefusedWithTheFirstDifference() {
-        const QString port = freePort();
+        const QString port = QString::number(reservedPort());
         RankProcess zero(onGloo(2) + place(0, 2, port));
         RankProcess other(onGloo(2) + QStringList{"--set", "seed=99"} + place(1, 2, port));
         QCOMPARE(other.code(), 2);

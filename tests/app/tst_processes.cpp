@@ -8,6 +8,7 @@
 
 #include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"
+#include "tests/support/reserved_port.h"
 #include "tests/support/test_main.h"
 
 namespace tst_processes {
@@ -34,7 +35,7 @@ struct ErrorText {
 };
 
 QString freePlace() {
-    return "127.0.0.1:" + freePort();
+    return "127.0.0.1:" + QString::number(reservedPort());
 }
 
 QStringList small(const QString& algorithm, const QString& runOn) {

@@ -187,6 +187,7 @@ class TestLabFigures final : public QObject {
         QTest::newRow("async") << static_cast<int>(Strategy::ParameterServer) << "async";
     }
     void figuresOfOneName_agree() {
+        SKIP_UNLESS_SAMPLED(2);
         QFETCH(const int, strategy);
         QFETCH(const QString, mode);
         window_->document().change("stop.steps", 36, false);
@@ -317,6 +318,7 @@ class TestLabFigures final : public QObject {
         for (const StepPoint& step : steps)
             QVERIFY(std::abs((step.seconds - step.begin) / (steps[0].seconds - steps[0].begin) - 1) < 0.01);
         save("first-pipeline");
+        if (!exhaustive()) return;  // journeys/Convergence makes the same clicks
         QVERIFY(clickInForm(form(), "Federated") && clickInForm(form(), "Non-IID") && runs());
         QVERIFY(window_->document().validSpec().split == SplitSpec(DirichletSplit{.alpha = 0.3}));
         const double strong = *store().result()->testAccuracy;

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 from journey import BUILD, PATIENCE
+from ports import reserved_port
 
 PASSWORD = "two words $HOME 'x'"
 # The programs that an account finds first. Behind the "wall", only a tunnel reaches the host.
@@ -21,11 +22,10 @@ PROGRAMS = {
     "wall": {"rondo-cli": 'case "$*" in *--tunnel*) ;; *--join*) shift 3; set -- worker --join ws://127.0.0.1:{closed} "$@";; esac\n'
                           'exec {app}/rondo-cli "$@"'},
 }
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
+# A firewall that drops packets, instead of refusing the connection.
+PROGRAMS["dropping"] = {"rondo-cli": PROGRAMS["wall"]["rondo-cli"].replace("{closed}", "{silent}")}
+# If one of these expired on a busy machine, a worker would fail or get a tunnel.
+LONG_TIMEOUTS = "ssh_login=600,direct_join=600,handshake=600,join=600"
 
 
 def wait_until(condition):
@@ -43,9 +43,8 @@ class SshRoom:
     def __init__(self, test):
         self.folder = folder = Path(test.enterContext(tempfile.TemporaryDirectory()))
         self.ssh = f"ssh -F {folder}/config"
-        closed = test.enterContext(socket.socket())
-        closed.bind(("127.0.0.1", 0))
-        self.port, self.closed = free_port(), closed.getsockname()[1]
+        self.port, self.closed = reserved_port(), reserved_port()
+        self.silent = test.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
         self.user = os.geteuid() or 65534
         self.group = os.getegid() if os.geteuid() else 65534
         shutil.copytree(BUILD / "deps/openssh/usr", folder / "usr", symlinks=True)
@@ -84,7 +83,8 @@ class SshRoom:
             self.home(name).mkdir()
             (self.folder / name).mkdir()
             for program, text in programs.items():
-                (self.folder / name / program).write_text(f"#!/bin/sh\n{text.format(app=self.folder / 'app', closed=self.closed)}\n")
+                script = text.format(app=self.folder / "app", closed=self.closed, silent=self.silent)
+                (self.folder / name / program).write_text(f"#!/bin/sh\n{script}\n")
                 (self.folder / name / program).chmod(0o755)
 
     def write_configurations(self):

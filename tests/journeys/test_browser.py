@@ -17,8 +17,8 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import test_map
-from journey import BUILD, ROOT, Journey
-from ssh_room import free_port
+from journey import BUILD, ROOT, RealInputJourney
+from ports import reserved_port
 
 sys.path.append(str(ROOT / "tests/web"))
 from browser import Browser, Tab  # noqa: E402
@@ -30,7 +30,7 @@ KEYS = {"Return": ("Enter", 13), "Escape": ("Escape", 27), "Left": ("ArrowLeft",
 UPGRADE = {"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg=="}
 
 
-class Served(Journey):
+class Served(RealInputJourney):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.home, self.probe, self.expected_problems = self.folder / "home", self.folder / "probe.json", []
@@ -130,7 +130,7 @@ class Access(Served):
 
     def test_a_signal_ends_every_process(self):
         for number in signal.SIGINT, signal.SIGKILL:
-            port = free_port()
+            port = reserved_port()
             self.serve("--port", str(port), "welcome", "--start", SSH_CONNECTION="192.0.2.7 50000 192.0.2.1 2222")
             wait_for(lambda: "engine" in str([arguments for _, arguments in self.processes().values()]), "the training process")
             folder = next(Path(each["XAUTHORITY"]).parent for each, _ in self.processes().values() if "XAUTHORITY" in each)
@@ -187,8 +187,8 @@ class InChromium(Served):
         self.tab.call("Input.dispatchMouseEvent", type=kind, button="left" if self.mouse["buttons"] or kind != "mouseMoved" else "none",
                       clickCount=1, **self.mouse)
 
-    def xdotool(self, *arguments):
-        """The commands that the other journeys give to xdotool go to the browser instead."""
+    def send(self, *arguments):
+        """The input goes to the browser."""
         words = list(arguments)
         while words:
             command = words.pop(0)
@@ -207,11 +207,10 @@ class InChromium(Served):
         """Input reaches the window late, but in order. The marker is repeated, because no window may have the focus."""
         def has_arrived():
             self.press("Pause")
-            self.await_frames(2)
+            self.request()
             return self.state()["markers"] > before
         before = self.state()["markers"]
         self.until(has_arrived, "the arrival of the input")
-        self.await_frames(2)
 
     def screenshot(self, name, moves_mouse=True):
         if folder := os.environ.get("RONDO_SCREENSHOTS"):
@@ -233,9 +232,9 @@ class InChromium(Served):
     def save_as(self, name):
         self.until(lambda: any(each.get("focus") for each in self.widgets(path="QFileDialog")), "the dialog")
         self.clipboard(f"writeText({json.dumps(name)})")
-        self.xdotool("key", "ctrl+a", "ctrl+v")
+        self.send("key", "ctrl+a", "ctrl+v")
         self.find(re.escape(name), "QFileDialog.*QLineEdit")
-        self.xdotool("key", "Return")
+        self.send("key", "Return")
 
     def click_in_page(self, selector):
         place = self.tab.point(selector, 0, 0.5, 0.5)
@@ -267,7 +266,7 @@ class InChromium(Served):
         self.assertEqual((self.status(address), self.status("/export/1")), (200, 403))
         next(self.home.rglob("model.onnx")).write_text("Another program's")
         self.assertEqual(self.status(address), 410)
-        self.xdotool("key", "ctrl+shift+p")
+        self.send("key", "ctrl+shift+p")
         image = "read().then(([item]) => item.getType('image/png')).then(createImageBitmap).then(image => image.width, () => 0)"
         self.assertGreater(wait_for(lambda: self.clipboard(image), "the image in the browser's clipboard"), 300)
 
@@ -280,7 +279,7 @@ class InChromium(Served):
 
     def test_an_upload_is_cancelled_and_an_offer_is_closed(self):
         self.start()
-        self.xdotool("key", "ctrl+n", "ctrl+s")
+        self.send("key", "ctrl+n", "ctrl+s")
         self.save_as("unwanted.json")
         self.tab.sees("Download unwanted.json")
         self.click_in_page("#offers button")
@@ -296,7 +295,7 @@ class InChromium(Served):
         self.click_in_page("#note")
         wait_for(lambda: "Uploading" not in self.tab.text() and not list(self.home.rglob(large.name)), "the end of the upload")
         self.assertEqual(list(self.downloads.glob("*")), [])
-        self.xdotool("key", "alt+1")  # The window has the keyboard again.
+        self.send("key", "alt+1")  # The window has the keyboard again.
         self.find("Run a first example")
 
     def test_a_lecture_comes_as_a_folder_and_leaves_as_an_archive(self):
@@ -322,7 +321,7 @@ class InChromium(Served):
 
     def test_altgr_on_windows_the_menus_paste_and_full_screen(self):
         self.start("Win32")
-        self.xdotool("key", "ctrl+k")
+        self.send("key", "ctrl+k")
         for alt, code in ("AltGraph", "AltRight"), ("Alt", "AltLeft"):
             for symbol, digit in "@2", "#3":
                 strokes = [("Control", "ControlLeft", 17, 2), (alt, code, 18, 3), (symbol, f"Digit{digit}", ord(digit), 3)]
@@ -331,12 +330,12 @@ class InChromium(Served):
                         self.tab.call("Input.dispatchKeyEvent", type=kind, key=key, code=key_code, windowsVirtualKeyCode=number,
                                       modifiers=held)
         field = self.find("@#@#", "QLineEdit")
-        self.xdotool("key", "ctrl+a", "ctrl+x")
+        self.send("key", "ctrl+a", "ctrl+x")
         wait_for(lambda: self.clipboard("readText()") == "@#@#", "the cut text")
         self.clipboard("writeText('newer')")
         self.tab.evaluate("{ const c = navigator.clipboard, read = c.readText.bind(c); "
                           "c.readText = () => read().finally(() => setTimeout(() => window.hasRead = true)) }")
-        self.xdotool(*self.point(field))
+        self.send(*self.point(field))
         for kind, buttons in ("mousePressed", 2), ("mouseReleased", 0):
             self.tab.call("Input.dispatchMouseEvent", type=kind, button="right", clickCount=1, **{**self.mouse, "buttons": buttons})
         wait_for(lambda: self.tab.evaluate("window.hasRead"), "the reading of the clipboard")
@@ -361,7 +360,7 @@ class InChromium(Served):
         self.assertLessEqual(max(each["box"][0] + each["box"][2] for each in self.widgets(path="TopBar|LabPage")), left)
         self.click("Contents", "ManualWindow")
         self.screenshot("browser-contents")
-        self.xdotool("key", "Down", "Down", "Return")
+        self.send("key", "Down", "Down", "Return")
         self.find(".*Back", "ManualWindow")
         self.screenshot("browser-manual")
         self.choose("l", "Glossary.*")
@@ -389,8 +388,8 @@ class InChromium(Served):
         self.click("Map", "viewSwitch")
         self.drag("Worker 1", "+ Site")
         self.find(path="Popover.*QLineEdit")
-        self.xdotool("type", "Attic")
-        self.xdotool("key", "Return")
+        self.send("type", "Attic")
+        self.send("key", "Return")
         self.tab.reload()
         self.await_picture(1366, 768)
         self.drag("Worker 2", "Attic")
@@ -404,19 +403,19 @@ class InChromium(Served):
     def test_dialogs_the_clipboard_and_quitting(self):
         self.start()
         self.clipboard("writeText('Größe → ring')")
-        self.xdotool("key", "meta+k")
-        self.xdotool("key", "ctrl+v")
+        self.send("key", "meta+k")
+        self.send("key", "ctrl+v")
         self.find("Größe → ring", "QLineEdit")
         self.click("Runs", "TopBar")
         self.click(".*[Ff]older.*", "QPushButton")
         self.find(f".*{self.home}.*", "QMessageBox")
         self.screenshot("browser-folder")
-        self.xdotool("key", "Return")
+        self.send("key", "Return")
         wait_for(lambda: self.clipboard("readText()").startswith(str(self.home)), "the path in the browser's clipboard")
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.find(path="QFileDialog")
         self.screenshot("browser-dialog")
-        self.xdotool("key", "Escape")
+        self.send("key", "Escape")
         self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the dialog")
         self.until(lambda: any(each.get("focus") for each in self.widgets()), "the return of the focus")
         self.press("ctrl+q")

@@ -2,20 +2,22 @@
 import unittest
 
 from journey import Journey
-from ssh_room import PASSWORD, SshRoom, free_port
+from ports import reserved_port
+from ssh_room import LONG_TIMEOUTS, PASSWORD, SshRoom
 
 
 class ClassJourney(Journey):
     def log_in(self):
         self.find(path="sshQuestion.*QLineEdit")
-        self.focus("SSH login")
         self.fill("sshQuestion.*QLineEdit", PASSWORD)
         self.click("Log in")
-        self.focus("Rondo")
 
     def train_until_stopped(self):
-        self.xdotool("key", "ctrl+n")
+        self.send("key", "ctrl+n")
         self.make_endless()
+        self.train()
+
+    def train(self):
         self.click("Run", "TopBar")
         self.click(".*class.*", "QMessageBox.*QPushButton")
         self.click("Machines", "TopBar")
@@ -24,12 +26,13 @@ class ClassJourney(Journey):
 class Classroom(ClassJourney):
     def test_start_workers_train_and_keep_the_code(self):
         room = SshRoom(self)
+        self.environment["RONDO_TIMEOUTS"] = LONG_TIMEOUTS
         self.start()
         self.choose("v", "Jobs")
         self.click("Machines", "TopBar")
-        port = free_port()
+        port = reserved_port()
         self.fill("listenAt", f"127.0.0.1:{port}")
-        self.xdotool(*self.point(self.find(path="keepCode"), 0.05), "click", 1)
+        self.click_on(self.find(path="keepCode"), 0.05)
         self.fill("sshCommand", room.ssh)
         self.fill("machineList", "pc[2-1]")
         self.click("Start workers", "QPushButton")
@@ -37,7 +40,6 @@ class Classroom(ClassJourney):
         self.fill("machineList", "pc[1-2] wall@pc3 new1")
         self.click("Start workers", "QPushButton")
         self.click("Cancel", "sshQuestion")
-        self.focus("Rondo")
         invitation = self.find("rondo-cli .*", "joinLine")["text"]
         self.find(f"The class listens on 127.0.0.1 only, port {port}.")
         self.find("failed: you did not accept its host key")
@@ -47,14 +49,16 @@ class Classroom(ClassJourney):
         self.log_in()
         self.find("4 machines: 4 ready")
 
-        self.train_until_stopped()
+        self.send("key", "ctrl+n")
+        self.pause_after(10)
+        self.train()
         self.find("4 machines: 4 training")
         self.assertEqual([cell["text"] for cell in self.widgets(r"pc\d|new1", "Cell")], ["pc1", "pc2", "pc3", "new1"])
         self.assertEqual([cell["text"] for cell in self.widgets(r"\d+", "Cell")][::2], ["0", "1", "2", "3"])  # ranks and cores
         self.assertEqual(self.widgets("relayed.*"), [])
         self.find(r"(at least )?\d.*bit/s", "Cell")
         self.click("Lab", "TopBar")
-        self.find(r".*step [1-9]\d.*", "TopBar")
+        self.await_pause(10)
         self.click("Stop", "TopBar")
         self.find("Stopped.*", "TopBar")
         self.click("Simulate this class.*")
@@ -65,8 +69,7 @@ class Classroom(ClassJourney):
         self.assertEqual("may be faster" in str(message), has_bounds and not report["medium_mbit_per_s"], message)
         self.assertTrue(self.find("Simulated")["checked"])
         self.click("Machines", "FrontPage")
-        self.click("Run", "TopBar")
-        self.find(r".*step [1-9]\d.*", "TopBar")
+        self.run_to(10)
         self.click("Stop", "TopBar")
         self.find("Stopped.*", "TopBar")
         self.click("Machines", "TopBar")

@@ -16,7 +16,7 @@ class ClientTables(Journey):
         (folder / "zoo.csv").write_text("age,dose,weight,label\n" + "1,2,3,ill\n2,1,3,well\n" * 20)
         self.start()
         self.click(".*", "QLineEdit")
-        self.xdotool("type", "csv")
+        self.send("type", "csv")
         self.find("Drop a CSV file.*")
         self.choose("f", "Open folder…")
         self.choose_file("Open a folder", folder)

@@ -2,18 +2,20 @@
 import unittest
 
 from journey import ManagedJourney
-from ssh_room import PASSWORD, SshRoom, free_port
+from ports import reserved_port
+from ssh_room import LONG_TIMEOUTS, PASSWORD, SshRoom
 
 
 class Logins(ManagedJourney):
     def test_enter_trusts_no_key_and_sends_no_empty_password(self):
         room = SshRoom(self)
+        self.environment["RONDO_TIMEOUTS"] = LONG_TIMEOUTS
         room.server.kill()  # All machines are off.
         room.server.wait()
         self.start()
         self.choose("v", "Jobs")
         self.click("Machines", "TopBar")
-        self.fill("listenAt", f"127.0.0.1:{free_port()}")
+        self.fill("listenAt", f"127.0.0.1:{reserved_port()}")
         self.fill("sshCommand", room.ssh)
         self.fill("machineList", "new[1-2] pc1")
         self.click("Start workers", "QPushButton")
@@ -34,9 +36,9 @@ class Logins(ManagedJourney):
         self.click("Trust and connect")
         self.until(lambda: self.widgets("Log in", "sshQuestion"), "the question for the password")
         self.expect("sshQuestion", "QLineEdit", "Log in")
-        self.xdotool("key", "Return")
+        self.send("key", "Return")
         self.assertTrue(self.widgets(path="sshQuestion"))
-        self.xdotool("type", "--", PASSWORD)
+        self.send("type", "--", PASSWORD)
         self.leave("sshQuestion")
         self.find("3 machines: 2 ready, 1 failed")
         self.assertEqual((room.log().count("Failed password"), room.log().count("Accepted password")), (0, 1))
@@ -52,16 +54,15 @@ class Logins(ManagedJourney):
         self.expect("QMessageBox", "Cancel", "Cancel")
         self.leave("QMessageBox")
 
-        endless = self.home / "endless.json"  # A short run could finish before the click on Pause.
-        endless.write_text('{"run_on": "virtual", "workers": 2, "stop": {"steps": 100000000}}')
-        self.xdotool("key", "ctrl+o")
-        self.open_file(endless)
+        (settings := self.home / "run.json").write_text('{"run_on": "virtual", "workers": 2, "stop": {"steps": 9}}')
+        self.send("key", "ctrl+o")
+        self.open_file(settings)
         self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")
+        self.pause_after(3)
         self.click("Run", "TopBar")
         self.expect("placeQuestion", "class's machines", "On the class's machines")
         self.leave("placeQuestion")
-        self.click("Pause", "TopBar")
-        self.find("Paused.*", "TopBar")
+        self.await_pause(3)
         self.choose("f", "Quit.*")
         self.expect("QMessageBox", "Keep training", "Keep training")
         self.screenshot("quit-question")
@@ -92,7 +93,7 @@ class Others(ManagedJourney):
         self.choose("f", "Export run as a web page…")
         self.expect("^/QDialog", "QSpinBox", "Export…")
         self.leave("^/QDialog", "Escape")
-        self.xdotool("key", "ctrl+p")
+        self.send("key", "ctrl+p")
         self.expect("PictureDialog", "QComboBox", "Save…")
         self.leave("PictureDialog", "Escape")
 
@@ -116,15 +117,15 @@ class Others(ManagedJourney):
         self.expect("ModelFileDialog", "QLineEdit|QComboBox", "Run the file and convert")
         self.leave("ModelFileDialog", "Escape")
 
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.open_file(self.home / "run.json")
         self.click("Pipeline", "StrategyTiles")
-        self.xdotool("key", "ctrl+n")
+        self.send("key", "ctrl+n")
         self.expect("QMessageBox", "Save", "Save")
         self.leave("QMessageBox")
         self.assertIn("pipeline", (self.home / "run.json").read_text())
 
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.open_file(self.home / "wine.csv")
         self.expect("tableSheet", "QComboBox", "Run")
         self.leave("tableSheet")

@@ -31,7 +31,7 @@ class EveryControl(ManagedJourney):
             self.home.mkdir()
         self.start()
         scene()
-        self.xdotool("mousemove", *CORNER)
+        self.send("mousemove", *CORNER)
 
     def controls(self, path=""):
         """The enabled ones, by a key that ignores numbers, since those change from run to run."""
@@ -52,12 +52,12 @@ class EveryControl(ManagedJourney):
             _, _, width, height = control["box"]
             if min(width, height) > 0 and (height >= min(20, control.get("height", 0)) or "scroller" not in control):
                 x, y = self.point(control)[1:]
-                self.xdotool("mousemove", x - 1, y, "mousemove", x, y, "click", 1)
+                self.send("mousemove", x - 1, y, "mousemove", x, y, "click", 1)
                 return True
             if "scroller" not in control:
                 return False
             wheel = 5 if control["top"] > control["scroller"][1] else 4
-            self.xdotool(*self.point({"box": control["scroller"]}), "click", "--repeat", 2, "--delay", 5, wheel)
+            self.send(*self.point({"box": control["scroller"]}), "click", "--repeat", 2, "--delay", 5, wheel)
         return False
 
     def escape(self, after):
@@ -65,13 +65,13 @@ class EveryControl(ManagedJourney):
             # A window that has just opened gets keys only once the window manager has given it the focus.
             self.until(lambda: self.state()["active"], f"the focus after {after}")
             before = self.state()["windows"]
-            self.xdotool("key", "Escape")
+            self.send("key", "Escape")
             if len(before) == 1 and self.state()["windows"] == before:
                 break
         self.assertEqual(self.state()["windows"], ["MainWindow"], f"Esc does not close what {after} has opened")
         self.until(lambda: self.state()["active"], f"the return of the focus after {after}")
         inputs = self.state()["inputs"]
-        self.xdotool("key", "Pause", "mousemove", *EMPTY_PART_OF_MENU_BAR, "click", 9)
+        self.send("key", "Pause", "mousemove", *EMPTY_PART_OF_MENU_BAR, "click", 9)
         self.until(lambda: all(self.state()["inputs"][kind] > count for kind, count in inputs.items()), f"input after {after}")
 
     def is_sampled(self, key):
@@ -127,7 +127,7 @@ class EveryControl(ManagedJourney):
     def test_a_federated_run_with_a_notice(self):
         def with_notice():
             (self.home / "run.json").write_text(WITH_NOTICE)
-            self.xdotool("key", "ctrl+o")
+            self.send("key", "ctrl+o")
             self.open_file(self.home / "run.json")
             self.until(lambda: self.state()["windows"] == ["MainWindow"], "the end of the file dialog")
             self.click("Run", "TopBar")
@@ -138,7 +138,7 @@ class EveryControl(ManagedJourney):
         self.click(".+", "noticeList$")
         self.find(".*annex.*", "noticePopup")
         self.screenshot("notices")
-        self.xdotool("mousemove", *EMPTY_PART_OF_MENU_BAR, "click", 1)
+        self.send("mousemove", *EMPTY_PART_OF_MENU_BAR, "click", 1)
         self.until(lambda: not self.widgets(path="noticePopup"), "the end of the list after a click outside")
 
     def test_machines(self):

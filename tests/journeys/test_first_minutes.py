@@ -4,7 +4,7 @@ import re
 import unittest
 
 from depth import EXHAUSTIVE
-from journey import ROOT, Journey
+from journey import ROOT, WHEEL_DOWN, Journey
 
 EXAMPLES = json.loads((ROOT / "resources/runs/presets.json").read_text())
 QUICK_EXAMPLES = "pipeline-gpipe.json", "serve-burst.json"
@@ -34,14 +34,14 @@ class InTheLab(Journey):
             def stop(value):
                 return self.point(slider, 0.04 + 0.92 * (value - slider["minimum"]) / (slider["maximum"] - slider["minimum"]))
             now = slider["value"]
-            self.xdotool(*stop(now), "mousedown", 1, *stop(now - 1 if now > slider["minimum"] else now + 1), "mouseup", 1)
+            self.send(*stop(now), "mousedown", 1, *stop(now - 1 if now > slider["minimum"] else now + 1), "mouseup", 1)
         elif menu := next((each for each in parts if "currentIndex" in each), None):
-            self.xdotool(*self.point(menu), "click", 1)
-            self.xdotool("key", "Up" if menu["currentIndex"] else "Down", "Return")
+            self.click_on(menu)
+            self.send("key", "Up" if menu["currentIndex"] else "Down", "Return")
         else:
             buttons = [each for each in parts if each.get("checkable")]
             chosen = next((index for index, each in enumerate(buttons) if each["checked"]), 0)
-            self.xdotool(*self.point(buttons[(chosen + 1) % len(buttons)]), "click", 1)
+            self.click_on(buttons[(chosen + 1) % len(buttons)])
         self.until(lambda: choice() != before, f"a change of {label}")
 
 
@@ -64,9 +64,9 @@ class GettingStarted(InTheLab):
         self.move("Bandwidth")
         self.find(".*200 Mbit/s.*", "PresetHint")
 
-        self.xdotool("key", "ctrl+k")
-        self.xdotool("type", "server or ring")
-        self.xdotool("key", "Return")
+        self.send("key", "ctrl+k")
+        self.send("type", "server or ring")
+        self.send("key", "Return")
         self.find(re.escape("Is a server or a ring faster?"), "exampleQuestion")
         self.click("Ring", "questionPage")
         self.find(".*ring.*server.*", "PresetHint")
@@ -83,7 +83,7 @@ class FeaturedExamples(InTheLab):
         def is_in_sight():
             if self.find(re.escape(example["question"]), "/Card$")["box"][3] > 40:
                 return True
-            self.xdotool("mousemove", 680, 600, "click", "--repeat", 3, "--delay", 10, 5)
+            self.send("mousemove", 680, 600, *3 * ("click", WHEEL_DOWN))
         self.click("Home", "Tab$")
         self.until(is_in_sight, "scrolling to the card")
         self.click(re.escape(example["question"]), "/Card$")

@@ -1,18 +1,15 @@
 """A run's model survives closing the window, and Runs exports it. Usage: test_kept_models.py BUILD"""
 import hashlib
 import json
-import subprocess
 import unittest
 
-from journey import PATIENCE, ManagedJourney
+from journey import PATIENCE, Journey
 
 
-class KeptModels(ManagedJourney):
+class KeptModels(Journey):
     def export(self, name):
         self.click("Export model…")
-        self.until(lambda: self.focused("QFileDialog.*QLineEdit"), "the dialog")
-        self.xdotool("key", "ctrl+a")
-        self.open_file(name)
+        self.choose_file("Save model", name)
         self.until(lambda: self.widgets(f"Saved {name}.*"), f"the export of {name}")
 
     def test_a_run_that_was_cut_off_by_quitting_is_exported_after_a_restart(self):
@@ -22,18 +19,16 @@ class KeptModels(ManagedJourney):
         (self.home / "run.json").write_text(json.dumps({
             "run_on": "threads", "workers": 2, "data": {"kind": "csv", "path": "data/wine.csv", "label": "taste"},
             "model": {"kind": "mlp", "hidden": [8]},
-            "stop": {"steps": 100_000_000}, "evaluate_every": 0}))
+            "stop": {"steps": 200}, "evaluate_every": 0}))
         self.start()
-        self.xdotool("key", "ctrl+o")
-        self.open_file(self.home / "run.json")
-        self.until(lambda: not self.widgets(path="QFileDialog"), "the end of the file dialog")
-        self.click("Run", "TopBar")
-        self.find(r".*[Ss]tep \d[\d,]{2,}.*", "TopBar")
-        subprocess.run(["xdotool", "key", "ctrl+q"], env=self.environment, check=True)
+        self.send("key", "ctrl+o")
+        self.choose_file("Open", self.home / "run.json")
+        self.run_to(100)
+        self.request({"key": "Ctrl+Q"})
         self.assertEqual(self.rondo.wait(PATIENCE), 0)
         recording, = self.recordings()
         report = self.replay(recording)
-        self.assertEqual(report["status"], "stopped")
+        self.assertEqual((report["status"], report["steps"]), ("stopped", 100))
 
         self.probe.unlink()
         self.start("Runs")
@@ -41,8 +36,8 @@ class KeptModels(ManagedJourney):
         self.find("Export model…")
         self.screenshot("runs")
         self.click("Rename")
-        self.xdotool("key", "ctrl+a", "type", "lr 0.1")
-        self.xdotool("key", "Return")
+        self.send("key", "ctrl+a", "type", "lr 0.1")
+        self.send("key", "Return")
         self.until(lambda: not recording.exists(), "the renaming")
         for name in "lr 0.1", "m.onnx", "m.c":
             self.export(name)

@@ -19,11 +19,16 @@ TITLES = ["Parameter server with 8 workers", "A ring instead", f"Vote: {VOTE}", 
 class Lecture(Journey):
     gestures = 0
 
-    def xdotool(self, *arguments):
+    def send(self, *arguments):
         """A click, a drag and a key each count as a gesture, unless they are part of typing."""
         keys = arguments[1:] if arguments[0] == "key" else ()
         self.gestures += arguments.count("click") + arguments.count("mouseup") + len([key for key in keys if key != "ctrl+a"])
-        super().xdotool(*arguments)
+        super().send(*arguments)
+
+    def tries_click(self, *arguments):
+        has_hit = super().tries_click(*arguments)
+        self.gestures += has_hit
+        return has_hit
 
     def tiles(self):
         return self.widgets(".+", "pageTile")
@@ -66,24 +71,22 @@ class Lecture(Journey):
     def edit_pages(self):
         last, before = self.find(TITLES[5], "pageTile"), self.find("FedAvg.*", "pageTile")
         _, x, y = self.point(before)
-        self.xdotool(*self.point(last), "mousedown", 1, "mousemove", x, y, "mousemove", x, y - 20, "mouseup", 1)
+        self.send(*self.point(last), "mousedown", 1, "mousemove", x, y, "mousemove", x, y - 20, "mouseup", 1)
         self.until(lambda: [tile["text"] for tile in self.tiles()][-2:] == TITLES[-2:], "the new order")
         self.click("Ring all-reduce with 8 workers", "pageTile")
         self.click(".*", "typedTitle$")
-        self.xdotool("type", TITLES[1] + "\rNobody is in the middle. Each worker sends only to the next one.")
+        self.send("type", TITLES[1] + "\rNobody is in the middle. Each worker sends only to the next one.")
         self.click(r"\+ Question")
-        self.focus("Add a question")
-        self.xdotool("type", VOTE)
+        self.send("type", VOTE)
         self.click(".*", "answerText")
-        self.xdotool("type", "No, every worker sends the same bytes\tYes, by a factor of two")
+        self.send("type", "No, every worker sends the same bytes\tYes, by a factor of two")
         self.click("Add", "QuestionDialog")
         self.find("Tick the right answer.", "questionProblem")
-        self.xdotool(*self.point(self.widgets(path="rightAnswer")[1]), "click", 1)
+        self.click_on(self.widgets(path="rightAnswer")[1])
         self.click(".*", "revealingPage$")
-        self.xdotool("key", "Down", "Return")
+        self.send("key", "Down", "Return")
         self.screenshot("review-question")
         self.click("Add", "QuestionDialog")
-        self.focus("Rondo")
         self.await_titles(TITLES)
         self.screenshot("review-vote")
         self.click(TITLES[3], "pageTile")
@@ -93,7 +96,7 @@ class Lecture(Journey):
 
     def present(self):
         """Returns what each slide says, with the narration under its title."""
-        self.xdotool("key", "F5")
+        self.send("key", "F5")
         self.find(TITLES[0], "pageTitle")
         self.assertEqual(self.widgets(path="TopBar|pageTile"), [])
         slides, last = {}, None
@@ -103,9 +106,7 @@ class Lecture(Journey):
 
         def moves_on():
             """A page ignores the key while it loads its recordings."""
-            keys = self.state()["inputs"]["keys"]
-            self.xdotool("key", "Next")
-            self.until(lambda: self.state()["inputs"]["keys"] > keys, "the key")
+            self.send("key", "Next")
             return shown() != last or TITLES[-1] in slides
 
         while (texts := shown()) != last:
@@ -115,7 +116,7 @@ class Lecture(Journey):
             said.append(" ".join(texts))
             last = texts
             self.until(moves_on, "the next slide")
-        self.xdotool("key", "Escape")
+        self.send("key", "Escape")
         return slides
 
     def test_from_the_examples_to_the_lecture_hall(self):
@@ -139,7 +140,7 @@ class Lecture(Journey):
                                  check=True, capture_output=True)
         self.assertEqual(json.loads(checked.stdout)["pages"], len(TITLES))
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open settings", folder / "Week 6.md")
         self.await_titles(TITLES)
         self.find("All results are stored")

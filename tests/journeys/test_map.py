@@ -1,7 +1,5 @@
 """Networks that are built with the mouse, from New experiment. Usage: test_map.py BUILD"""
-import contextlib
 import re
-import subprocess
 import unittest
 
 from journey import Journey
@@ -15,13 +13,17 @@ class Map(Journey):
         self.click("New experiment.*")
         self.gestures = 0
 
-    def gesture(self, *events):
+    def count_gesture(self):
         self.gestures += 1
         self.assertLessEqual(self.gestures, MAX_GESTURES)
-        self.xdotool(*events)
+
+    def gesture(self, *events):
+        Map.count_gesture(self)
+        self.send(*events)
 
     def press(self, text, path=""):
-        self.gesture(*self.point(self.find(text, path)), "click", 1)
+        self.count_gesture()
+        self.click(text, path)
 
     def picture(self):
         return self.find(path="/TopologyView$")
@@ -29,50 +31,46 @@ class Map(Journey):
     def place_of(self, name):
         """Finds a machine or a site by the keys, which a user does by eye. The selection is empty afterwards."""
         left, top, *_ = self.picture()["box"]
-        self.xdotool("mousemove", left + 3, top + 100, "click", 1)
+        self.send("mousemove", left + 3, top + 100, "click", 1)
         for key in ("Left",) + ("Right",) * 6 + ("Down",) + ("Left",) * 6 + ("Up",) * 2 + ("s",) * 4:
-            self.xdotool("key", key)
+            self.send("key", key)
             if re.search(f"^{name}(, in .*)?$", (picture := self.picture())["accessibleDescription"], re.MULTILINE):
                 x, y, width, height = picture["selection"]
-                self.xdotool("key", "Escape")
+                self.send("key", "Escape")
                 return left + x + width // 2, top + y + (height - 6 if key == "s" else min(height // 2, 14))
         self.fail(f"the Map has no {name}")
 
     def drag(self, name, to, says=None):
         start = self.place_of(name)
         end = self.point(self.find(r"\+ Site"))[1:] if to == "+ Site" else self.place_of(to)
-        self.xdotool("mousemove", *start, "mousedown", 1, "mousemove", start[0] + 15, start[1] - 5, "mousemove", *end)
+        self.send("mousemove", *start, "mousedown", 1, "mousemove", start[0] + 15, start[1] - 5, "mousemove", *end)
         if says:
             self.find(f"(?s).*{says}.*", "/TopologyView$")
             self.screenshot(f"{name} to {to}", moves_mouse=False)
         self.gesture("mouseup", 1)
 
     def type(self, text):
-        self.xdotool("type", "--", text)
+        self.send("type", "--", text)
         self.gesture("key", "Return")
 
     def set(self, label, text):
         field = self.until(lambda: [each for each in self.widgets(path="Popover.*QLineEdit") if label in each["accessibleName"]], label)[0]
-        self.xdotool(*self.point(field), "click", 1, "key", "ctrl+a")
+        self.click_on(field)
+        self.send("key", "ctrl+a")
         self.type(text)
 
-    def result(self, name):
-        """Stops a run on This PC after its first steps."""
-        def report():
-            with contextlib.suppress(subprocess.CalledProcessError):
-                return next((each for each in map(self.replay, set(self.recordings()) - before) if each["steps"] > 0), None)
+    def result(self, name, steps=2):
+        """Stops a run after its first steps."""
         before = set(self.recordings())
-        self.click("Run", "TopBar")
-        self.find(r"(Finished|.*(step|round) ([2-9]|\d\d)).*", "TopBar")
+        self.run_to(steps)
         self.screenshot(name)
-        if self.widgets("Stop", "TopBar") and not self.widgets("Finished.*", "TopBar"):
-            self.click("Stop", "TopBar")
-        self.find("(Finished|Stopped).*", "TopBar")
-        return self.until(report, "the end of the run")
+        self.click("Stop", "TopBar")
+        self.find("Stopped.*", "TopBar")
+        recording, = set(self.recordings()) - before
+        return self.replay(recording)
 
     def on_this_pc(self, name):
         self.click("This PC")
-        self.make_endless()
         report = self.result(name)
         self.assertEqual(report["spec"]["run_on"], "processes")
         self.assertTrue(all(site["sent"] > 0 for site in report["traffic"]["sites"]))
@@ -103,7 +101,7 @@ class Map(Journey):
         self.find("(?s).*Predicted: the .*uplink.*", "/TopologyView$")
         self.drag("Worker 1", "Site 1", says=r"With worker 1 in Site 1, a step takes [\d.]+\sm?s instead of [\d.]+\sm?s")
         self.drag("Worker 2", "Site 2")
-        self.xdotool("key", "ctrl+z", "ctrl+shift+z")
+        self.send("key", "ctrl+z", "ctrl+shift+z")
         self.assertEqual(self.on_this_pc("repaired ring")[0], [("Site 1", [0, 1]), ("Site 2", [2, 3])])
 
     def test_three_named_hospitals_that_aggregate(self):
@@ -117,7 +115,7 @@ class Map(Journey):
         self.gesture("mousemove", *self.place_of("Server"), "click", 1)
         self.set("Site rounds", "3")
         self.screenshot("hospitals")
-        report = self.result("hospitals aggregate")
+        report = self.result("hospitals aggregate", steps=6)
         self.assertEqual(report["spec"]["algorithm"]["site_rounds"], 3)
         self.assertEqual([site["name"] for site in report["traffic"]["sites"]], names)
         models = -(-report["rounds"] // 3)
@@ -134,7 +132,6 @@ class Map(Journey):
         self.screenshot("offer")
         self.find("(?s).*Workers to 20 and the members of the sites to match.*")
         self.click("Make this change", "QPushButton")
-        self.make_endless()
         report = self.result("clients on this PC")
         self.assertEqual([site["workers"] for site in report["spec"]["cluster"]["sites"]], [[0, 4, 8, 12, 16], [1, 5, 9, 13, 17]])
 

@@ -12,25 +12,26 @@ QUESTION = "Does a second server help?"
 class OwnDemo(Journey):
     clicks = 0
 
-    def xdotool(self, *arguments):
-        self.clicks += arguments.count("click")
-        super().xdotool(*arguments)
+    def tries_click(self, *arguments):
+        has_hit = super().tries_click(*arguments)
+        self.clicks += has_hit
+        return has_hit
 
     def make_demo(self, file):
         self.start()
         self.click("New experiment")
         self.click(r"Param\. server")
-        self.xdotool(*self.point(self.find("Servers", "FrontPage"), 0.1), "click", 3)
+        self.click_on(self.find("Servers", "FrontPage"), 0.1, button=3)
         self.click("Pin as a control.*", "QAction")
         self.click("Done")
         self.find(r"A demo needs a question\.")
         self.click(".*", "DemoEditor/QPlainTextEdit")
-        self.xdotool("type", QUESTION)
+        self.send("type", QUESTION)
         self.find("1, 2, 4", "DemoEditor")
         self.screenshot("demo-editor")
         self.click("Done")
         self.find("With 1 server, a step takes.*", "PresetHint")
-        self.xdotool("key", "ctrl+s")
+        self.send("key", "ctrl+s")
         self.choose_file("Save settings", file)
         self.until(file.exists, "saving")
         self.assertLessEqual(self.clicks, 15)
@@ -40,9 +41,9 @@ class OwnDemo(Journey):
 
     def has_both_alternatives(self):
         """Looks at the slide after the question. The other alternative is read in the background."""
-        self.xdotool("key", "Next")
+        self.send("key", "Next")
         first = self.find("(Forward|Backward) pass.*", "narration")["text"]
-        self.xdotool("key", "Prior")
+        self.send("key", "Prior")
         self.find(re.escape(QUESTION), "slideQuestion")
         return first.startswith("Backward")
 
@@ -51,7 +52,7 @@ class OwnDemo(Journey):
         file = self.home.rename(self.folder / "stick") / "demo.json"
         self.home.mkdir()
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open settings", file)
         self.find(re.escape(QUESTION), "exampleQuestion")
         self.find("With 1 server, a step takes.*", "PresetHint")
@@ -63,10 +64,10 @@ class OwnDemo(Journey):
             self.assertAlmostEqual(shown / alternative["values"][0], 1, delta=0.006)
         self.find(path="/TimelineView$")
 
-        self.xdotool("key", "F5")
+        self.send("key", "F5")
         self.find(re.escape(QUESTION), "slideQuestion")
         self.assertEqual(self.widgets(path="TopBar|AlternativeBars|PresetHint"), [])
-        self.xdotool("key", "space")
+        self.send("key", "space")
         self.find("(Forward|Backward) pass.*", "narration")  # a beginning that both alternatives share is shortened
         self.click("1", "AlternativeBars")  # the keys must not stay with this control
         self.find("Press Page Down.*", "narration")
@@ -74,7 +75,7 @@ class OwnDemo(Journey):
         self.until(self.has_both_alternatives, "the story of two alternatives")
         said = []
         while "Change a control to ask again" not in said:
-            self.xdotool("key", ("Next", "Right", "space", "Down")[len(said) % 4])
+            self.send("key", ("Next", "Right", "space", "Down")[len(said) % 4])
             said.append(self.find(".+", "#narration$")["text"])
             self.assertLess(len(said), 20, said)
             if said[-1].startswith("Push") and sum(line.startswith("Push") for line in said) == 1:
@@ -83,11 +84,11 @@ class OwnDemo(Journey):
         self.assertEqual(said.count("Every worker has the new parameters"), 2, said)
         self.assertRegex(said[-2], "servers.*faster|faster.*servers")
         self.find(".*1 server.*2 servers.*4 servers.*", "answerSentence")
-        self.xdotool("key", "Next", "Prior", "Left")
+        self.send("key", "Next", "Prior", "Left")
         self.find(re.escape(said[-3]), "narration")
-        self.xdotool("key", "Escape")
+        self.send("key", "Escape")
         self.find("Run", "TopBar")
-        self.xdotool("key", "alt+1")
+        self.send("key", "alt+1")
         self.find(re.escape(QUESTION), "Hero")
 
 

@@ -16,9 +16,9 @@ class Net(nn.Sequential):
 
 class OwnModel(Journey):
     def convert(self, expression):
-        self.xdotool("key", "ctrl+a")
-        self.xdotool("type", expression)
-        self.xdotool("key", "Return")
+        self.send("key", "ctrl+a")
+        self.send("type", expression)
+        self.send("key", "Return")
 
     def test_from_a_file_to_a_pipeline(self):
         (self.home / "net.py").write_text(SOURCE)
@@ -29,7 +29,6 @@ class OwnModel(Journey):
         self.choose_file("Open a PyTorch model", self.home / "net.py")
         self.find("The file runs with your rights.*1×28×28.", "ModelFileDialog")
         self.assertFalse((self.home / "executed").exists())
-        self.focus("Model from net.py")
         self.convert("Net(nn.ELU)")
         self.find(r"Rondo cannot convert ELU \(2\).*", "ModelFileDialog")
         self.convert("Net")

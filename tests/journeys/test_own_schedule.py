@@ -31,12 +31,12 @@ class OwnSchedule(Journey):
 
     def drag(self, stage, source, target, picture=None):
         passes = self.passes()[stage]
-        self.xdotool("mousemove", *passes[source][1:], "mousedown", 1)
-        self.xdotool("mousemove", passes[target][1] - 6, passes[target][2])
+        self.send("mousemove", *passes[source][1:], "mousedown", 1)
+        self.send("mousemove", passes[target][1] - 6, passes[target][2])
         self.find("(With|Not here:) backward .*", "#ownSchedule$")
         if picture and (folder := os.environ.get("RONDO_SCREENSHOTS")):
             ImageGrab.grab(xdisplay=self.environment["DISPLAY"]).save(f"{folder}/{picture}.png")
-        self.xdotool("mouseup", 1)
+        self.send("mouseup", 1)
 
     def goals(self):
         return [goal["checked"] for goal in self.widgets(path="#scheduleGoal$")]
@@ -60,7 +60,7 @@ class OwnSchedule(Journey):
         self.click("Split backward passes")
         self.until(lambda: self.goals() == [True, True], "the second goal")
         self.screenshot("own-schedule-split")
-        self.xdotool("key", "ctrl+z")
+        self.send("key", "ctrl+z")
         self.until(lambda: self.goals() == [True, False], "the undo")
 
         self.click("All settings.*", "questionPage")
@@ -69,7 +69,7 @@ class OwnSchedule(Journey):
         self.until(lambda: len(self.recordings()) == 2, "the second run")
         self.find(r".*[Ss]low(ed| motion).*step ([3-9]|\d\d+).*|Finished \(slowed\).*", "TopBar")
         self.screenshot("own-schedule-real")
-        self.xdotool("key", "ctrl+period")
+        self.send("key", "ctrl+period")
         self.find(r"(Stopped|Finished) \(slowed\).*", "TopBar")
         report = self.replay(max(self.recordings(), key=os.path.getmtime))
         self.assertEqual((report["spec"]["run_on"], report["spec"]["algorithm"]["schedule"]), ("processes", "hand"))

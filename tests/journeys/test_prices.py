@@ -14,7 +14,7 @@ class Prices(Journey):
             f"{rooms},{area:.1f},{district},{3000 * area + 9000 * (rooms + len(district)) + draw.gauss(0, 20000):.0f}\n"
             for rooms, area, district in flats))
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open.*", file)
         self.assertEqual(self.find(path="tableSheet.*QComboBox")["currentIndex"], 3)
         self.screenshot("sheet-prices")
@@ -31,7 +31,7 @@ class Prices(Journey):
             walks.append([value + draw.gauss(0, 1) for value in walks[-1]])
         file.write_text("oil,gold,wheat,steel,price\n" + "".join(",".join(f"{value:.2f}" for value in row) + "\n" for row in walks))
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open.*", file)
         self.find(".*last rows, because .*time series.*", "tableSheet")
         self.screenshot("sheet-series")
@@ -46,15 +46,15 @@ class Prices(Journey):
         file = self.home / name
         file.write_text(header + "\n" + "".join(",".join(map(str, row)) + "\n" for row in rows))
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open.*", file)
 
     def pick(self, place, key):
         """Opens one of the sheet's lists, counted from the top."""
         lists = sorted(self.widgets(path="tableSheet.*QComboBox$"), key=lambda each: each["box"][1])
-        self.xdotool(*self.point(lists[place]), "click", 1)
+        self.click_on(lists[place])
         self.find(path="QComboBoxListView")
-        self.xdotool("key", key, "Return")
+        self.send("key", key, "Return")
 
     def run_from_sheet(self):
         self.click("Run", "tableSheet")

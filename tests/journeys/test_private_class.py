@@ -19,7 +19,7 @@ class PrivateClass(Journey):
         return file
 
     def open_file(self, file):
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open.*", file)
 
     def test_a_replay_shows_the_samples_only_with_their_files(self):
@@ -55,7 +55,7 @@ class PrivateClass(Journey):
         self.click("More.*", "SummaryRow")
         self.click("Privacy.*", "SummaryRow")
         self.click(".*", "SettingsPage.*QComboBox")
-        self.xdotool("key", "d", "Return")
+        self.send("key", "d", "Return")
         self.screenshot("asked")
         self.find("Test rows: Differential privacy does not protect test samples.*", "offerBar")
         self.click("Set Test rows to 0.2")
@@ -82,9 +82,7 @@ class PrivateClass(Journey):
         self.click("Show the workers' command")
         self.assertEqual(self.find(path="boardLine")["text"], command)
         self.screenshot("board-revealed")
-        self.focus("Join the class")
-        self.xdotool("key", "Escape")
-        self.focus("Rondo")
+        self.send("key", "Escape")
         for name in "east", "north":
             self.spawn([BUILD / "app/rondo-cli", *shlex.split(command)[1:], "--name", name, "--data", self.write_table(f"{name}.csv")],
                        stderr=subprocess.DEVNULL)

@@ -11,7 +11,8 @@ from pathlib import Path
 
 from depth import exhaustive_only
 from journey import BUILD, PATIENCE
-from ssh_room import PASSWORD, SshRoom, free_port, wait_until
+from ports import reserved_port
+from ssh_room import LONG_TIMEOUTS, PASSWORD, SshRoom, wait_until
 
 RUN = {"data": {"kind": "digits", "train": 200, "test": 50}, "model": {"kind": "logistic"}, "batch": 8, "stop": {"steps": 4}}
 
@@ -43,6 +44,7 @@ class OverSsh(Terminal):
     def setUp(self):
         super().setUp()
         self.room = SshRoom(self)
+        self.environment["RONDO_TIMEOUTS"] = LONG_TIMEOUTS
 
     def launch(self, machines, workers, *options):
         (self.folder / "hosts").write_text(machines, encoding="utf-8-sig", newline="\r\n")
@@ -91,6 +93,7 @@ class OverSsh(Terminal):
         self.room.server.wait()
         self.room.serve(options=["-o", "LoginGraceTime=4"])
         self.answer(PASSWORD, PASSWORD, pause=12)
+        self.environment["RONDO_TIMEOUTS"] += ",ssh_login=10,gateway_login=10"
         self.assertNotIn("failed", self.output(self.launch("inner[1-2] locked[1-2]", 4)))
         self.assertEqual((self.folder / "asked").read_text().count("ASKED"), 2)
 
@@ -132,8 +135,12 @@ class OverSsh(Terminal):
 
     def test_a_local_forward_of_the_user_does_not_keep_tunnels_from_opening(self):
         config = self.room.folder / "config"
-        config.write_text(f"LocalForward 127.0.0.1:{free_port()} 127.0.0.1:{self.room.closed}\n{config.read_text()}")
+        config.write_text(f"LocalForward 127.0.0.1:{reserved_port()} 127.0.0.1:{self.room.closed}\n{config.read_text()}")
         self.assertEqual(self.output(self.launch("wall@pc[1-2]", 2)).count("ready, through an SSH tunnel"), 2)
+
+    def test_a_worker_that_gets_no_answer_is_given_a_tunnel(self):
+        self.environment["RONDO_TIMEOUTS"] += ",direct_join=1"
+        self.assertIn("ready, through an SSH tunnel", self.output(self.launch("dropping@pc1", 1)))
 
     @exhaustive_only
     def test_a_refused_tunnel_is_named(self):
@@ -215,7 +222,7 @@ class OverSsh(Terminal):
 
 class WithoutSsh(Terminal):
     def test_a_waiting_worker_serves_one_class_after_another_on_its_port(self):
-        port, own = free_port(), free_port()
+        port, own = reserved_port(), reserved_port()
         worker = self.cli("worker", "--join", f"ws://127.0.0.1:{port}", "--code", "K7M-Q2X", "--wait", "--port", own)
         wait_until(lambda: "waiting for the host" in worker.text())
         for _ in range(2):

@@ -1,8 +1,6 @@
 """The same sites under several strategies, in the window. Usage: test_sites.py BUILD"""
-import contextlib
 import json
 import re
-import subprocess
 import unittest
 
 from journey import Journey
@@ -18,22 +16,19 @@ SETTINGS = {
 
 class Sites(Journey):
     def result_of(self, name, button=("Run", "TopBar")):
-        """The window shows the previous run's end until the new one starts, so the new recording says when that has ended."""
-        def report():
-            with contextlib.suppress(subprocess.CalledProcessError):
-                reports = [self.replay(recording) for recording in set(self.recordings()) - before]
-                return next((each for each in reports if each["status"] == "finished"), None)
         before = set(self.recordings())
         self.click(*button)
-        found = self.until(report, "the end of the run")
+        # The window creates the recording when it starts the run, and no longer shows the previous run's end then.
+        recording, = self.until(lambda: set(self.recordings()) - before, "the start of the run")
+        self.request()
         self.find("Finished.*", "TopBar")
         self.screenshot(name.replace("/", "or"))
-        return found
+        return self.replay(recording)
 
     def test_the_sites_stay_under_every_strategy(self):
         (self.home / "sites.json").write_text(json.dumps(SETTINGS))
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open", self.home / "sites.json")
         self.find("3 sites.*", "overridesText")
         self.screenshot("opened")

@@ -17,18 +17,9 @@ def is_running(process):
 
 
 class ThisPcJourney(Journey):
-    def step(self):
-        found = self.widgets(r".*([Ss]low(ed| motion)|[Ss]ped up).*(step|round) \d+.*", "TopBar")
-        return int(re.search(r"(?:step|round) (\d+)", found[0]["text"] + found[0]["accessibleDescription"])[1]) if found else 0
-
-    def await_steps(self, more):
-        first = self.until(self.step, "a step")
-        self.until(lambda: self.step() >= first + more, f"{more} more steps")
-
     def watch(self, name, steps):
-        """Starts a run, and returns once loss, bandwidth and timeline are on the screen."""
-        self.click("Run", "TopBar")
-        self.await_steps(steps)
+        """Runs until a pause after these steps, with loss, bandwidth and timeline on the screen."""
+        self.run_to(steps)
         for view in ("CurveCanvas", "TopologyView", "TimelineView"):
             self.assertTrue([each for each in self.widgets(path=f"/{view}(#\\w+)?$") if min(each["box"][2:]) > 100], view)
         self.screenshot(name)
@@ -41,8 +32,8 @@ class ThisPcJourney(Journey):
     def process_of(self, worker):
         """Selects a worker of the ring with the keyboard, and reads its popover."""
         picture = self.find(path="/TopologyView$")
-        self.xdotool("mousemove", picture["box"][0] + 12, picture["box"][1] + picture["box"][3] // 2, "click", 1)
-        self.xdotool("key", "Up", "Up", ("Up", "Right", "Down", "Left")[worker], "Return")
+        self.send("mousemove", picture["box"][0] + 12, picture["box"][1] + picture["box"][3] // 2, "click", 1)
+        self.send("key", "Up", "Up", ("Up", "Right", "Down", "Left")[worker], "Return")
         self.find(f"Worker {worker}", "Popover")
         return int(re.search(r"\d+", self.find(r"Process id \d+.*", "Popover")["accessibleDescription"])[0])
 
@@ -53,26 +44,21 @@ class ThisPc(ThisPcJourney):
         self.start()
         self.click("New experiment.*")
         self.click("This PC")
-        self.make_endless()
-        self.watch("ring", 6)
+        self.watch("ring", 4)
 
-        self.click("Pause", "TopBar")
         first = self.process_of(1)
         self.screenshot("popover")
         self.click("Kill", "Popover")
-        self.xdotool("key", "Escape")
-        self.click("Resume", "TopBar")
+        self.send("key", "Escape")
+        self.run_to(7, "Resume")
         self.until(lambda: not is_running(first), "the end of worker 1's process")
-        self.await_steps(3)
         self.screenshot("ring-killed")
 
-        self.click("Pause", "TopBar")
         os.kill(self.process_of(2), signal.SIGKILL)
-        self.xdotool("key", "Escape")
+        self.send("key", "Escape")
         last = self.process_of(3)
-        self.xdotool("key", "Escape")
-        self.click("Resume", "TopBar")
-        self.await_steps(3)
+        self.send("key", "Escape")
+        self.run_to(10, "Resume")
         self.screenshot("ring-killed-twice")
         report = self.stop()
         self.assertEqual([(fault["kind"], fault["worker"]) for fault in report["faults"]], [("kill", 1), ("kill", 2)])
@@ -84,8 +70,7 @@ class ThisPc(ThisPcJourney):
             settings = self.stop()["spec"]
             self.assertEqual((settings["run_on"], settings["cluster"]["paced"], settings["algorithm"]["kind"]), ("processes", True, kind))
 
-        self.click("Run", "TopBar")
-        self.await_steps(1)
+        self.run_to(1)
         listed = subprocess.run(["pgrep", "-s", str(self.rondo.pid), "^worker-"], capture_output=True, check=True).stdout
         workers = [int(each) for each in listed.split()]
         self.assertEqual(len(workers), 4)
@@ -94,20 +79,28 @@ class ThisPc(ThisPcJourney):
 
 
 class ComeAndGo(ThisPcJourney):
+    def step(self):
+        found = self.widgets(r".*([Ss]low(ed| motion)|[Ss]ped up).*(step|round) \d+.*", "TopBar")
+        return int(re.search(r"(?:step|round) (\d+)", found[0]["text"] + found[0]["accessibleDescription"])[1]) if found else 0
+
+    def await_steps(self, more):
+        first = self.until(self.step, "a step")
+        self.until(lambda: self.step() >= first + more, f"{more} more steps")
+
     def select(self, title):
         """Goes round the picture with the keyboard until that popover opens."""
         picture = self.find(path="/TopologyView$")
-        self.xdotool("mousemove", picture["box"][0] + 12, picture["box"][1] + picture["box"][3] // 2, "click", 1)
+        self.send("mousemove", picture["box"][0] + 12, picture["box"][1] + picture["box"][3] // 2, "click", 1)
         for key in ("Down", "Right", "Down", "Left", "Left", "Up", "Right", "Right", "Right") * 3:
-            self.xdotool("key", key, "Return")
+            self.send("key", key, "Return")
             if self.widgets(title, "Popover"):
                 return
             if self.widgets(path="Popover"):
-                self.xdotool("key", "Escape")
+                self.send("key", "Escape")
         self.fail(f"the picture has no {title}")
 
     def act(self, title, button):
-        self.click("Pause", "TopBar")
+        """Acts on a paused run, and resumes it."""
         self.select(title)
         self.screenshot(f"{title} {button}")
         self.click(button, "Popover")
@@ -126,10 +119,10 @@ class ComeAndGo(ThisPcJourney):
         self.watch("server", 2)
         self.act("Worker 0", "Kill")
         self.await_steps(3)
+        self.click("Pause", "TopBar")
         self.act("Worker 0", "Start again")
         self.await_notice("4 workers instead of 3")
-        self.xdotool(*self.point(next(each for each in self.widgets(path="TopologyView/QToolButton")
-                                      if each["accessibleName"] == "Add a worker")), "click", 1)
+        self.click_on(next(each for each in self.widgets(path="TopologyView/QToolButton") if each["accessibleName"] == "Add a worker"))
         self.await_notice("5 workers instead of 4")
         self.await_steps(3)
         self.screenshot("server-grown")

@@ -5,8 +5,12 @@ import shutil
 import unittest
 
 import test_map
+from depth import EXHAUSTIVE
 from journey import ROOT, Journey
-from ssh_room import free_port
+from ports import reserved_port
+
+# Sets of runs take minutes here. By default, e2e/tst_example_answers and e2e/tst_own_demo check them with smaller runs.
+WAITS_FOR_SETS = EXHAUSTIVE or "RONDO_SCREENSHOTS" in os.environ
 
 
 class Walkthrough(Journey):
@@ -52,7 +56,7 @@ class OwnRun(Walkthrough):
         self.click("Side by side")
         self.find("B · Parameter server.* per step", "SideBySide")
         self.screenshot("own-run-comparison")
-        self.xdotool("key", "Escape")
+        self.send("key", "Escape")
         self.find("Run", "TopBar")
 
         self.click("Simulated")
@@ -60,12 +64,12 @@ class OwnRun(Walkthrough):
         self.drag("Worker 2", "+ Site")
         self.type("Annex")
         self.drag("Worker 3", "Annex")
-        self.xdotool("mousemove", *self.place_of("Annex"), "click", 1)
+        self.send("mousemove", *self.place_of("Annex"), "click", 1)
         self.set("Uplink", "20 Mbit/s")
         self.click("Run", "TopBar")
         self.assertRegex(self.await_run(4)["verdict"]["text"], "uplink.*Annex|Annex.*uplink")
         self.screenshot("own-run-map")
-        self.xdotool("key", "ctrl+s")
+        self.send("key", "ctrl+s")
         self.choose_file("Save settings", self.home / "mine.json")
         self.until((self.home / "mine.json").exists, "saving")
 
@@ -73,7 +77,7 @@ class OwnRun(Walkthrough):
 class Readme(Journey):
     def test_the_map_comes_with_its_arithmetic(self):
         self.start()
-        self.xdotool("key", "ctrl+o")
+        self.send("key", "ctrl+o")
         self.choose_file("Open", shutil.copy(ROOT / "resources/runs/ring-order.json", self.home / "sites.json"))
         self.find(".*Oslo.*", "DerivationCard")
         self.screenshot("map-arithmetic")
@@ -96,14 +100,16 @@ class Pipelines(Walkthrough):
         self.screenshot("pipelines-gpipe")
         self.click("1F1B", "questionPage")
         self.find(r"No\. The bubble is 27% with both.* 4 micro-batches instead of 8.*", "PresetHint")
-        self.assertIn("for 8 micro-batches", self.run_all())
-        self.screenshot("pipelines-bubble")
+        if WAITS_FOR_SETS:
+            self.assertIn("for 8 micro-batches", self.run_all())
+            self.screenshot("pipelines-bubble")
 
         self.open_example("PipeDream", "What if a pipeline never flushes?")
         self.find("With PipeDream, the bubble is.*", "PresetHint")
-        self.assertRegex(self.run_all(), r"^The bubble falls from 43% to 0\.\d%, and that pays")
-        self.screenshot("pipelines-stale")
-        self.click("Network")
+        if WAITS_FOR_SETS:
+            self.assertRegex(self.run_all(), r"^The bubble falls from 43% to 0\.\d%, and that pays")
+            self.screenshot("pipelines-stale")
+            self.click("Network")
         self.find(path="/CurveCanvas")
 
 
@@ -123,8 +129,9 @@ class Convergence(Walkthrough):
         self.screenshot("convergence-clients")
         self.choose("r", "Explain the accuracy.*")
         self.find(".*[Nn]on-IID data costs.*")
-        self.until(lambda: not self.widgets(".*[Pp]rovisional.*"), "all seeds")
-        self.screenshot("convergence-answer")
+        if WAITS_FOR_SETS:
+            self.until(lambda: not self.widgets(".*[Pp]rovisional.*"), "all seeds")
+            self.screenshot("convergence-answer")
 
 
 class PhoneRehearsal(Walkthrough):
@@ -132,13 +139,13 @@ class PhoneRehearsal(Walkthrough):
 
     def pick(self, menu, *keys):
         self.click(".*", f"#{menu}$")
-        self.xdotool("key", *keys, "Return")
+        self.send("key", *keys, "Return")
 
     def test_clipping_defeats_two_attackers(self):
         self.expected_problems = [re.compile(".*(generated digits|empty seats|sign-flipped|diverged).*", re.DOTALL)]
         self.start()
         self.click("Machines", "TopBar")
-        self.fill("listenAt", f"127.0.0.1:{free_port()}")
+        self.fill("listenAt", f"127.0.0.1:{reserved_port()}")
         self.click("Train on phones.*")
         self.click("Fill seats")
         self.pick("phonesPace", "End")

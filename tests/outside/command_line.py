@@ -11,8 +11,11 @@ import textwrap
 import unittest
 from pathlib import Path
 
+import warm_trainer
+
 ROOT = Path(__file__).resolve().parents[2]
 CLI = str(Path(sys.argv.pop(1)).resolve() / "app/rondo-cli")
+TRAINER_COMMANDS = "run", "branch", "infer"
 PYTHON = os.environ.setdefault("RONDO_PYTHON", sys.executable)
 # Debian's PyTorch is imported sooner without the OpenCV and FFmpeg that it links.
 os.environ.setdefault("LD_LIBRARY_PATH", str(Path(CLI).with_name("stand_ins")))
@@ -40,8 +43,12 @@ class CommandLineTest(unittest.TestCase):
 
     def cli(self, *arguments, code=0):
         """Pass `--python PYTHON` to a command that must start Python as users do."""
-        self.last = subprocess.run([CLI, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=200,
-                                   env={**os.environ, "RONDO_PYTHON": str(WARM_PYTHON)})
+        words = list(map(str, arguments))
+        options = {"cwd": self.folder, "env": {**os.environ, "RONDO_PYTHON": str(WARM_PYTHON)}, "timeout": 200}
+        if words[0] in TRAINER_COMMANDS:
+            self.last = warm_trainer.run(Path(CLI).with_name("rondo-trainer"), words, **options)
+        else:
+            self.last = subprocess.run([CLI, *words], capture_output=True, text=True, **options)
         self.assertEqual(self.last.returncode, code, self.last.stderr + self.last.stdout[:1500])
         return self.last
 

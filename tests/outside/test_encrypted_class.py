@@ -3,7 +3,6 @@ import asyncio
 import hashlib
 import hmac
 import json
-import socket
 import ssl
 import unittest
 import urllib.error
@@ -12,6 +11,7 @@ import urllib.request
 import websockets
 from class_programs import Host
 from command_line import CommandLineTest
+from ports import reserved_port
 
 RUN = "welcome", "--set=workers=1", "--set=stop.steps=2", "--set=data.train=100", "--set=data.test=50"
 ANY_CERTIFICATE = ssl._create_unverified_context()
@@ -103,8 +103,7 @@ class EncryptedClass(CommandLineTest):
         given = codes("--code=K7M-Q2X")
         self.assertEqual([codes("--code=K7M-Q2X"), codes("--code", given[0])], [given, given])
         self.assertNotEqual(codes("--code=K7M-Q2Y")[1], given[1])
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            port = probe.getsockname()[1]
+        port = reserved_port()
         interrupted = codes(port=port)
         self.assertEqual([codes(port=port), codes("--code", interrupted[0], port=port)], [interrupted, interrupted])
 

@@ -1,6 +1,7 @@
 """A bad run never replaces a good model or checkpoint, and a healthy one leaves no extra files."""
 import json
 import random
+import os
 import signal
 import subprocess
 import time
@@ -41,12 +42,14 @@ class GoodModels(CommandLineTest):
         return self.files()[name]
 
     def interrupt(self, how, *options):
-        """Ends an endless run once it has written a periodic checkpoint."""
-        process = subprocess.Popen([CLI, "run", "run.json", "--quiet", "--set", "stop.steps=100000000", "--checkpoint-every", "50",
-                                    *options], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        self.addCleanup(process.kill)
+        """Ends a run that has paused after 160 of its 200 steps, once it has written a periodic checkpoint."""
         file = self.folder / options[options.index("--checkpoint") + 1]
         before = file.read_bytes() if file.exists() else None
+        process = self.enterContext(subprocess.Popen(
+            [CLI, "run", "run.json", "--set", "stop.steps=200", "--checkpoint-every", "50", *options], cwd=self.folder,
+            env=os.environ | {"RONDO_PAUSE_AT": "160"}, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE))
+        self.addCleanup(process.kill)
+        self.assertIn(b"paused\n", process.stderr)
         while process.poll() is None and (not file.exists() or file.read_bytes() == before):
             time.sleep(0.01)
         process.send_signal(how)

@@ -7,7 +7,6 @@ import json
 import os
 import re
 import signal
-import socket
 import subprocess
 import textwrap
 import threading
@@ -19,6 +18,7 @@ from unittest import mock
 
 from command_line import CLI, PYTHON, ROOT, CommandLineTest, manual_example
 from depth import exhaustive_only
+from ports import reserved_port
 from watch_records import watch  # It also puts the package rondo on the path.
 from rondo import real_launch
 
@@ -37,8 +37,7 @@ RANK_0_SURVIVES = "import signal\nif rank == 0: signal.signal(signal.SIGTERM, si
 
 
 def torchrun(world, *options):
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
+    port = reserved_port()
     # The redirects name no rank. PyTorch 1.13 needs them under Python 3.11.
     launcher = ["-c", real_launch.TORCHRUN] if "debian" in VERSION else ["-m", "torch.distributed.run"]  # Debian 13's has no libuv.
     return [PYTHON, *launcher, f"--nproc_per_node={world}", f"--master_port={port}", "--monitor_interval=0.1",

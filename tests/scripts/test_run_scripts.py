@@ -2,6 +2,7 @@
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -147,6 +148,11 @@ class ContainerRun(Scripts):
             self.assertEqual(self.start("docker", *options.split(), code=2), [])
 
 
+def stalls_are_allowed():
+    return subprocess.run([sys.executable, ROOT / "tests/support/stall.py", "1", "sh", "-c", "sleep 1; :"],
+                          capture_output=True).returncode == 0
+
+
 class TestsRun(Scripts):
     def setUp(self):
         super().setUp()
@@ -159,6 +165,16 @@ class TestsRun(Scripts):
         build, _, tests = self.call("tests/run", "--prepared", "--one-core", "-R", "net")
         self.assertEqual(build, f"build on {len(os.sched_getaffinity(0))}")
         self.assertEqual(tests, "ctest on 1: -j 2 --output-on-failure --no-tests=error -R net")
+
+    def test_stalls_hold_up_the_tests_processes_but_leave_their_own_stops_alone(self):
+        (self.root / "tests/support").symlink_to(ROOT / "tests/support")
+        self.stand_in("bin/ctest", 'sleep 600 & stopped=$!; kill -STOP $stopped; sleep 600 & other=$!\n'
+                                   'for each in $stopped $other; do until grep -q "tracing stop" /proc/$each/status; do :; done; done\n'
+                                   'while grep -q "tracing stop" /proc/$stopped/status; do :; done\n'
+                                   'until grep -q "(stopped)" /proc/$stopped/status; do :; done; kill -KILL $stopped $other; exit 8')
+        if not stalls_are_allowed():
+            self.skipTest("this system forbids ptrace")
+        self.assertIn("seed 7", self.call("tests/run", "--prepared", "--stalled", "7", "-R", "net", code=8)[2])
 
     def test_four_busy_loops_last_as_long_as_the_tests(self):
         self.stand_in("bin/ctest", 'until [ "$(pgrep -cf "^busy-loop .* $PWD$")" = 4 ]; do sleep 0.05; done; '

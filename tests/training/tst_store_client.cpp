@@ -6,6 +6,7 @@
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/comm/gloo/store_client.h"
+#include "tests/support/reserved_port.h"
 #include "tests/support/test_main.h"
 
 namespace tst_store_client {
@@ -71,25 +72,15 @@ class TestStoreClient : public QObject {
         const auto await =
             errorOf([&] { board.await("turn", waitLimits(60s, stop.get_token()), "the turn"); });
         QVERIFY(await && await->kind() == CommError::Kind::Cancelled);
-        std::uint16_t freePort = 0;
-        {
-            const GlooStore gone;
-            freePort = gone.port();
-        }
         const auto connect =
-            errorOf([&] { StoreClient(kHere, freePort, waitLimits(60s, stop.get_token())); });
+            errorOf([&] { StoreClient(kHere, test::reservedPort(), waitLimits(60s, stop.get_token())); });
         QVERIFY(connect && connect->kind() == CommError::Kind::Cancelled);
     }
 
     void storeThatDoesNotListen_isNamedAtTheDeadline() {
-        std::uint16_t freePort = 0;
-        {
-            const GlooStore gone;
-            freePort = gone.port();
-        }
         std::string notices;
         const auto error = errorOf([&] {
-            StoreClient(kHere, freePort, waitLimits(200ms),
+            StoreClient(kHere, test::reservedPort(), waitLimits(200ms),
                         [&](const std::string& notice) { notices += notice; });
         });
         QVERIFY(error && error->kind() == CommError::Kind::Deadline);

@@ -2,6 +2,7 @@
 
 #include <QCoreApplication>
 #include <QDeadlineTimer>
+#include <QTimer>
 #include <stdexcept>
 
 #include "ui/pages/course/lesson_panel.h"

@@ -201,7 +201,7 @@ void WebExports::start(const QString& title, const QStringList& arguments, const
         progress_->deleteLater();
     });
     progress_->show();
-    process_.start(parts_.program, arguments, std::make_shared<QTemporaryDir>());
+    process_.request(parts_.program, arguments, std::make_shared<QTemporaryDir>());
 }
 
 void WebExports::showProgress(const QByteArray& lines) {

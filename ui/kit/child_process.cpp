@@ -47,6 +47,12 @@ void ChildProcess::start(const QString& program, const QStringList& arguments,
     process_->start(program, arguments);
 }
 
+void ChildProcess::request(const QString& program, const QStringList& arguments,
+                           std::shared_ptr<QTemporaryDir> temporaryFolder) {
+    start(program, arguments, std::move(temporaryFolder));
+    request_.set(running());
+}
+
 void ChildProcess::write(const QByteArray& bytes) {
     if (running()) process_->write(bytes);
 }
@@ -73,6 +79,7 @@ QString ChildProcess::lastErrorLine() const {
 /// Stops listening to the current process, and returns it.
 QProcess* ChildProcess::detach() {
     process_->disconnect(this);
+    request_.set(false);
     return std::exchange(process_, nullptr);
 }
 

@@ -8,6 +8,8 @@
 #include <chrono>
 #include <memory>
 
+#include "ui/kit/pending_work.h"
+
 namespace rondo::ui {
 
 /// Runs one child process at a time, and owns every process that it has started until that process has ended.
@@ -39,6 +41,9 @@ class ChildProcess final : public QObject {
     /// kept until the child can no longer write into it.
     void start(const QString& program, const QStringList& arguments,
                std::shared_ptr<QTemporaryDir> temporaryFolder = {});
+    /// The same for a command that the user waits for, such as an export. It is PendingWork while it runs.
+    void request(const QString& program, const QStringList& arguments,
+                 std::shared_ptr<QTemporaryDir> temporaryFolder = {});
     void setGracePeriod(std::chrono::milliseconds period) { gracePeriod_ = period; }
     /// Writes to the standard input. Does nothing unless running().
     void write(const QByteArray& bytes);
@@ -71,6 +76,7 @@ class ChildProcess final : public QObject {
     std::chrono::milliseconds gracePeriod_;
     QProcess* process_ = nullptr;  ///< the current one; earlier ones stay child objects until they have ended
     QByteArray errorOutput_;
+    PendingWork request_{"child process"};
 };
 
 }  // namespace rondo::ui

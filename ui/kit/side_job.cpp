@@ -26,6 +26,7 @@ void SideJob::cancel() {
     stop_.request_stop();
     queued_ = nullptr;
     done_ = nullptr;
+    pending_.set(false);
 }
 
 void SideJob::wait() {
@@ -44,6 +45,7 @@ void SideJob::enqueue(std::function<void(const Token&)> work, std::function<void
     stop_ = {};
     queued_ = std::move(work);
     done_ = std::move(done);
+    pending_.set(!isPartOfRun_);
     if (order_ == Order::Overlapping || !busy()) launch();
 }
 
@@ -57,10 +59,10 @@ void SideJob::launch() {
 void SideJob::onFinished(const QThread* thread, const std::stop_token& stop) {
     // The destructor of a thread from QThread::create() waits for the thread's last instructions.
     std::erase_if(threads_, [thread](const auto& owned) { return owned.get() == thread; });
-    if (queued_)
-        launch();
-    else if (!stop.stop_requested())
-        std::exchange(done_, nullptr)();
+    if (queued_) return launch();
+    if (stop.stop_requested()) return;
+    pending_.set(false);
+    std::exchange(done_, nullptr)();
 }
 
 }  // namespace rondo::ui

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/result.h"
+#include "ui/kit/pending_work.h"
 
 namespace rondo::ui {
 
@@ -63,6 +64,8 @@ class SideJob final : public QObject {
     /// The same for work that can't be interrupted, such as writing a file. `problem` is empty on success.
     void start(Work work, Done done);
     void cancel();
+    /// For jobs that follow each other for as long as a run lasts. They don't count as PendingWork.
+    void markAsPartOfRun() { isPartOfRun_ = true; }
 
     /// True if `done` is still going to be called.
     bool pending() const { return done_ != nullptr; }
@@ -83,6 +86,8 @@ class SideJob final : public QObject {
     std::function<void(const Token&)> queued_;  ///< the latest job's work, until it gets a thread
     std::function<void()> done_;
     std::vector<std::unique_ptr<QThread>> threads_;
+    PendingWork pending_{"side job"};
+    bool isPartOfRun_ = false;
 };
 
 }  // namespace rondo::ui

@@ -82,7 +82,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     : QMainWindow(parent),
       places_(std::move(places)),
       session_(places_.sessionFile, places_.keeps),
-      controller_(store_, places_.engine, places_.recordings),
+      controller_(store_, places_.engine, places_.recordings, this),
       worker_(JoinProcess::Role::Worker, places_.engine.file) {
     setObjectName(QStringLiteral("mainWindow"));
     setWindowIcon(QIcon(QStringLiteral(":/icons/rondo.svg")));

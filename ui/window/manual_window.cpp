@@ -69,7 +69,6 @@ ManualWindow::ManualWindow(const QString& folder, QWidget* parent, Session* sess
       search_(new QLineEdit),
       pages_(new QListWidget),
       text_(new QTextBrowser) {
-    constexpr int kRelayoutAfterMs = 60;
     setObjectName(kManualKey);
     setAllowedAreas(Qt::LeftDockWidgetArea | Qt::RightDockWidgetArea);
     setWidget(new QWidget);
@@ -118,9 +117,6 @@ ManualWindow::ManualWindow(const QString& folder, QWidget* parent, Session* sess
         resize((QSize(60, 56) * theme().fontPixels).boundedTo(room.size() * 0.9));
         move(std::min(x(), room.right() - width()), std::min(y(), room.bottom() - height()));
     });
-    relayout_.setSingleShot(true);
-    relayout_.setInterval(kRelayoutAfterMs);
-    connect(&relayout_, &QTimer::timeout, this, &ManualWindow::showPage);
 
     const QStringList kept = session_ ? session_->texts(kManualKey) : QStringList();
     file_ = kept.size() == 2 && folder_.exists(kept[0]) ? kept[0] : QStringLiteral("README.md");

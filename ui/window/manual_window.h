@@ -4,8 +4,8 @@
 #include <QDockWidget>
 #include <QHash>
 #include <QStringList>
-#include <QTimer>
 
+#include "ui/kit/pending_work.h"
 #include "ui/kit/themed.h"
 
 class QLineEdit;
@@ -58,7 +58,8 @@ class ManualWindow final : public Themed<QDockWidget> {
     QString file_;
     QStringList earlier_;         ///< the pages that Back returns to
     QHash<QString, int> places_;  ///< for each page, the position in its text of the first visible line
-    QTimer relayout_;             ///< while it runs, scrolling is not the reader's
+    /// While it runs, scrolling is not the reader's.
+    DebounceTimer relayout_{std::chrono::milliseconds(60), [this] { showPage(); }};
 };
 
 }  // namespace rondo::ui

@@ -29,7 +29,6 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kKeepAfterMs = 400;
 constexpr int kRecentRuns = 10;
 
 /// True also for a damaged file with the suffix of recordings, so that the error message is about a
@@ -76,10 +75,7 @@ SettingsFiles::SettingsFiles(QWidget& window, SettingsDocument& document, RunCon
       controller_(controller),
       session_(session),
       messages_(messages) {
-    keepSoon_.setSingleShot(true);
-    keepSoon_.setInterval(kKeepAfterMs);
-    connect(&keepSoon_, &QTimer::timeout, this, &SettingsFiles::keep);
-    connect(&document_, &SettingsDocument::changed, &keepSoon_, qOverload<>(&QTimer::start));
+    connect(&document_, &SettingsDocument::changed, &keepSoon_, &DebounceTimer::start);
     connect(&document_, &SettingsDocument::changed, this, &SettingsFiles::showTitle);
     connect(&document_, &SettingsDocument::titleChanged, this, &SettingsFiles::showTitle);
     connect(&controller_, &RunController::recordingOpened, this, &SettingsFiles::onRecordingOpened);

@@ -3,8 +3,8 @@
 #include <QHash>
 #include <QMenu>
 #include <QObject>
-#include <QTimer>
 
+#include "ui/kit/pending_work.h"
 #include "ui/pages/session.h"
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/sources/run_controller.h"
@@ -111,7 +111,7 @@ class SettingsFiles final : public QObject {
     QHash<QString, QByteArray> seen_;  ///< fingerprints of files when they were last read or written
     QString aside_;                    ///< the message of setAside(), until it is shown
     QString wanted_;                   ///< the recording that is being opened for the user
-    QTimer keepSoon_;
+    DebounceTimer keepSoon_{std::chrono::milliseconds(400), [this] { keep(); }};
     QString otherTitle_;
     bool showsTitle_ = true;
 };

@@ -83,6 +83,11 @@ void RunControl::pause() {
     announce(RunState::Paused);
 }
 
+void RunControl::pauseAfter(std::int32_t steps) {
+    const std::lock_guard lock(mutex_);
+    scheduledPause_ = steps;
+}
+
 void RunControl::resume() {
     const std::lock_guard lock(mutex_);
     frozen_ = false;
@@ -200,6 +205,13 @@ RunControl::Gate RunControl::tryEnter(Rank rank, Step step) {
         lock.lock();
     }
     if (step.value >= stopAt_[rank.index()] || sharedSteps_ == 0) return Gate::End;
+    if (step.value >= scheduledPause_ && !stop_.stop_requested()) {
+        // Independent ranks that are behind catch up, so all pause after the same number of steps.
+        for (std::size_t other = 0; other < pauseAt_.size(); ++other)
+            pauseAt_[other] = std::min(pauseAt_[other], std::max(scheduledPause_, nextBorder(other)));
+        scheduledPause_ = kNever;
+        announce(RunState::Paused);
+    }
     if (step.value >= pauseAt_[rank.index()]) return Gate::Closed;
     if (holds_ && saves_ && saves_->hasGiven(rank)) return Gate::Closed;
     crossed_[rank.index()] = step.value;

@@ -47,6 +47,9 @@ class RunControl {
 
     // Commands.
     void pause();  ///< virtual: time freezes at once; elsewhere: at the next border
+    /// Pauses once, when the ranks have completed `steps` steps, or at the next border if they are past that.
+    /// Pausing and resuming before then don't change it.
+    void pauseAfter(std::int32_t steps);
     void resume();
     void stepOnce();  ///< one step more on every rank, then pause
     void stop();      ///< every rank ends at the next border
@@ -133,6 +136,7 @@ class RunControl {
     std::condition_variable changed_;
     std::vector<std::int32_t> crossed_;           // per rank: the latest border it has crossed, −1 = none
     std::vector<std::int32_t> pauseAt_, stopAt_;  // per rank: the border that is closed
+    std::int32_t scheduledPause_ = kNever;
     std::optional<std::int64_t> sharedSteps_;
     bool independent_ = false, holds_ = false;
     const bool virtualTime_;

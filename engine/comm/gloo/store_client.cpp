@@ -12,6 +12,7 @@
 #include <thread>
 #include <utility>
 
+#include "engine/base/timeouts.h"
 #include "engine/comm/communicator.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/comm/gloo/store_protocol.h"
@@ -20,7 +21,6 @@ namespace rondo {
 
 namespace {
 
-constexpr std::chrono::seconds kAnswerWithin{10};
 constexpr std::size_t kMostRead = std::size_t{16} << 20;
 
 }  // namespace
@@ -57,7 +57,7 @@ struct StoreClient::Impl {
     }
     void await(short what) {
         pollfd wait{socket, what, 0};
-        if (::poll(&wait, 1, static_cast<int>(std::chrono::milliseconds(kAnswerWithin).count())) == 0)
+        if (::poll(&wait, 1, static_cast<int>(std::chrono::milliseconds(timeouts().glooStore).count())) == 0)
             throw CommError(CommError::Kind::Deadline,
                             "the server at " + place + " does not respond like a Gloo store");
     }

@@ -16,6 +16,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/timeouts.h"
 #include "engine/comm/control/progress_rule.h"
 #include "engine/data/batches/sample_share.h"
 #include "engine/data/dataset.h"
@@ -183,7 +184,7 @@ class WorkerPool {
     virtual std::vector<ComputeTally> computeTallies(std::span<const MemberId> /*workers*/) { return {}; }
     /// Changes while bytes move to or from a rank.
     virtual std::int64_t progress() { return 0; }
-    virtual std::chrono::seconds maxWaitWithoutProgress() { return kMaxWaitWithoutProgress; }
+    virtual std::chrono::seconds maxWaitWithoutProgress() { return timeouts().noProgress; }
     /// A server's shard of the weights, as it is now.
     virtual std::vector<float> weightsOf(MemberId server) = 0;
     /// Sends a command. Never blocks; does nothing for a member that is gone.

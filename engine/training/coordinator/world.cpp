@@ -7,6 +7,7 @@
 #include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
+#include "engine/base/timeouts.h"
 #include "engine/data/sources/private_data.h"
 #include "engine/model/worker_threads.h"
 #include "engine/results/site_traffic.h"
@@ -23,11 +24,6 @@ namespace rondo {
 
 namespace {
 
-/// A rank may notice a lost peer before the coordinator does. The coordinator waits so long for its own news
-/// of the loss.
-constexpr std::chrono::seconds kNewsWithin{6};
-/// After a worker has ended, others count as lost if they send nothing for so long.
-constexpr std::chrono::seconds kSilentFor{60};
 constexpr int kMaxStallsInARow = 3;
 
 /// The coordinator kills workers itself. Only the server of a federated run removes its clients.
@@ -266,7 +262,7 @@ World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
         // connections themselves have failed.
         if (!any([](const Member& m) { return m.failed.has_value(); })) continue;
         if (!failedAt_) failedAt_ = awake_;
-        if (awake_ - *failedAt_ <= kNewsWithin) continue;
+        if (awake_ - *failedAt_ <= timeouts().lossNews) continue;
         if (!stages_ || run_.pool.wasSuspended()) return Outcome::Regroup;
         for (const Member& member : members_)
             if (member.failed)
@@ -347,8 +343,8 @@ void World::loseSilentMembers() {
     if (std::none_of(members_.begin(), members_.end(), [](const Member& m) { return !m.server && m.ended; }))
         return;
     for (Member& member : members_)
-        if (!done(member) && awake_ - std::max(member.lastMessage, progressAt_) > kSilentFor)
-            lose(member, " has sent nothing for " + std::to_string(kSilentFor.count()) + " s");
+        if (!done(member) && awake_ - std::max(member.lastMessage, progressAt_) > timeouts().silentWorker)
+            lose(member, " has sent nothing for " + std::to_string(timeouts().silentWorker.count()) + " s");
 }
 
 void World::warn(std::string text) {

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/base/timeouts.h"
 #include "engine/results/step_meters.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/resume.h"
@@ -9,13 +10,6 @@
 // The end of a world: the beginning of the next one, or the final weights.
 
 namespace rondo {
-
-namespace {
-
-/// Shorter than kMaxWaitWithoutProgress: after a failure only figures for the report are missing.
-constexpr std::chrono::seconds kLastFiguresWithin{3};
-
-}  // namespace
 
 void World::await(const std::vector<Rank>& from, std::chrono::seconds within) {
     const Nanoseconds asked = awake_;
@@ -55,7 +49,7 @@ std::optional<RankState> World::fetchState(Rank rank) {
 }
 
 void World::abandon(const std::string& why) {
-    if (!over_) halt(why, kLastFiguresWithin);
+    if (!over_) halt(why, timeouts().lastMetrics);
 }
 
 std::int64_t World::stepsDone() const {

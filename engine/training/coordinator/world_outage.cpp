@@ -3,22 +3,13 @@
 #include <algorithm>
 
 #include "engine/base/text.h"
+#include "engine/base/timeouts.h"
 #include "engine/results/step_meters.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/coordinator/world.h"
 #include "engine/training/ranks/interrupted_state.h"
 
 namespace rondo {
-
-namespace {
-
-/// Workers dial every 8 s, so the others are not far behind the first. Later ones join like new workers.
-constexpr std::chrono::seconds kOthersReturnWithin{20};
-/// How long a spare waits for the worker that still has the state of a lost part. That worker dials again
-/// after 1, 3 and 7 s.
-constexpr std::chrono::seconds kStateReturnsWithin{10};
-
-}  // namespace
 
 std::string describeWait(std::chrono::seconds timeout, const std::string& what) {
     if (timeout >= kUntilStopped)
@@ -39,7 +30,8 @@ void World::awaitReturn(std::chrono::seconds timeout) {
                                                  : "A part of the model is out of reach";
     const auto hasSuccessors = [&] { return std::ssize(run_.joined) + std::ssize(idleMembers()) >= lost; };
     const bool lostPartOnly = !noWorkerAnswered() && !run_.pool.wasSuspended();
-    const auto patience = lostPartOnly && hasSuccessors() ? std::min(timeout, kStateReturnsWithin) : timeout;
+    const auto patience =
+        lostPartOnly && hasSuccessors() ? std::min(timeout, timeouts().stateReturn) : timeout;
     warn(cause + " (" + why_ + "). " + describeWait(patience, counted(lost, "worker") + " to reconnect"));
     // The wait is part of the run's time, unless the host itself was away.
     if (run_.pool.wasSuspended()) run_.clock.pause();
@@ -53,9 +45,10 @@ void World::awaitReturn(std::chrono::seconds timeout) {
     Nanoseconds due = since + timeout;
     while (mayWaitForJoin(due)) {
         if (std::ranges::count_if(run_.joined, hadRank) >= lost) break;
-        if (lostPartOnly && hasSuccessors() && (!mayGetState || awake_ >= since + kStateReturnsWithin)) break;
+        if (lostPartOnly && hasSuccessors() && (!mayGetState || awake_ >= since + timeouts().stateReturn))
+            break;
         if (stages_ || shards_ ? hasSuccessors() : hasCandidate())
-            due = std::min<Nanoseconds>(due, awake_ + kOthersReturnWithin);
+            due = std::min<Nanoseconds>(due, awake_ + timeouts().othersReturn);
         takeNext();
     }
     waitedInVain_ = !hasSuccessors();

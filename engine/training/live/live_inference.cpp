@@ -6,6 +6,7 @@
 #include <exception>
 
 #include "engine/base/text.h"
+#include "engine/base/timeouts.h"
 #include "engine/data/text/sequence_text.h"
 #include "engine/training/tensors/inference.h"
 #include "engine/training/tensors/machine.h"
@@ -18,7 +19,6 @@ using Clock = LiveModel::Clock;
 
 constexpr std::chrono::milliseconds kFreshWeightsTimeout{20};
 constexpr std::chrono::milliseconds kGenerationTimeout{25};
-constexpr std::chrono::seconds kWorkerModelsTimeout{2};
 constexpr const char* kShapeOnlyMessage = "This run uses a shape-only model, which cannot make predictions.";
 
 std::string whyNoModel(const LiveModel::State& state) {
@@ -96,7 +96,7 @@ LiveInference::PendingRequest LiveInference::makePending(AskModel request) {
                            live_.state(),
                            {},
                            Clock::now() + kFreshWeightsTimeout,
-                           Clock::now() + kWorkerModelsTimeout};
+                           Clock::now() + timeouts().workerModels};
     for (int rank = 0; rank < pending.model.workerModels; ++rank) pending.ranks.push_back(Rank{rank});
     if (pending.ranks.empty()) pending.ranks.push_back(Rank{kNone});
     return pending;

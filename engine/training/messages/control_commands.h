@@ -21,8 +21,9 @@ namespace rondo {
 //
 //     {"do":"start","spec":"<settings, JSON as text>","record":"<file>","resume":"<file>",
 //      "weights":"<file>","checkpoint":"<file>","every":100,"branch_from":"<recording>",
-//      "branch_at":120,"kill":[2],"phones":true}                            all but spec may be left out
+//      "branch_at":120,"kill":[2],"phones":true,"pause_after":8}            all but spec may be left out
 //     {"do":"pause"}  {"do":"resume"}  {"do":"step"}  {"do":"stop"}  {"do":"quit"}
+//     {"do":"resume","pause_after":20}                                      counted from the run's start
 //     {"do":"speed","factor":0.1}
 //     {"do":"fault","fault":{"kind":"slow","worker":2,"factor":4}}          as in the settings, but
 //                                                                           without at_…: it begins now
@@ -58,6 +59,7 @@ struct StartRun {
     bool phones = false;  ///< the invited phones of the class are the clients
     /// Gets the last weights before RunEnded is sent, if the run has any and they are finite.
     std::string weightsFile = {};
+    std::int32_t pauseAfter = 0;  ///< if positive, the run pauses when it has completed this many steps
     static void fields(auto& io, auto& c) {
         io("spec", c.spec);
         io.optional("record", c.recordFile);
@@ -69,6 +71,7 @@ struct StartRun {
         io.optional("kill", c.killed);
         io.optional("phones", c.phones);
         io.optional("weights", c.weightsFile);
+        io.optional("pause_after", c.pauseAfter, 0);
     }
     bool operator==(const StartRun&) const = default;
 };
@@ -79,6 +82,8 @@ struct PauseRun {
 };
 struct ResumeRun {
     static constexpr std::string_view kind = "resume";
+    std::int32_t pauseAfter = 0;  ///< as in StartRun
+    static void fields(auto& io, auto& c) { io.optional("pause_after", c.pauseAfter, 0); }
     bool operator==(const ResumeRun&) const = default;
 };
 /// One step more, then pause.

@@ -7,6 +7,7 @@
 
 #include "engine/base/scope_exit.h"
 #include "engine/base/text.h"
+#include "engine/base/timeouts.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/results/time_split.h"
 #include "engine/serving/real_time.h"
@@ -27,8 +28,6 @@ using Wall = std::chrono::steady_clock;
 constexpr std::int64_t kFrameHeader = 48;
 /// How many times in a row a lost member is replaced, or ranks that lost each other reconnect.
 constexpr int kMaxRestarts = 3;
-/// Short, because only the metrics of model-parallel ranks are at stake.
-constexpr std::chrono::seconds kFinalMetricsTimeout{3};
 
 /// Appends the selected samples' features in their stored format.
 template <class T>
@@ -537,7 +536,7 @@ void RemoteReplicas::flushEvents() {
 /// Model-parallel ranks report their metrics when they leave.
 void RemoteReplicas::gatherFigures() {
     for (Slot& slot : slots_) leave(slot, "the run is over");
-    const auto due = Wall::now() + kFinalMetricsTimeout;
+    const auto due = Wall::now() + timeouts().lastMetrics;
     const auto isLeaving = [](const Slot& slot) { return slot.member && slot.state == State::Leaving; };
     while (std::ranges::any_of(slots_, isLeaving) && Wall::now() < due) {
         const auto message = inbox_.take(std::chrono::milliseconds(100));

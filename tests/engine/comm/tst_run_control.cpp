@@ -21,6 +21,32 @@ class TestRunControl : public QObject {
         QCOMPARE(control.tryEnter(Rank{0}, Step{1}), Gate::Open);
     }
 
+    void scheduledPause_holdsEveryRankAfterThatManySteps_once_data() {
+        QTest::addColumn<bool>("isIndependent");
+        QTest::newRow("lock-step") << false;
+        QTest::newRow("independent") << true;
+    }
+    void scheduledPause_holdsEveryRankAfterThatManySteps_once() {
+        QFETCH(bool, isIndependent);
+        RunControl control(2, false);
+        if (isIndependent) control.makeIndependent();
+        std::vector<RunState> states;
+        control.listen([&](RunState state) { states.push_back(state); });
+        control.pauseAfter(3);
+        control.resume();  // does not cancel it
+        for (const Rank rank : {Rank{0}, Rank{1}}) {
+            for (int step = 0; step < 3; ++step) QCOMPARE(control.tryEnter(rank, Step{step}), Gate::Open);
+            QCOMPARE(control.tryEnter(rank, Step{3}), Gate::Closed);
+        }
+        QCOMPARE(states, (std::vector{RunState::Running, RunState::Running, RunState::Paused}));
+        control.resume();
+        for (int step = 3; step < 6; ++step) QCOMPARE(control.tryEnter(Rank{0}, Step{step}), Gate::Open);
+        control.pauseAfter(1);  // is in the past
+        QCOMPARE(control.tryEnter(Rank{0}, Step{6}), Gate::Closed);
+        control.stop();
+        QCOMPARE(control.tryEnter(Rank{0}, Step{6}), Gate::End);
+    }
+
     void requestedCheckpoint_isSavedByEachRankOnce_atTheFirstBorderNoneHasCrossed() {
         RunControl control(2, false);
         std::vector<std::pair<int, Save>> given;

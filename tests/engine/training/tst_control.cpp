@@ -20,6 +20,8 @@ class TestControl : public QObject {
                                                       InvitePhones{{true, 0.25, 10, true, 3}},
                                                       PauseRun{},
                                                       ResumeRun{},
+                                                      ResumeRun{.pauseAfter = 20},
+                                                      StartRun{.spec = "{}", .pauseAfter = 8},
                                                       StepRun{},
                                                       StopRun{},
                                                       SetSpeed{0},

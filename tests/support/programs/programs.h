@@ -1,7 +1,5 @@
 #pragma once
 
-#include <netinet/in.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <QJsonArray>
@@ -43,7 +41,7 @@ struct Outcome {
 
 inline Outcome outcomeOf(QProcess& process) {
     Outcome outcome;
-    if (!process.waitForFinished(120'000)) return outcome;
+    if (!process.waitForFinished(600'000)) return outcome;  // only for a program that hangs
     outcome.code = process.exitStatus() == QProcess::NormalExit ? process.exitCode() : -process.exitCode();
     outcome.out = QString::fromUtf8(process.readAllStandardOutput());
     outcome.err = QString::fromUtf8(process.readAllStandardError());
@@ -83,6 +81,23 @@ struct Program : QProcess {
         return exitStatus() == NormalExit ? exitCode() : -1;
     }
     QJsonObject json() { return QJsonDocument::fromJson(readAllStandardOutput()).object(); }
+};
+
+/// A run that has paused after `steps` steps, and waits for a signal. It must not be --quiet.
+struct PausedProgram : Program {
+    bool hasPaused = false;
+    QString errors;
+    PausedProgram(const QStringList& arguments, int steps, const QString& folder = {})
+        : Program(arguments, folder, pausingAfter(steps)) {
+        setReadChannel(StandardError);
+        while (!hasPaused && waitForReadyRead(120'000))
+            hasPaused = (errors += QString::fromUtf8(readAll())).split('\n').contains("paused");
+    }
+    static QProcessEnvironment pausingAfter(int steps) {
+        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+        environment.insert("RONDO_PAUSE_AT", QString::number(steps));
+        return environment;
+    }
 };
 
 /// A host that waits for its workers, and how to join it.
@@ -160,22 +175,6 @@ inline void compareUpToRounding(const QJsonObject& gloo, const QJsonObject& thre
     QVERIFY(std::abs(gloo["weights_l2"].toDouble() - norm) < 1e-5 * norm);
     QCOMPARE(gloo["traffic"].toObject()["payload_bytes"], threads["traffic"].toObject()["payload_bytes"]);
     QCOMPARE(gloo["history"].toArray().size(), threads["history"].toArray().size());
-}
-
-/// A port of loopback that is free now. It lies below those that the system gives to outgoing connections, of
-/// which tests that run meanwhile have thousands.
-inline QString freePort() {
-    static int next = ::getpid() * 61;
-    for (;;) {
-        const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
-        sockaddr_in address{};
-        address.sin_family = AF_INET;
-        address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        address.sin_port = htons(static_cast<std::uint16_t>(20'000 + next++ % 12'000));
-        const bool isFree = ::bind(socket, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-        ::close(socket);
-        if (isFree) return QString::number(ntohs(address.sin_port));
-    }
 }
 
 /// Environment of a window without a display, with its settings and data in that folder.

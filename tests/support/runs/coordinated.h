@@ -12,6 +12,7 @@
 #include <thread>
 #include <vector>
 
+#include "engine/base/timeouts.h"
 #include "engine/comm/local/local_network.h"
 #include "engine/training/coordinator/coordinated_run.h"
 #include "engine/training/ranks/remote_rank.h"
@@ -224,7 +225,7 @@ class ThreadWorkerPool final : public WorkerPool {
     std::atomic<Nanoseconds> skippedTime{};
     std::atomic<bool> bytesMove = false;
     std::int64_t progress() override { return bytesMove ? now().count() : 0; }
-    std::chrono::seconds patience = kMaxWaitWithoutProgress;
+    std::chrono::seconds patience = timeouts().noProgress;
     std::chrono::seconds maxWaitWithoutProgress() override { return patience; }
 
   private:

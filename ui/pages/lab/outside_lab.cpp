@@ -2,6 +2,7 @@
 
 #include <QDesktopServices>
 #include <QDir>
+#include <QTimer>
 
 #include "engine/outside/exercise/exercise.h"
 #include "engine/outside/live/record_sources.h"
@@ -61,10 +62,6 @@ QStringList tracesAmong(const QList<QUrl>& urls) {
 }
 
 OutsideLab::OutsideLab(const Parts& parts) : LabMode(&parts.lab), parts_(parts) {
-    constexpr int kSettleMs = 200;  // editors save in several steps
-    settle_.setSingleShot(true);
-    settle_.setInterval(kSettleMs);
-    connect(&settle_, &QTimer::timeout, this, &OutsideLab::offerRerun);
     connect(&parts_.controller.store(), &RunStore::changed, this, &OutsideLab::onStore);
     connect(&parts_.controller, &RunController::recordingRefused, this, [this](const QString& file) {
         if (file == recording_) onFailed({});
@@ -122,7 +119,7 @@ void OutsideLab::watchFile() {
     // Many editors replace the file, which only its folder notices.
     watcher_ = new QFileSystemWatcher({path_, QFileInfo(path_).path()}, this);
     for (const auto changed : {&QFileSystemWatcher::fileChanged, &QFileSystemWatcher::directoryChanged})
-        connect(watcher_, changed, &settle_, qOverload<>(&QTimer::start));
+        connect(watcher_, changed, &settle_, &DebounceTimer::start);
 }
 
 /// Shows an exercise's untouched starter file beside its statement, and a script that may not run yet beside

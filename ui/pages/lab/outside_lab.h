@@ -1,9 +1,9 @@
 #pragma once
 
 #include <QFileSystemWatcher>
-#include <QTimer>
 #include <QUrl>
 
+#include "ui/kit/pending_work.h"
 #include "ui/pages/lab/lab_mode.h"
 #include "ui/pages/lab/script_on_disk.h"
 #include "ui/run/sources/run_controller.h"
@@ -106,7 +106,8 @@ class OutsideLab final : public LabMode {
     bool estimating_ = false, calibrating_ = false;
     QByteArray fingerprint_;  ///< of the script when it last ran
     QFileSystemWatcher* watcher_ = nullptr;
-    QTimer settle_;
+    /// Editors save in several steps.
+    DebounceTimer settle_{std::chrono::milliseconds(200), [this] { offerRerun(); }};
 };
 
 }  // namespace rondo::ui

@@ -49,7 +49,7 @@ void ModelExport::start(const RecordedRun& run, const QString& file) {
             return Q_EMIT done(file, problem);
         arguments << QStringLiteral("--settings") << settings;
     }
-    process_.start(program_, arguments, folder);
+    process_.request(program_, arguments, folder);
 }
 
 }  // namespace rondo::ui

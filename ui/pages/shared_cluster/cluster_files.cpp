@@ -24,7 +24,6 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kDraftAfterMs = 400;
 constexpr int kMaxJobsSetAside = 200;  ///< more would slow the session down
 constexpr const char *kClusterFileKey = "cluster/file", *kClusterDirtyKey = "cluster/dirty",
                      *kClusterExampleKey = "cluster/example";
@@ -85,11 +84,8 @@ ClusterFiles::ClusterFiles(QWidget& window, ClusterDocument& document, Session& 
       session_(session),
       messages_(messages),
       draftFile_(std::move(draftFile)) {
-    keepSoon_.setSingleShot(true);
-    keepSoon_.setInterval(kDraftAfterMs);
-    connect(&keepSoon_, &QTimer::timeout, this, &ClusterFiles::writeDraft);
-    connect(&document, &ClusterDocument::changed, &keepSoon_, qOverload<>(&QTimer::start));
-    connect(&document, &ClusterDocument::saved, &keepSoon_, qOverload<>(&QTimer::start));
+    connect(&document, &ClusterDocument::changed, &keepSoon_, &DebounceTimer::start);
+    connect(&document, &ClusterDocument::saved, &keepSoon_, &DebounceTimer::start);
 }
 
 Result<ClusterFiles::Loaded> ClusterFiles::read(const QString& file) {

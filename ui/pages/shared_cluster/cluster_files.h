@@ -1,8 +1,8 @@
 #pragma once
 
 #include <QObject>
-#include <QTimer>
 
+#include "ui/kit/pending_work.h"
 #include "ui/kit/side_job.h"
 #include "ui/pages/session.h"
 #include "ui/pages/shared_cluster/cluster_document.h"
@@ -70,7 +70,7 @@ class ClusterFiles final : public QObject {
     const QString draftFile_;
     QString traceMessage_;  ///< about the table that was read last
     bool asks_ = true;
-    QTimer keepSoon_;
+    DebounceTimer keepSoon_{std::chrono::milliseconds(400), [this] { writeDraft(); }};
     SideJob reader_, draftWriter_;
 };
 

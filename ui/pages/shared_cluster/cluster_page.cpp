@@ -77,9 +77,6 @@ ClusterPage::ClusterPage(const Parts& parts, JobWorkloads workloads)
     makeCards();
     views_.insert(views_.end(), tabs_->views().begin(), tabs_->views().end());
     connectMachines();
-    outdated_.setSingleShot(true);
-    outdated_.setInterval(kOutdatedAfterMs);
-    connect(&outdated_, &QTimer::timeout, this, &ClusterPage::showResults);
     connect(&parts.simulator, &ClusterSimulator::changed, this, &ClusterPage::onSimulatorChanged);
     connect(&parts.document, &ClusterDocument::changed, this, [this](bool replaced) {
         if (replaced) onReplaced();

@@ -1,9 +1,9 @@
 #pragma once
 
-#include <QTimer>
 #include <QWidget>
 #include <vector>
 
+#include "ui/kit/pending_work.h"
 #include "ui/kit/themed.h"
 #include "ui/pages/shared_cluster/cluster_tabs.h"
 #include "ui/pages/shared_cluster/jobs_page.h"
@@ -68,7 +68,7 @@ class ClusterPage final : public Themed<QWidget> {
     ClusterTabs* tabs_;
     QWidget *formCard_ = nullptr, *centre_ = nullptr, *charts_ = nullptr, *metricsCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
-    QTimer outdated_;
+    DebounceTimer outdated_{kOutdatedAfter, [this] { showResults(); }};
 };
 
 }  // namespace rondo::ui

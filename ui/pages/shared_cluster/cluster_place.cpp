@@ -3,6 +3,7 @@
 #include <QEventLoop>
 #include <QMenu>
 #include <QPushButton>
+#include <QTimer>
 #include <utility>
 
 #include "ui/kit/controls.h"

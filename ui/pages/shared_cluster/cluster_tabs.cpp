@@ -32,9 +32,6 @@ ClusterTabs::ClusterTabs(ClusterDocument& document, ClusterFocus& focus, const C
     addPage(policies_, "policies", tr("Policies"));
     addPage(sweep_, "checkpoints", tr("Checkpoints"));
     addPage(training_, "training", tr("Training"));
-    outdated_.setSingleShot(true);
-    outdated_.setInterval(kOutdatedAfterMs);
-    connect(&outdated_, &QTimer::timeout, this, &ClusterTabs::dropOutdated);
     connect(&simulator, &ClusterSimulator::changed, this, &ClusterTabs::onSimulatorChanged);
     connect(&focus, &ClusterFocus::indexChanged, this, [this] {
         if (!focus_.index()) policies_->setPolicies({}), sweep_->setSweep({});

@@ -1,9 +1,9 @@
 #pragma once
 
 #include <QTabWidget>
-#include <QTimer>
 #include <vector>
 
+#include "ui/kit/pending_work.h"
 #include "ui/kit/themed.h"
 #include "ui/pages/shared_cluster/cluster_trainer.h"
 #include "ui/pages/shared_cluster/views/cluster_view.h"
@@ -13,6 +13,9 @@ namespace rondo::ui {
 class PoliciesView;
 class SweepView;
 class TrainingPanel;
+
+/// An outdated picture stays as it is for so long, so that it doesn't flicker while a slider is dragged.
+inline constexpr std::chrono::milliseconds kOutdatedAfter{150};
 
 /// The bottom card of the Cluster page. The comparison of policies and the checkpoint sweep are simulated on
 /// another thread while their tab is shown.
@@ -44,11 +47,8 @@ class ClusterTabs final : public Themed<QTabWidget> {
     TrainingPanel* training_;
     std::vector<ClusterView*> views_;
     bool policiesCurrent_ = false, sweepCurrent_ = false;
-    QTimer outdated_;
+    DebounceTimer outdated_{kOutdatedAfter, [this] { dropOutdated(); }};
     SideJob job_;
 };
-
-/// An outdated picture stays as it is for so long, so that it doesn't flicker while a slider is dragged.
-inline constexpr int kOutdatedAfterMs = 150;
 
 }  // namespace rondo::ui

@@ -25,8 +25,6 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kPauseMs = 200;  ///< in typing, before the files are looked at
-
 /// Empty for data that isn't in files.
 std::string pathOf(const DataSpec& data) {
     return std::visit(
@@ -84,11 +82,8 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
 
     columns_->setCaseSensitivity(Qt::CaseInsensitive);
     connect(columns_, qOverload<const QString&>(&QCompleter::activated), this, &DataPreviewBox::labelWanted);
-    wait_.setSingleShot(true);
-    wait_.setInterval(kPauseMs);
-    connect(&wait_, &QTimer::timeout, this, &DataPreviewBox::look);
     for (const auto changed : {&QFileSystemWatcher::fileChanged, &QFileSystemWatcher::directoryChanged})
-        connect(&watcher_, changed, &wait_, qOverload<>(&QTimer::start));
+        connect(&watcher_, changed, &wait_, &DebounceTimer::start);
     connect(&loader_, &OverviewLoader::found, this, [this](const auto& overview) {
         looking_ = !overview->whole;
         Q_EMIT resizing([&] { show(overview); });

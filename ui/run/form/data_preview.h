@@ -3,11 +3,11 @@
 #include <QFileSystemWatcher>
 #include <QLineEdit>
 #include <QPointer>
-#include <QTimer>
 #include <QWidget>
 #include <functional>
 #include <string>
 
+#include "ui/kit/pending_work.h"
 #include "ui/kit/themed.h"
 #include "ui/run/form/column_table.h"
 #include "ui/run/settings/overview_loader.h"
@@ -61,7 +61,8 @@ class DataPreviewBox final : public Themed<QWidget> {
     ImageTransforms transforms_;
     std::shared_ptr<const DataOverview> overview_;
     OverviewLoader loader_;
-    QTimer wait_;                 ///< until typing pauses
+    /// The files are read once typing pauses.
+    DebounceTimer wait_{std::chrono::milliseconds(200), [this] { look(); }};
     QFileSystemWatcher watcher_;  ///< of the path: a mended table is looked at again
     bool looking_ = false, isProblem_ = false;
     QString saidElsewhere_;

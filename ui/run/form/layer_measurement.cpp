@@ -36,8 +36,8 @@ void LayerMeasurement::start() {
     }
     settings.close();
     Q_EMIT busyChanged(true);
-    process_.start(program_, {QStringLiteral("measure"), file("settings.json"), QStringLiteral("--out"),
-                              file("timed.json")});
+    process_.request(program_, {QStringLiteral("measure"), file("settings.json"), QStringLiteral("--out"),
+                                file("timed.json")});
 }
 
 void LayerMeasurement::onExit() {

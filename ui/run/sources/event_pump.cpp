@@ -36,6 +36,7 @@ struct EventPump::Decoded {
 };
 
 EventPump::EventPump(RunStore& store, QObject* parent) : QObject(parent), store_(store) {
+    decoder_.markAsPartOfRun();
     frame_.setInterval(kFrameMs);
     frame_.setTimerType(Qt::PreciseTimer);
     connect(&frame_, &QTimer::timeout, this, &EventPump::onFrame);

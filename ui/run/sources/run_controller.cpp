@@ -67,8 +67,19 @@ bool RunController::slowed() const {
 
 void RunController::setState(State state) {
     state_ = state;
+    if (state != State::Stopping) stateRequest_.set(false);
     engine_.setTraining(live() && store_.hasRun());
     Q_EMIT stateChanged();
+}
+
+void RunController::requestState(const ControlCommand& command) {
+    stateRequest_.set(live());
+    engine_.send(command);
+}
+
+void RunController::requestResponse(const ControlCommand& command) {
+    modelRequest_.set(true);
+    engine_.send(command);
 }
 
 void RunController::cancelLoading() {
@@ -109,6 +120,7 @@ void RunController::start(const RunSpec& spec, StartRun command) {
     command.spec = prettyPrint(settings);
     command.recordFile = file_.toStdString();
     if (!file_.isEmpty()) command.weightsFile = RecordingsFolder::weightsOf(file_).toStdString();
+    command.pauseAfter = std::exchange(pauseAfter_, 0);
     engine_.send(command);
     engine_.send(SetSpeed{speed_});
 }
@@ -117,8 +129,8 @@ void RunController::pause() {
     if (watching() || (state_ != State::Running && state_ != State::Preparing)) return;
     Q_EMIT frozenChanged(true);
     if (source_ == Source::Replay) return player_.pause();
+    if (state_ != State::Preparing) return requestState(PauseRun{});
     engine_.send(PauseRun{});
-    if (state_ != State::Preparing) return;
     willPause_ = true;
     Q_EMIT stateChanged();
 }
@@ -127,7 +139,7 @@ void RunController::resume() {
     if (watching()) return;
     Q_EMIT frozenChanged(false);
     if (source_ == Source::Replay) return player_.play();
-    if (state_ == State::Paused) engine_.send(ResumeRun{});
+    if (state_ == State::Paused) requestState(ResumeRun{std::exchange(pauseAfter_, 0)});
     if (!willPause()) return;
     engine_.send(ResumeRun{});
     willPause_ = false;
@@ -187,7 +199,7 @@ void RunController::stop() {
         engine_.kill();
         return;
     }
-    engine_.send(StopRun{});
+    requestState(StopRun{});
     setState(State::Stopping);
 }
 
@@ -227,15 +239,15 @@ void RunController::saveCheckpoint(const QString& file) {
 }
 
 void RunController::saveModel(const QString& file) {
-    if (keepsModel()) engine_.send(WriteModel{file.toStdString()});
+    if (keepsModel()) requestResponse(WriteModel{file.toStdString()});
 }
 
 void RunController::ask(const AskModel& question) {
-    if (canAsk()) engine_.send(question);
+    if (canAsk()) requestResponse(question);
 }
 
 void RunController::examine() {
-    if (canAsk()) engine_.send(ExamineModel{});
+    if (canAsk()) requestResponse(ExamineModel{});
 }
 
 void RunController::reconstruct(ReconstructPicture question) {
@@ -330,6 +342,8 @@ void RunController::onPlayer() {
 }
 
 void RunController::onStore(const RunStore::Changes& changes) {
+    // The response to a question about an earlier run is dropped.
+    if (changes.reset || changes.has<ModelAnswered, ModelExamined, Notice>()) modelRequest_.set(false);
     if (!changes.state || !(live() || watching()) || store_.interrupted()) return;
     if (store_.ended()) {
         if (store_.state() == RunState::Failed) {
@@ -387,6 +401,7 @@ void RunController::onWatcher() {
 }
 
 void RunController::onEngineEnded(const QString& why) {
+    modelRequest_.set(false);
     pump_.finishDecoding();
     if (live()) pump_.flush();
     const bool duringRun = live();

@@ -3,6 +3,7 @@
 #include <QObject>
 #include <optional>
 
+#include "ui/kit/pending_work.h"
 #include "ui/run/sources/engine_process.h"
 #include "ui/run/sources/event_pump.h"
 #include "ui/run/sources/join_process.h"
@@ -23,6 +24,8 @@ enum class Severity { Information, Warning, Error };
 /// arrived stay in the store. Thread: GUI only.
 class RunController final : public QObject {
     Q_OBJECT
+    // Set by the journeys: the next run that starts or resumes pauses when it has completed this many steps.
+    Q_PROPERTY(int pauseAfter MEMBER pauseAfter_)
   public:
     enum class State { Idle, Preparing, Running, Paused, Stopping };
     enum class Source { None, Live, Replay, Watch };  ///< of the events on the screen
@@ -144,6 +147,10 @@ class RunController final : public QObject {
     void start(const RunSpec& spec, StartRun command);
     void command(const ControlCommand& command);
     void setState(State state);
+    /// Sends a command to which the live run responds with a new state.
+    void requestState(const ControlCommand& command);
+    /// Sends a command to which the training process responds with an event.
+    void requestResponse(const ControlCommand& command);
     void onStore(const RunStore::Changes& changes);
     void onEngineEnded(const QString& why);
     void onDamage(const QString& problem);
@@ -166,6 +173,8 @@ class RunController final : public QObject {
     RecordingsFolder folder_;
     State state_ = State::Idle;
     Source source_ = Source::None;
+    PendingWork stateRequest_{"command for the run"}, modelRequest_{"request to the model"};
+    int pauseAfter_ = 0;
     double speed_ = 0;
     QString file_;
     QString failure_;

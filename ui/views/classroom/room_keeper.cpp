@@ -23,6 +23,8 @@ RoomKeeper::RoomKeeper(EngineProcess& engine, QObject* parent) : QObject(parent)
         if (wanted_) store_.setLost(tr("The training process keeps crashing."));
     });
     connect(&store_, &RoomStore::changed, this, &RoomKeeper::sendOrder);
+    connect(&store_, &RoomStore::changed, this,
+            [this] { opening_.set(store_.state() == RoomStore::State::Opening); });
 }
 
 void RoomKeeper::sendOrder() {

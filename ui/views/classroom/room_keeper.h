@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "engine/training/messages/control_commands.h"
+#include "ui/kit/pending_work.h"
 #include "ui/run/sources/engine_process.h"
 #include "ui/views/classroom/room_store.h"
 
@@ -57,6 +58,7 @@ class RoomKeeper final : public QObject {
 
     EngineProcess& engine_;
     RoomStore store_;
+    PendingWork opening_{"opening the class"};
     Poll poll_;
     PhoneSettings phoneSettings_;
     PhonesChanged phones_;

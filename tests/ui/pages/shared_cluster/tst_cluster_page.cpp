@@ -7,6 +7,7 @@
 #include <QSignalSpy>
 #include <QTabBar>
 #include <QTableWidget>
+#include <QTimer>
 #include <set>
 
 #include "engine/shared_cluster/jobs_json.h"

@@ -13,6 +13,7 @@
 #include "engine/training/messages/control_commands.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/pending_count.h"
 #include "ui/run/sources/run_controller.h"
 
 namespace tst_run_controller {
@@ -120,13 +121,16 @@ class TestRunController final : public QObject {
         RunController controller(store, fake("endless"), folder_->path());
         controller.run(RunSpec{});
         QTRY_COMPARE(controller.state(), State::Running);
-        controller.pause();
-        QTRY_COMPARE(controller.state(), State::Paused);
-        controller.resume();
-        QTRY_COMPARE(controller.state(), State::Running);
+        for (const auto& [command, state] : {std::pair(&RunController::pause, State::Paused),
+                                             std::pair(&RunController::resume, State::Running)}) {
+            (controller.*command)();
+            QTRY_COMPARE(test::pendingCount(), 0);
+            QCOMPARE(controller.state(), state);
+        }
         controller.stop();
         QCOMPARE(controller.state(), State::Stopping);
-        QTRY_COMPARE(controller.state(), State::Idle);
+        QTRY_COMPARE(test::pendingCount(), 0);
+        QCOMPARE(controller.state(), State::Idle);
     }
 
     void injectedFault_reachesTheRun() {

@@ -27,9 +27,6 @@ LessonPlayer::LessonPlayer(const Parts& parts, Lesson lesson, LessonProgress pro
       results_(lesson_, parts.presets.toStdString(), parts.folder),
       runner_(parts.controller, parts.live, parts.engine) {
     if (progress_.page < 0 || progress_.page >= std::ssize(lesson_.pages)) progress_.page = 0;
-    votesArrived_.setSingleShot(true);
-    votesArrived_.setInterval(50);
-    connect(&votesArrived_, &QTimer::timeout, this, &LessonPlayer::changed);
     connect(&results_, &LessonResults::loaded, this, &LessonPlayer::update);
     connect(&runner_, &LessonRunner::changed, this, &LessonPlayer::update);
     connect(&runner_, &LessonRunner::starting, this, &LessonPlayer::starting);

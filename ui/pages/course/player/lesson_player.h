@@ -1,10 +1,10 @@
 #pragma once
 
 #include <QObject>
-#include <QTimer>
 #include <map>
 #include <optional>
 
+#include "ui/kit/pending_work.h"
 #include "ui/pages/course/player/lesson_outcome.h"
 #include "ui/pages/course/player/lesson_polls.h"
 #include "ui/pages/course/player/lesson_runner.h"
@@ -135,7 +135,8 @@ class LessonPlayer final : public QObject {
     LessonResults results_;
     LessonRunner runner_;
     std::map<int, LessonTrial> trials_;  ///< by page
-    QTimer votesArrived_;                ///< a burst of votes is announced once
+    /// A burst of votes is announced once.
+    DebounceTimer votesArrived_{std::chrono::milliseconds(50), [this] { Q_EMIT changed(); }};
     bool hosted_ = false, askWithNames_ = false;
 };
 
