@@ -26,7 +26,7 @@ from teacher import wait_for  # noqa: E402
 
 MODIFIERS = {"alt": ("Alt", 18, 1), "ctrl": ("Control", 17, 2), "meta": ("Meta", 91, 4), "shift": ("Shift", 16, 8)}
 KEYS = {"Return": ("Enter", 13), "Escape": ("Escape", 27), "Left": ("ArrowLeft", 37), "Up": ("ArrowUp", 38), "Right": ("ArrowRight", 39),
-        "Down": ("ArrowDown", 40), "F5": ("F5", 116), "F11": ("F11", 122), "Pause": ("Pause", 19)}
+        "Down": ("ArrowDown", 40), "F5": ("F5", 116), "F11": ("F11", 122), "Pause": ("Pause", 19), "PrintScreen": ("PrintScreen", 44)}
 UPGRADE = {"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg=="}
 
 
@@ -204,13 +204,17 @@ class InChromium(Served):
         self.await_input()
 
     def await_input(self):
-        """Input reaches the window late, but in order. The marker is repeated, because no window may have the focus."""
+        """Input reaches the window late, but in order. The marker is repeated, because no window may have the focus.
+        Two keys take turns, so that a late repetition of the previous marker cannot pass for this one."""
         def has_arrived():
-            self.press("Pause")
+            self.press(marker)
             self.request()
-            return self.state()["markers"] > before
-        before = self.state()["markers"]
+            return self.state()["marker"] == marker
+        marker = "PrintScreen" if self.state()["marker"] == "Pause" else "Pause"
+        # noVNC holds a move of the pointer back for up to 17 ms, and a page's timers fire in order.
+        self.tab.call("Runtime.evaluate", expression="new Promise(done => setTimeout(done, 20))", awaitPromise=True)
         self.until(has_arrived, "the arrival of the input")
+        self.request()
 
     def screenshot(self, name, moves_mouse=True):
         if folder := os.environ.get("RONDO_SCREENSHOTS"):

@@ -37,9 +37,11 @@ class WindowProbe final : public QObject {
             keys_ += event->type() == QEvent::KeyPress ? 1 : 0;
             clicks_ += event->type() == QEvent::MouseButtonPress ? 1 : 0;
         }
-        if (event->type() == QEvent::KeyPress && watched->isWindowType() &&
-            static_cast<QKeyEvent*>(event)->key() == Qt::Key_Pause)
-            ++markers_;
+        if (event->type() == QEvent::KeyPress && watched->isWindowType()) {
+            const int key = static_cast<QKeyEvent*>(event)->key();
+            if (key == Qt::Key_Pause || key == Qt::Key_Print)
+                marker_ = key == Qt::Key_Pause ? "Pause" : "PrintScreen";
+        }
         if (auto* shown = qobject_cast<QWidget*>(watched);
             shown && event->type() == QEvent::Show && shown->isWindow())
             requests_.noteShown(*shown);
@@ -84,7 +86,7 @@ class WindowProbe final : public QObject {
                                 {"windows", QJsonArray::fromStringList(windows)},
                                 {"active", active && (!modal || modal == active)},
                                 {"inputs", QJsonObject{{"keys", keys_}, {"clicks", clicks_}}},
-                                {"markers", markers_},
+                                {"marker", marker_},
                                 {"problems", QJsonArray::fromStringList(problems_)},
                                 {"speeds", QJsonArray::fromStringList(speeds_)}};
         std::ofstream(file_ + ".part") << QJsonDocument(state).toJson(QJsonDocument::Compact).toStdString();
@@ -95,7 +97,7 @@ class WindowProbe final : public QObject {
     Requests requests_{QString::fromStdString(file_ + ".socket"), [this] { writeState(); }};
     QStringList problems_, speeds_;
     int frame_ = 0;
-    int markers_ = 0;            ///< presses of the Pause key, which tell that earlier input has arrived
+    const char* marker_ = "";    ///< the latest of two keys that tell that earlier input has arrived
     int keys_ = 0, clicks_ = 0;  ///< that have reached the main window
 };
 
