@@ -198,11 +198,14 @@ class MessageConformance : public QObject {
             const std::vector<float> values(1000, static_cast<float>(rank));
             std::vector<int> received(kWorld);
             for (int turn = 0; turn < kTurns; ++turn) {
+                // A send may wait for its receiver. With one tag for all turns, two ranks could each take a
+                // faster rank's next message instead of the other's, and then wait for each other.
+                const auto tag = static_cast<Tag>(turn);
                 std::vector<SendTicket> tickets;
                 for (int to = 0; to < kWorld; ++to)
-                    if (to != rank) tickets.push_back(comm.beginSend(Rank{to}, parcelOf(values, 8)));
+                    if (to != rank) tickets.push_back(comm.beginSend(Rank{to}, parcelOf(values, tag)));
                 for (int i = 0; i < kWorld - 1; ++i) {
-                    const Rank from = comm.receiveAny(8, [&](Rank sender, ReceivedBytes bytes) {
+                    const Rank from = comm.receiveAny(tag, [&](Rank sender, ReceivedBytes bytes) {
                         if (floatIn(bytes) != static_cast<float>(sender.value) || bytes.size() != 4000)
                             throw std::runtime_error("a message of another rank");
                     });
