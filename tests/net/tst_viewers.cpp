@@ -314,13 +314,18 @@ class TestViewers : public QObject {
         QCOMPARE(python.exitCode(), 3);
     }
 
-    void twoHundredViewers_allGetEverything() {
-        SKIP_UNLESS_EXHAUSTIVE();
+    void manyViewers_allGetEverything_data() {
+        QTest::addColumn<int>("viewers");
+        for (const int viewers : {8, 200}) QTest::addRow("%d viewers", viewers) << viewers;
+    }
+    void manyViewers_allGetEverything() {
+        SKIP_UNLESS_SAMPLED(2);
+        QFETCH(int, viewers);
         TestRoom room(quickViewers());
         std::vector<std::unique_ptr<Watcher>> watchers;
-        watchers.reserve(200);
+        watchers.reserve(static_cast<std::size_t>(viewers));
         // One thread derives all keys, so a crowd would miss the handshake's deadline on a busy machine.
-        for (int i = 0; i < 200; ++i)
+        for (int i = 0; i < viewers; ++i)
             QVERIFY(watchers.emplace_back(std::make_unique<Watcher>(room))->untilJoined());
         const std::vector<Event> run = rondo::test::madeRun(5000);
         QElapsedTimer timer;
@@ -328,8 +333,8 @@ class TestViewers : public QObject {
         publishAll(*room.host, run);
         const double publishing = static_cast<double>(timer.nsecsElapsed()) / static_cast<double>(run.size());
         for (const auto& watcher : watchers) QVERIFY(watcher->untilEndOfRun());
-        qInfo("%zu events to 200 viewers: %.0f ns an event for the publisher, all there after %lld ms",
-              run.size(), publishing, timer.elapsed());
+        qInfo("%zu events to %d viewers: %.0f ns an event for the publisher, all there after %lld ms",
+              run.size(), viewers, publishing, timer.elapsed());
         for (const auto& watcher : watchers) {
             QVERIFY2(watcher->damage.empty(), watcher->damage.c_str());
             QCOMPARE(watcher->steps() + watcher->reportedLost(), std::uint64_t{5000});

@@ -24,12 +24,10 @@ class SharedBudget(CommandLineTest):
         self.assertNotIn("alone", self.train("algorithm.shared_budget=false", 'stop={"seconds":1}')["verdict"]["text"])
         self.assertNotIn("alone", shared["verdict"]["text"])
 
-    @exhaustive_only
     def test_the_stragglers_cost_is_what_a_run_without_it_saves(self):
         slow, equal = self.train("workers=2", "stop.steps=200"), self.train("workers=2", "stop.steps=200", "cluster.overrides=[]")
         self.assertAlmostEqual(slow["bottleneck"]["fraction"], 1 - equal["seconds"] / slow["seconds"], delta=0.03)
 
-    @exhaustive_only
     def test_every_runtime_spends_the_whole_budget(self):
         for runtime in "simulated", "threads", "processes":
             with self.subTest(runtime):

@@ -5,7 +5,6 @@ import subprocess
 import unittest
 
 from command_line import PYTHON, ROOT, CommandLineTest, manual_example
-from depth import exhaustive_only
 
 REAL = ROOT.parent / "shared/data/traces"
 
@@ -133,7 +132,6 @@ class Traces(CommandLineTest):
         self.assertIn("one job at a time", self.trace([gpu_job()[0], gpu_job((1, 1, 1))[2]], code=2))
         self.assertIn("a trace", self.cli("trace", ".", "--record", "cut.json.gz", code=2).stderr)
 
-    @exhaustive_only
     def test_manual(self):
         (self.folder / "traces").mkdir()
         subprocess.run([PYTHON, "-c", manual_example("profiler-traces.md", "schedule")], cwd=self.folder, check=True)

@@ -123,13 +123,18 @@ class TestLargeModel : public QObject {
         QCOMPARE(planModel(LlamaModel{}, {}).parameters(), 8'030'261'248);
     }
 
+    void simulatedStep_isWithinFivePercentOfThePlan_data() {
+        QTest::addColumn<int>("plans");
+        for (const int plans : {10, 300}) QTest::addRow("%d plans", plans) << plans;
+    }
     void simulatedStep_isWithinFivePercentOfThePlan() {
-        SKIP_UNLESS_EXHAUSTIVE();
+        SKIP_UNLESS_SAMPLED(2);
+        QFETCH(int, plans);
         const RunSpec base = gpt2();
         Random random(37);
         double worst = 0;
         QStringList outliers;
-        for (int tried = 0; tried < 300;) {
+        for (int tried = 0; tried < plans;) {
             const RunSpec spec = randomPlan(base, random);
             const ResolvedRun resolved = resolveRun(spec);
             if (!validate(resolved).empty()) continue;

@@ -174,8 +174,7 @@ class TestPipeline : public QObject {
     }
 
     void vSchedules_freezeLayersOnEitherSideOfTheTurn() {
-        SKIP_UNLESS_EXHAUSTIVE();
-        for (const std::int64_t frozen : {3, 4, 6}) {
+        for (const std::int64_t frozen : sample(std::vector{3, 4, 6}, 3)) {
             RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::OneFOneB, 2);
             stagesIn(spec).cut = CutBy::Layers;
             stagesIn(spec).freezeLayers = frozen;
@@ -320,8 +319,7 @@ class TestPipeline : public QObject {
     }
 
     void modelledWeights_takeTheSameTimeAndBytes() {
-        SKIP_UNLESS_EXHAUSTIVE();
-        for (const ScheduleChoice schedule : kFlushing) {
+        for (const ScheduleChoice schedule : sample(std::vector(std::from_range, kFlushing), 100)) {
             RunSpec spec = pipelineSpec(RunOn::Virtual, schedule);
             spec.evaluateEvery = 0;
             const Report real = train(spec).report;

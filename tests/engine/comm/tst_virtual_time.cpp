@@ -72,14 +72,19 @@ class TestVirtualTime : public QObject {
         QCOMPARE(secondsOf(runtime->now()), 8 * (50e-6 + 4000 * 8 / 1e9));
     }
 
-    void thousandRanks_fitIntoOneRing() {
-        SKIP_UNLESS_EXHAUSTIVE();
+    void manyRanks_fitIntoOneRing_data() {
+        QTest::addColumn<int>("ranks");
+        for (const int ranks : {128, 1024}) QTest::addRow("%d ranks", ranks) << ranks;
+    }
+    void manyRanks_fitIntoOneRing() {
+        SKIP_UNLESS_SAMPLED(2);
+        QFETCH(int, ranks);
         QElapsedTimer timer;
         timer.start();
-        const Outcome outcome = runRing(1024, 2048, cluster(5, 10));
-        qInfo("1024 ranks x 2046 ring steps: %lld ms of wall time", timer.elapsed());
-        QCOMPARE(outcome.values[1023][0], 1023.0f * 1024 / 2);
-        QVERIFY(std::abs(outcome.seconds / (2.0 * 1023 * (5e-6 + 8 / 1.25e9)) - 1) < 1e-9);
+        const Outcome outcome = runRing(ranks, 2 * ranks, cluster(5, 10));
+        qInfo("%d ranks: %lld ms of wall time", ranks, timer.elapsed());
+        QCOMPARE(outcome.values.back()[0], static_cast<float>((ranks - 1) * ranks) / 2);
+        QVERIFY(std::abs(outcome.seconds / (2.0 * (ranks - 1) * (5e-6 + 8 / 1.25e9)) - 1) < 1e-9);
     }
 
     void incast_sharesTheReceiversCard() {

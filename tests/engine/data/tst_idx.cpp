@@ -221,9 +221,15 @@ class TestIdx : public QObject {
         put("a.gz", bytes.toStdString());
         refuses([&] { readIdxFile(file, 3); }, file, "damaged gzip data");
     }
+    void gzipBomb_isInflatedNoFurtherThanItsHeaderSays_data() {
+        QTest::addColumn<int>("megabytes");
+        for (const int megabytes : {2, 200}) QTest::addRow("%d megabytes", megabytes) << megabytes;
+    }
     void gzipBomb_isInflatedNoFurtherThanItsHeaderSays() {
-        SKIP_UNLESS_EXHAUSTIVE();
-        const std::string file = putPacked("bomb.gz", idx({1, 1, 1}, std::string(200u << 20, '\0')));
+        SKIP_UNLESS_SAMPLED(2);
+        QFETCH(int, megabytes);
+        const std::string file = putPacked(
+            "bomb.gz", idx({1, 1, 1}, std::string(static_cast<std::size_t>(megabytes) << 20, '\0')));
         refuses([&] { readIdxFile(file, 3); }, file, "is longer than the 1×1×1 values");
     }
     void commonFolderLayouts_areFound_data() {

@@ -220,9 +220,14 @@ class TestServing : public QObject {
         }
     }
 
-    void thousandsOfReplicas_waitLeastInOneQueue() {
-        SKIP_UNLESS_EXHAUSTIVE();
-        RunSpec spec = servingSpec(4096, 100, 0.9 * 40'960, 100'000);
+    void manyReplicas_waitLeastInOneQueue_data() {
+        QTest::addColumn<int>("replicas");
+        for (const int replicas : {256, 4096}) QTest::addRow("%d replicas", replicas) << replicas;
+    }
+    void manyReplicas_waitLeastInOneQueue() {
+        SKIP_UNLESS_SAMPLED(2);
+        QFETCH(int, replicas);
+        RunSpec spec = servingSpec(replicas, 100, 0.9 * 10 * replicas, 25 * replicas);
         const auto wait = [&](Queues queues) {
             spec.serving = ReplicaServing{.queues = queues};
             return *figuresOf(spec).waitMs.mean;
