@@ -17,6 +17,7 @@
 #include "engine/outside/exercise/homework.h"
 #include "engine/outside/exercise/submissions.h"
 #include "engine/outside/outside_tables.h"
+#include "engine/outside/script/python_process.h"
 
 namespace rondo::cli {
 
@@ -120,15 +121,18 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
         std::ranges::count_if(submissions, [](const Submission& one) { return !one.notes.empty(); });
     std::vector<std::string> hidden{options.path, scratch.path()};
     if (!options.csv.empty()) hidden.push_back(options.csv);
-    const Sandbox sandbox(limitedLaunch({}, options, command), exercise.folder, hidden);
-    const std::string unprotected =
-        sandbox.whyUnavailable().empty()
-            ? ""
-            : "It ran without a sandbox and could read your files and other submissions, because " +
-                  sandbox.whyUnavailable() + '.';
+    Sandbox sandbox;
+    try {
+        if (!options.noSandbox)
+            sandbox = Sandbox(limitedLaunch({}, options, command), exercise.folder, hidden);
+    } catch (const ScriptInterrupted&) {
+        std::fputs("rondo-cli: stopped before the first submission\n", stderr);
+        return kRunFailed;
+    }
     for (Submission& submission : submissions)
-        if (!unprotected.empty() && !submission.script.empty())
-            submission.notes += (submission.notes.empty() ? "" : " ") + unprotected;
+        if (options.noSandbox && !submission.script.empty())
+            submission.notes.append(submission.notes.empty() ? "" : " ")
+                .append("It ran without a sandbox and could read your files and other submissions.");
     std::string csv = "student,passed,correct,";
     for (const ExerciseCost column : kCostColumns) csv.append(nameOf(column)).append("_ratio,");
     csv += "feedback,notes,points,student_id\n";
@@ -150,8 +154,6 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
     const bool complete = grades.size() == submissions.size();
     const bool saved = complete && !options.csv.empty() && writeFile(options.csv, gradesFile(csv));
     std::string summary = "Wrote " + counted(grades.size(), "grade") + " to " + options.csv + ".\n";
-    if (!unprotected.empty())
-        summary += "The submissions ran without a sandbox, because " + sandbox.whyUnavailable() + ".\n";
     if (noted > 0)
         summary += "The notes column has something to check for " + counted(noted, "student") + ".\n";
     command.printResult(boost::json::object{{"exercise", exercise.name}, {"submissions", grades}},

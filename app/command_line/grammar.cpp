@@ -389,10 +389,11 @@ void addExercises(Grammar& cli) {
                         "file FILE", "The solution")
                         .output);
     auto& grade =
-        add(Action::Grade, "grade",
-            "Grade a class's submissions as CSV, each in a sandbox if bubblewrap can run", "folder FOLDER",
+        add(Action::Grade, "grade", "Grade a class's submissions as CSV, each in a sandbox", "folder FOLDER",
             "A folder or zip archive with a script, notebook, archive or subfolder for each student");
     cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
+    cli.flag("--no-sandbox", grade.noSandbox,
+             "Run the submissions with your rights, so that they can read and change your files");
     const auto addPoints = [&](ExerciseOptions& options) {
         cli.option("--points", options.points, "The score of a solution that meets every target")
             ->check(CLI::Range(0.01, 100'000.0))

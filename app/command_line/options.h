@@ -92,6 +92,7 @@ struct ExerciseOptions {
     std::string python, csv;
     std::string to, wheel, out;  ///< of an export
     double timeLimit = 30, memoryLimitGb = 1, points = 100;
+    bool noSandbox = false;
     OutsideOutput output;
 };
 struct ProfilerTraceOptions {

@@ -719,7 +719,7 @@ class Watcher:
             self.enter(self.phase)
         self.awaiting_loss.append(step)
         with contextlib.suppress(Exception):
-            self.collect_losses(TIMED_STEPS)
+            self.collect_losses(MAX_QUEUED // 2)  # With CUDA graphs, a host can be a thousand steps ahead.
             self.advance_profiler()
 
     def collect_losses(self, max_awaited: int) -> None:
@@ -772,6 +772,10 @@ class Watcher:
             if len(self.step.losses) > 1:  # The optimiser was never used, so these may belong to many steps.
                 self.step.losses.clear()
             self.end_step()
+        with contextlib.suppress(Exception):
+            while self.awaiting_loss and not error and time.monotonic() < deadline:
+                time.sleep(0.01)
+                self.collect_losses(MAX_QUEUED)
         with contextlib.suppress(Exception):
             self.collect_losses(0)
         if not error:  # The script may have caught the error of a call, and then given up.
@@ -1171,6 +1175,8 @@ def hook_torch() -> None:
             with contextlib.suppress(Exception):
                 wrap(type(optimiser), "step", step)
 
+    if extra := os.environ.get("RONDO_WATCH_AFTER_TORCH"):  # set by `rondo-cli launch --real`
+        importlib.import_module("runpy").run_path(extra)
     hooked: set[type] = set()
     wrap(dist.distributed_c10d, "init_process_group", initialise)
     for module in (dist, sys.modules.get("torch.distributed.device_mesh")):

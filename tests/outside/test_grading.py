@@ -10,6 +10,7 @@ from pathlib import Path
 
 from command_line import ROOT, CommandLineTest, manual_example
 from depth import exhaustive_only, sample
+from sandboxes import ANY_SANDBOX
 
 SHIFT = "w = d.isend(x + 0, (d.get_rank() + 1) % d.get_world_size()); d.recv(x); w.wait()"
 FEDAVG = """import torch, torch.distributed as d
@@ -51,7 +52,7 @@ class Grading(CommandLineTest):
 
     def grades(self, download="in"):
         (self.folder / "in").mkdir(exist_ok=True)
-        self.cli("exercise", "grade", "shift", download, "--csv", "in/grades.csv")
+        self.cli("exercise", "grade", "shift", download, "--csv", "in/grades.csv", *ANY_SANDBOX)
         return {row["student"]: row for row in csv.DictReader((self.folder / "in/grades.csv").read_text("utf-8-sig").splitlines())}
 
     def checked(self, exercise, code, passes=False):
@@ -121,7 +122,7 @@ class Grading(CommandLineTest):
                            "anon_Qw7Zr_75_shift.py": solution("import time; time.sleep(1); " + SHIFT),
                            "anon_Td5Ve_text.html": "Sorry"}.items():
             self.write("in/" + name, code)
-        rows = csv.DictReader(self.cli("exercise", "grade", "shift", "in", "--points", 10).stdout.splitlines())
+        rows = csv.DictReader(self.cli("exercise", "grade", "shift", "in", "--points", 10, *ANY_SANDBOX).stdout.splitlines())
         self.assertEqual(sorted((row["student_id"], row["points"]) for row in rows),
                          [("04417", "10"), ("Qw7Zr", "7.5"), ("Td5Ve", "0"), ("k3Xp9", "10")])
 

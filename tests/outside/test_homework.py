@@ -16,6 +16,7 @@ import nbclient
 import nbformat
 from command_line import CLI, PYTHON, ROOT, CommandLineTest, manual_example
 from depth import exhaustive_only
+from sandboxes import ANY_SANDBOX
 
 SOLUTIONS = ROOT / "tests/outside/solutions/broadcast"
 ENVIRONMENT = {"PATH": f"{Path(PYTHON).parent}:{os.defpath}", "PIP_NO_INDEX": "1", "PIP_NO_CACHE_DIR": "1", "LANG": "C.UTF-8"}
@@ -94,7 +95,7 @@ class Homework(CommandLineTest):
         self.assertIn("broadcast.py:4, rank", wrong)
         self.assertLess(len(wrong), 25_000)
         self.write("class/x.py", "\n".join(cell.source for cell in nbformat.read(file, 4).cells))
-        grades = self.json("exercise", "grade", "broadcast", "class")["submissions"]
+        grades = self.json("exercise", "grade", "broadcast", "class", *ANY_SANDBOX)["submissions"]
         self.assertEqual([grade["passed"] for grade in grades], [True, False, False])
         self.assertIn(grades[0]["feedback"], right)
         self.assertIn(grades[1]["feedback"].replace("wrong.ipynb", "broadcast.py"), wrong)

@@ -34,12 +34,21 @@ def train(steps):
 """
 # The launcher could otherwise end rank 0 so soon after rank 1 that their order is unknown.
 RANK_0_SURVIVES = "import signal\nif rank == 0: signal.signal(signal.SIGTERM, signal.SIG_IGN)\n"
+# Debian 13's PyTorch has no libuv, and PyTorch 1.13 cannot parse the default of --redirects under Python 3.11.
+DEBIAN_TORCHRUN = """import functools
+from torch.distributed import TCPStore, run
+from torch.distributed.elastic.rendezvous import static_tcp_rendezvous
+if "use_libuv" in TCPStore.__init__.__doc__:
+    static_tcp_rendezvous.TCPStore = functools.partial(TCPStore, use_libuv=False)
+parse = run.Std.from_str
+run.Std.from_str = lambda text: parse(text) or run.Std.NONE
+run.main()"""
 
 
 def torchrun(world, *options):
     port = reserved_port()
     # The redirects name no rank. PyTorch 1.13 needs them under Python 3.11.
-    launcher = ["-c", real_launch.TORCHRUN] if "debian" in VERSION else ["-m", "torch.distributed.run"]  # Debian 13's has no libuv.
+    launcher = ["-c", DEBIAN_TORCHRUN] if "debian" in VERSION else ["-m", "torch.distributed.run"]
     return [PYTHON, *launcher, f"--nproc_per_node={world}", f"--master_port={port}", "--monitor_interval=0.1",
             "--redirects=9:1", "--tee=9:1", *options]
 
@@ -140,6 +149,27 @@ class Unchanged(WatchTest):
             self.assertEqual((scalar.has_arrived(), scalar.value), (True, 0.25))
         self.assertTrue(torch.empty().copy_.call_args.kwargs["non_blocking"])
         self.assertFalse(loss.item.called or torch.cuda.synchronize.called or torch.cuda.Event().synchronize.called)
+
+    def test_a_loss_that_arrives_long_after_its_step_is_recorded(self):
+        """Each loss stands in for a GPU's, which arrives 40 steps late, or a moment after the last step."""
+        self.write("alone.py", textwrap.dedent("""
+            import time, torch, rondo_watch
+            class LateScalar:
+                def __init__(self, value):
+                    self.value, self.later, self.due = None, value, step + 40
+                def has_arrived(self):
+                    if step >= self.due or time.monotonic() > ended + 0.2:
+                        self.value = self.later
+                    return self.value is not None
+            rondo_watch.Scalar, ended = LateScalar, float("inf")
+            weight = torch.nn.Parameter(torch.zeros(1)); optimiser = torch.optim.SGD([weight], lr=0.5)
+            for step in range(100):
+                (weight + 100).sum().backward(); optimiser.step(); optimiser.zero_grad()
+            ended = time.monotonic()"""))
+        self.run_job([*WATCH, PYTHON, "alone.py"])
+        records = [json.loads(line) for file in self.folder.glob("*/rank0-*.jsonl") for line in file.read_text().splitlines()]
+        losses = {record[3]: record[6] for record in records if record[0] == "step"}
+        self.assertEqual([losses[number] for number in range(2, 101)], [100.5 - number / 2 for number in range(2, 101)])
 
 
 class Loops(WatchTest):
@@ -351,6 +381,27 @@ class Explained(WatchTest):
                 self.assertEqual(("stopped" in launch.stdout.read(), launch.wait()), (code == 0, code))
             subprocess.run(["timeout", "30", "sh", "-c", 'while pgrep -f "$SCRIPT" >/dev/null; do sleep 0.1; done'], check=True,
                            env={**os.environ, "SCRIPT": str(script)})
+
+    def test_no_process_of_the_job_listens_on_the_network(self):
+        """The script forms two groups in a row, under torchrun or from its own ranks, and lists its job's sockets from /proc."""
+        body = textwrap.dedent("""
+            import glob, os, torch, torch.distributed as dist
+            def train(rank):
+                for _ in range(2):
+                    dist.init_process_group("gloo", rank=rank, world_size=2)
+                    x = torch.ones(1); dist.all_reduce(x)
+                    links = {os.path.realpath(link).rpartition("/")[2] for process in (os.getpid(), os.getppid())
+                             for link in glob.glob(f"/proc/{process}/fd/*")}
+                    rows = [row.split() for table in glob.glob("/proc/net/tcp*") for row in open(table)]
+                    own = [row[1].partition(":")[0] for row in rows if f"socket:[{row[9]}]" in links]
+                    print(f"sum {x.item():.0f} at {sorted(set(own))}\\n", end="")
+                    dist.barrier(); dist.destroy_process_group()
+            if __name__ == "__main__":
+            """)
+        starts = ["train(int(os.environ['RANK']))", "os.environ['MASTER_PORT'] = '29500'; torch.multiprocessing.spawn(train, nprocs=2)"]
+        for start in starts:
+            output = self.cli("launch", self.write("groups.py", f"{body}    {start}\n"), "--real", "--workers", 2).stdout
+            self.assertEqual(re.findall("sum .*", output), ["sum 2 at ['0100007F']"] * 4)
 
     def test_a_script_for_gpus_is_refused_before_it_starts(self):
         refusal = self.cli("launch", ROOT / "resources/scripts/ddp.py", "--real", code=2).stderr

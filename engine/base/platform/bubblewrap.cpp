@@ -9,16 +9,11 @@ namespace rondo::platform {
 
 namespace fs = std::filesystem;
 
-namespace {
-
-/// Other variables may hold passwords or tokens.
 bool isNeededVariable(std::string_view name) {
     return name == "PATH" || name == "HOME" || name == "LANG" || name == "LD_LIBRARY_PATH" ||
            name.starts_with("LC_") || name.starts_with("PYTHON") || name.ends_with("_NUM_THREADS") ||
            name == "CUDA_VISIBLE_DEVICES" || name == "TORCH_DISTRIBUTED_DEBUG";
 }
-
-}  // namespace
 
 bool liesIn(const fs::path& path, const fs::path& folder) {
     std::error_code error;

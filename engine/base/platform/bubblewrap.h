@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace rondo::platform {
@@ -14,6 +15,9 @@ bool liesIn(const std::filesystem::path& path, const std::filesystem::path& fold
 
 /// The files and folders that any program needs. They hold no user's data.
 std::vector<std::string> systemPaths();
+
+/// True for the environment variables that Python needs. Others may hold passwords or tokens.
+bool isNeededVariable(std::string_view name);
 
 /// The start of a command that runs a program as the only child of `bubblewrap`, in namespaces of its own and
 /// with only the environment variables that Python needs.

@@ -17,8 +17,11 @@ GlooVerdict checkOnGloo(const ScriptLaunch& launch, std::int64_t ranks) {
     if (launch.onProgress) launch.onProgress("Checking on real Gloo");
     try {
         // A sandbox lets the ranks write only to their working directory.
-        const ScratchFolder stores("gloo", launch.wrapper.empty() ? std::filesystem::temp_directory_path()
-                                                                  : std::filesystem::path(launch.folder));
+        const bool isSandboxed = !launch.wrapper.empty() || launch.confinement;
+        const ScratchFolder stores("gloo", isSandboxed ? std::filesystem::path(launch.folder)
+                                                       : std::filesystem::temp_directory_path());
+        ScriptLaunch withTcp = launch;
+        if (withTcp.confinement) withTcp.confinement->allowsTcp = true;
         std::vector<std::string> arguments{"--gloo", stores.path(), std::to_string(ranks),
                                            std::to_string(launch.maxBytes), launch.script};
         arguments.insert(arguments.end(), launch.arguments.begin(), launch.arguments.end());
@@ -26,7 +29,7 @@ GlooVerdict checkOnGloo(const ScriptLaunch& launch, std::int64_t ranks) {
         if (const ScriptText solution = valueOrThrow(readScript(launch.shownSource)); solution.isNotebook)
             notebooks[launch.shownSource] = solution.code;
         // The simulated runs have already shown what the solution prints.
-        const auto python = startPython(launch, arguments, {[](const std::string&, bool) {}, shouldStop},
+        const auto python = startPython(withTcp, arguments, {[](const std::string&, bool) {}, shouldStop},
                                         PythonProcess::Gpus::Hidden);
         RankRequest answer = python->exchange({{"notebooks", notebooks}}).back();
         if (answer.text.ends_with('.')) answer.text.pop_back();

@@ -30,61 +30,78 @@ std::vector<std::string> pathsOfPython(const ScriptLaunch& launch, std::string& 
     return paths;
 }
 
+[[noreturn]] void refuseGrading(const std::string& reason, const std::string& remedy) {
+    throw BadInput(Problem{"", "The submissions cannot run in a sandbox, because " + reason + ". " + remedy +
+                                   ", or pass --no-sandbox to let them read and change your files."});
+}
+
 }  // namespace
 
 Sandbox::Sandbox(const ScriptLaunch& launch, const std::string& exerciseFolder,
-                 const std::vector<std::string>& hidden) {
-    const std::vector<std::string> programs = executablesNamed("bwrap");
-    if (programs.empty()) {
-        whyUnavailable_ = "bubblewrap is not installed";
-        return;
-    }
-    if (std::ranges::any_of(hidden, [&](const std::string& path) {
+                 std::vector<std::string> hidden)
+    : hidden_(std::move(hidden)) {
+    if (std::ranges::any_of(hidden_, [&](const std::string& path) {
             return liesIn(path, exerciseFolder) && liesIn(exerciseFolder, path);
-        })) {
-        whyUnavailable_ = "the submissions are in the exercise's own folder";
-        return;
+        }))
+        refuseGrading("they are in the exercise's own folder", "Move them to another folder");
+    findVisiblePaths(launch, exerciseFolder);
+    if (const std::vector<std::string> programs = executablesNamed("bwrap"); !programs.empty())
+        bubblewrap_ = programs.front();
+    const std::string whyNoBubblewrap =
+        bubblewrap_.empty() ? "bubblewrap is not installed" : tryKind(Kind::Bubblewrap, launch);
+    if (whyNoBubblewrap.empty()) return;
+    const std::string whyNoLandlock =
+        platform::hasLandlock() ? tryKind(Kind::Landlock, launch) : "this kernel has no Landlock";
+    if (!whyNoLandlock.empty())
+        refuseGrading(whyNoBubblewrap + ", and " + whyNoLandlock, "Grade them on another computer");
+}
+
+void Sandbox::findVisiblePaths(const ScriptLaunch& launch, const std::string& exerciseFolder) {
+    visible_ = platform::systemPaths();
+    visible_.insert(visible_.end(), {normalPath(resourcesFolder() + "/python"), normalPath(exerciseFolder)});
+    std::string error;
+    const std::vector<std::string> paths = pathsOfPython(launch, error);
+    python_ = paths.at(0);
+    const char* home = std::getenv("HOME");
+    // PYTHONPATH may name the home folder, or the one with the submissions.
+    for (const std::string& path : std::span(paths).subspan(1)) {
+        const auto holds = [&](const std::string& other) { return liesIn(other, path); };
+        const auto covers = [&](const std::string& folder) {
+            return path == folder || path.starts_with(folder + '/');
+        };
+        if (!(home && holds(home)) && std::ranges::none_of(hidden_, holds) &&
+            std::ranges::none_of(visible_, covers))
+            visible_.push_back(path);
     }
-    std::vector<std::string> visible = platform::systemPaths();
-    visible.insert(visible.end(), {normalPath(resourcesFolder() + "/python"), normalPath(exerciseFolder)});
+}
+
+std::string Sandbox::tryKind(Kind kind, const ScriptLaunch& launch) {
+    kind_ = kind;
+    const ScratchFolder empty("sandbox");
+    ScriptLaunch trial = launch;
+    trial.folder = empty.path();
     std::string error;
     try {
-        const std::vector<std::string> paths = pathsOfPython(launch, error);
-        python_ = paths.at(0);
-        const char* home = std::getenv("HOME");
-        // PYTHONPATH may name the home folder, or the one with the submissions.
-        for (const std::string& path : std::span(paths).subspan(1)) {
-            const auto holds = [&](const std::string& other) { return liesIn(other, path); };
-            const auto covers = [&](const std::string& folder) {
-                return path == folder || path.starts_with(folder + '/');
-            };
-            if (!(home && holds(home)) && std::ranges::none_of(hidden, holds) &&
-                std::ranges::none_of(visible, covers))
-                visible.push_back(path);
-        }
-        program_ = platform::isolatingCommand(programs.front());
-        mounts_ = platform::mountsFor(visible, hidden);
-        const ScratchFolder empty("sandbox");
-        ScriptLaunch trial = launch;
-        trial.folder = empty.path();
-        error.clear();
         pathsOfPython(around(trial, empty.path()), error);
-    } catch (const ScriptInterrupted&) {
-        whyUnavailable_ = "the grading was stopped";
+        return {};
     } catch (const BadInput&) {
-        if (program_.empty()) throw;
-        whyUnavailable_ = error.starts_with("bwrap: ")
-                              ? "bubblewrap cannot run here (" + error.substr(error.find(' ') + 1) + ')'
-                              : "this Python cannot import PyTorch under bubblewrap";
+        if (kind == Kind::Landlock) return "this Python cannot import PyTorch under Landlock";
+        if (!error.starts_with("bwrap: ")) return "this Python cannot import PyTorch under bubblewrap";
+        return "bubblewrap cannot run here (" + error.substr(error.find(' ') + 1) + ')';
     }
 }
 
 ScriptLaunch Sandbox::around(ScriptLaunch launch, const std::string& ownFiles) const {
-    if (!whyUnavailable_.empty()) return launch;
+    if (kind_ == Kind::None) return launch;
     launch.python = python_;
-    std::vector<std::string>& command = launch.wrapper = program_;
+    if (kind_ == Kind::Landlock) {
+        launch.confinement = {visible_, hidden_, launch.folder};
+        launch.confinement->readable.push_back(ownFiles);
+        return launch;
+    }
+    std::vector<std::string>& command = launch.wrapper = platform::isolatingCommand(bubblewrap_);
     command.insert(command.end(), {"--tmpfs", "/tmp"});
-    command.insert(command.end(), mounts_.begin(), mounts_.end());
+    command.append_range(platform::mountsFor(visible_, hidden_));
     command.insert(command.end(), {"--ro-bind", ownFiles, ownFiles, "--bind", launch.folder, launch.folder,
                                    "--chdir", launch.folder, "--remount-ro", "/", "--"});
     return launch;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -7,26 +8,31 @@
 
 namespace rondo {
 
-/// Runs submissions under bubblewrap, without a network and without the grader's files or environment. They
-/// see only the system, Rondo's Python package, the Python that runs them and the exercise, all read-only.
+/// Runs submissions without a network and without the grader's files or environment: under bubblewrap, or
+/// with Landlock where bubblewrap gets no namespaces. They see only the system, Rondo's Python package, the
+/// Python that runs them and the exercise, all read-only.
 class Sandbox {
   public:
-    /// Tries it once with the Python of `launch`, so that no submission can influence whether it is used.
-    /// `hidden` are files and folders that must not be visible, wherever they are. Throws BadInput if there
-    /// is no usable Python.
-    Sandbox(const ScriptLaunch& launch, const std::string& exerciseFolder,
-            const std::vector<std::string>& hidden);
-
-    /// Why it cannot run on this computer, as a clause; empty if it can.
-    const std::string& whyUnavailable() const { return whyUnavailable_; }
+    /// Protects nothing.
+    Sandbox() = default;
+    /// Tries it once with the Python of `launch`, so that no submission can influence which kind is used.
+    /// `hidden` are files and folders that must not be readable, wherever they are. Throws BadInput if there
+    /// is no usable Python or no sandbox, and ScriptInterrupted.
+    Sandbox(const ScriptLaunch& launch, const std::string& exerciseFolder, std::vector<std::string> hidden);
 
     /// `launch` inside the sandbox, where it can also read `ownFiles` and write to its working directory.
-    /// Unchanged if the sandbox is unavailable.
     ScriptLaunch around(ScriptLaunch launch, const std::string& ownFiles) const;
 
   private:
-    std::string python_, whyUnavailable_;
-    std::vector<std::string> program_, mounts_;
+    enum class Kind : std::uint8_t { None, Bubblewrap, Landlock };
+
+    void findVisiblePaths(const ScriptLaunch& launch, const std::string& exerciseFolder);
+    /// Returns why this kind cannot run here, as a clause; empty if it can.
+    std::string tryKind(Kind kind, const ScriptLaunch& launch);
+
+    Kind kind_ = Kind::None;
+    std::string python_, bubblewrap_;
+    std::vector<std::string> visible_, hidden_;
 };
 
 }  // namespace rondo

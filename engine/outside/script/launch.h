@@ -8,13 +8,14 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/platform/landlock.h"
 #include "engine/outside/outside_run.h"
 #include "engine/outside/script/rank_request.h"
 #include "engine/results/report.h"
 
 namespace rondo {
 
-/// A script to run on the simulated cluster. It runs with the user's rights, unless it has a wrapper.
+/// A script to run on the simulated cluster. It runs with the user's rights, unless it is sandboxed.
 struct ScriptLaunch {
     std::string script;
     std::vector<std::string> arguments = {};
@@ -28,6 +29,7 @@ struct ScriptLaunch {
     bool records = false;
     std::vector<std::string> wrapper =
         {};  ///< a command that starts Python as its child (exercise/sandbox.h)
+    std::optional<platform::Confinement> confinement = {};  ///< instead of a wrapper
 
     std::stop_token stop = {};
     std::function<void(const std::string& line, bool isError)> onOutput = {};

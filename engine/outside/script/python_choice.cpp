@@ -59,7 +59,8 @@ std::unique_ptr<PythonProcess> startPython(const ScriptLaunch& launch,
         std::vector<std::string> command = launch.wrapper;
         command.insert(command.end(), {program, normalPath(entry)});
         command.insert(command.end(), arguments.begin(), arguments.end());
-        auto python = std::make_unique<PythonProcess>(std::move(command), launch.folder, listener, gpus);
+        auto python = std::make_unique<PythonProcess>(std::move(command), launch.folder, listener, gpus,
+                                                      launch.confinement);
         if (!launch.wrapper.empty()) python->markAsWrapped();
         const std::string reason = whyUnusable(*python);
         if (reason.empty()) return python;

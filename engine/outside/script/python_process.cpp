@@ -22,15 +22,18 @@ namespace {
 constexpr std::size_t kPipeBytes = 1 << 16, kMaxBatchBytes = 1 << 26;
 
 /// The user's environment, with what makes a run repeat exactly.
-std::vector<std::string> scriptEnvironment(PythonProcess::Gpus gpus) {
+std::vector<std::string> scriptEnvironment(PythonProcess::Gpus gpus,
+                                           const std::optional<platform::Confinement>& confinement) {
     std::vector<std::string> fixed{"OMP_NUM_THREADS=1",          "MKL_NUM_THREADS=1",
                                    "OPENBLAS_NUM_THREADS=1",     "PYTHONHASHSEED=0",
                                    "PYTHONUNBUFFERED=1",         "PYTHONIOENCODING=utf-8:replace",
                                    "TORCH_DISTRIBUTED_DEBUG=OFF"};
     if (gpus == PythonProcess::Gpus::Hidden) fixed.emplace_back("CUDA_VISIBLE_DEVICES=");
+    if (confinement) fixed.push_back("TMPDIR=" + confinement->writable);
     std::vector<std::string> all = fixed;
     for (char** entry = environ; *entry; ++entry) {
         const std::string_view variable = *entry, name = variable.substr(0, variable.find('=') + 1);
+        if (confinement && !platform::isNeededVariable(variable.substr(0, variable.find('=')))) continue;
         if (std::ranges::none_of(fixed, [name](const std::string& own) { return own.starts_with(name); }))
             all.emplace_back(variable);
     }
@@ -62,7 +65,7 @@ void PythonProcess::Descriptor::close() {
 }
 
 PythonProcess::PythonProcess(std::vector<std::string> command, const std::string& folder, Listener listener,
-                             Gpus gpus)
+                             Gpus gpus, const std::optional<platform::Confinement>& confinement)
     : listener_(std::move(listener)) {
     std::array<Descriptor, kChannels> childEnds;
     for (const Channel channel : {kOutput, kErrors, kRequests}) {
@@ -72,7 +75,9 @@ PythonProcess::PythonProcess(std::vector<std::string> command, const std::string
         ends_[channel].number = ends[0];
         childEnds[channel].number = ends[1];
     }
-    std::vector<std::string> environment = scriptEnvironment(gpus);
+    std::vector<std::string> environment = scriptEnvironment(gpus, confinement);
+    std::optional<platform::LandlockRules> rules;
+    if (confinement) rules.emplace(*confinement);
     const std::vector<char*> arguments = nullTerminated(command), variables = nullTerminated(environment);
     pid_ = ::fork();
     if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "cannot start Python");
@@ -83,7 +88,8 @@ PythonProcess::PythonProcess(std::vector<std::string> command, const std::string
     for (const Channel channel : {kOutput, kErrors, kRequests})
         ::dup2(childEnds[channel].number, static_cast<int>(channel) + 1);
     ::close(STDIN_FILENO);
-    if (::open("/dev/null", O_RDONLY) == STDIN_FILENO && (folder.empty() || ::chdir(folder.c_str()) == 0))
+    if (::open("/dev/null", O_RDONLY) == STDIN_FILENO && (folder.empty() || ::chdir(folder.c_str()) == 0) &&
+        (!rules || rules->enforce()))
         ::execve(arguments.front(), arguments.data(), variables.data());
     ::_exit(127);
 }

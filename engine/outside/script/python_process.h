@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/platform/landlock.h"
 #include "engine/outside/script/rank_request.h"
 
 namespace rondo {
@@ -28,9 +29,10 @@ class PythonProcess {
 
     enum class Gpus : std::uint8_t { Hidden, Visible };
 
-    /// `folder` is the working directory, or empty for this process's. Throws std::system_error.
+    /// `folder` is the working directory, or empty for this process's. A confined process gets only the
+    /// environment variables that Python needs. Throws std::system_error.
     PythonProcess(std::vector<std::string> command, const std::string& folder, Listener listener,
-                  Gpus gpus = Gpus::Hidden);
+                  Gpus gpus = Gpus::Hidden, const std::optional<platform::Confinement>& confinement = {});
     ~PythonProcess();
     PythonProcess(const PythonProcess&) = delete;
     PythonProcess& operator=(const PythonProcess&) = delete;

@@ -17,18 +17,10 @@ from typing import Iterator
 
 PACKAGES = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 # Under Python 3.11, PyTorch 1.13 reads its own default for --redirects as None.
-# torchrun's store listens on all interfaces, unless PyTorch (2.1 or later) accepts a socket for it.
-# That store ignores USE_LIBUV, and Debian 13's PyTorch has no libuv.
-TORCHRUN = """import socket
-from torch.distributed import TCPStore, run
+# The ranks have their own store (file_store.py), so torchrun's needs no socket.
+TORCHRUN = """from torch.distributed import HashStore, run
 from torch.distributed.elastic.rendezvous import static_tcp_rendezvous
-def loopback_store(host, port, *arguments, **options):
-    options["master_listen_fd"] = socket.create_server((host, port)).detach()
-    if "use_libuv" in TCPStore.__init__.__doc__:
-        options["use_libuv"] = False
-    return TCPStore(host, port, *arguments, **options)
-if "master_listen_fd" in TCPStore.__init__.__doc__:
-    static_tcp_rendezvous.TCPStore = loopback_store
+static_tcp_rendezvous.TCPStore = lambda *arguments, **options: HashStore()
 parse = run.Std.from_str
 run.Std.from_str = lambda text: parse(text) or run.Std.NONE
 run.main()"""
@@ -160,12 +152,13 @@ def launch(engine: int, folder: str, world: int, arguments: list[str]) -> None:
         arguments = [os.path.join(folder, os.path.basename(arguments[0]) + ".py"), *arguments[1:]]
         with open(arguments[0], "w", encoding="utf-8") as file:
             file.write(request["code"])
-    with socket.create_server(("127.0.0.1", 0)) as probe:
+    with socket.create_server(("127.0.0.1", 0)) as probe:  # A script may make a TCP store of its own there.
         port = str(probe.getsockname()[1])
     torchrun = ["-c", TORCHRUN, f"--nproc_per_node={world}", "--master_addr=127.0.0.1", f"--master_port={port}", "--monitor_interval=0.1"]
     # Debian 13's PyTorch is built without libuv.
     environment = {**os.environ, "USE_LIBUV": "0", "GLOO_SOCKET_IFNAME": "lo", "MASTER_ADDR": "127.0.0.1", "MASTER_PORT": port,
                    "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": os.pathsep.join(filter(None, paths)), "TMPDIR": folder,
+                   "RONDO_WATCH_AFTER_TORCH": os.path.join(PACKAGES, "rondo", "file_store.py"), "RONDO_STORE_FOLDER": folder,
                    "RONDO_WATCH_MEMORY": folder}  # Rondo removes this folder also after it has killed the watcher.
     run_watched(engine, folder, [sys.executable, *([] if spawns_its_ranks(script) else torchrun), *arguments], environment)
     try:
