@@ -438,7 +438,10 @@ class VerdictRules {
         const bool isWatched = outside_ && spec_.origin == RunOrigin::Live;
         const bool hasOnlyHostTimes =
             isWatched && !outside_->device.empty() && outside_->analysedSteps.empty();
-        if (!limit.empty()) return (hasOnlyHostTimes ? "May be limited by " : "Limited by ") + limit;
+        // Stored reports have only this wording to tell an open question from an all-clear.
+        const bool isUndecided = limit.empty() && known_.bottleneck.cause.contains(" not decide");
+        if (hasOnlyHostTimes || isUndecided) return "Bottleneck unknown";
+        if (!limit.empty()) return "Limited by " + limit;
         if (isWatched && known_.bottleneck.fraction > 0) return "No certain bottleneck";
         return serves(spec_) ? "Not saturated on average" : "No bottleneck found";
     }

@@ -12,9 +12,9 @@ CLI = sys.argv.pop(1) + "/app/rondo-cli"
 TOKENS, WIDTH, HEADS, MLP_WIDTH, VOCABULARY = 32, 256, 4, 896, 8000
 
 
-def planned_memory():
+def planned_memory(batch=1, recompute="none"):
     options = (f"--family llama --layers 1 --width {WIDTH} --heads {HEADS} --mlp-width {MLP_WIDTH} --sequence {TOKENS} "
-               f"--vocabulary {VOCABULARY} --devices 1 --batch 1 --recompute none --flash-attention off --json")
+               f"--vocabulary {VOCABULARY} --devices 1 --batch {batch} --micro-batch 1 --recompute {recompute} --flash-attention off --json")
     return json.loads(subprocess.check_output([CLI, "plan", *options.split()]))["plans"][0]["memory"]
 
 
@@ -66,6 +66,15 @@ class PlanMemory(unittest.TestCase):
             functional.cross_entropy(logits.float(), torch.zeros(TOKENS, dtype=torch.long)).backward()
         changes = [event.nbytes() for event in profile.kineto_results.events() if event.name() == "[memory]"]
         self.assertAlmostEqual(planned_memory()["buffers"] / max(itertools.accumulate(changes)), 1, delta=0.01)
+
+    def test_accumulation_adds_the_copy_of_the_weights_that_autocast_keeps(self):
+        weight, saved = torch.randn(WIDTH, WIDTH, requires_grad=True), []
+        with torch.autocast("cpu"), torch.autograd.graph.saved_tensors_hooks(lambda tensor: saved.append(tensor) or tensor, lambda x: x):
+            functional.linear(torch.randn(TOKENS, WIDTH, requires_grad=True), weight)
+        copy, = (tensor for tensor in saved if tensor.numel() == weight.numel())
+        self.assertNotEqual(copy.data_ptr(), weight.data_ptr())
+        alone, accumulated = (planned_memory(batch, "full") for batch in (1, 4))
+        self.assertEqual(accumulated["peak"] - alone["peak"], alone["parameters"] // 2 * copy.element_size())
 
 
 if __name__ == "__main__":

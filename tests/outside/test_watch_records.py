@@ -3,6 +3,7 @@ import csv
 import json
 import os
 import random
+import re
 import subprocess
 import sys
 import unittest
@@ -107,6 +108,7 @@ class Steps(RecordsTest):
         job.end()
         report = self.report()
         self.assertIn("do not decide", report["bottleneck"]["text"])
+        self.assertEqual(report["verdict"]["headline"], "Bottleneck unknown")
         self.assertEqual((report["time_split"], [(one["bytes"], one["transfer_seconds"]) for one in report["collectives"]]),
                          ([], [(4000, None)]))
         self.assertAlmostEqual(report["step_seconds"], 0.1)
@@ -127,7 +129,12 @@ class WholeRun(RecordsTest):
             with self.subTest(number=number, cause=cause, verdict=verdict["text"]):
                 if not cause.fraction:
                     self.assertEqual((verdict["kind"], verdict["rank"]), ("none", None))
-                elif "do not decide" in verdict["text"] or "does not show which rank" in verdict["text"]:
+                elif cause.gpu:
+                    self.assertEqual((verdict["kind"], verdict["rank"]), ("none", None))
+                    self.assertEqual(set(re.findall(r"Rank (\d+)", verdict["text"])) - {str(cause.rank)}, set())
+                    if "of the time" not in verdict["text"]:
+                        continue
+                elif "do not decide" in verdict["text"]:
                     continue
                 else:
                     self.assertEqual(verdict["rank"], cause.rank)
@@ -138,12 +145,17 @@ class WholeRun(RecordsTest):
         self.assertGreaterEqual(found, 0.95 * cases)
 
     def test_a_hosts_times_do_not_show_that_its_gpu_is_idle(self):
-        for phase, headline in (watch.BETWEEN, "No certain bottleneck"), (watch.LOAD, "May be limited by data loading"):
+        """A loop that reads its loss every 20 steps, a loader that the GPU may hide, and one rank's slow loader."""
+        for pattern, rank, phase, period, words in (("periodic", None, watch.BETWEEN, 20, "The host waits in some of the steps"),
+                                                    ("steady", None, watch.LOAD, 1, "The host waits for data loading"),
+                                                    ("steady", 1, watch.LOAD, 1, "Rank 1 waits longer than the others in its data loading")):
             self.setUp()
-            plant_delay(self.folder / "job", random.Random(1), Cause("periodic", None, phase, 0.9, 200, 1, True), 5, 1)
-            verdict = self.report()["verdict"]
-            self.assertEqual(verdict["headline"], headline)
-            self.assertIn("the GPU may be busy", verdict["text"])
+            plant_delay(self.folder / "job", random.Random(1), Cause(pattern, rank, phase, 0.9, 200, 2, True), period, 0)
+            report = self.report()
+            self.assertEqual((report["verdict"]["headline"], report["bottleneck"]["kind"], report["bottleneck"]["rank"], report.get("pauses")),
+                             ("Bottleneck unknown", "none", None, None))
+            self.assertRegex(report["bottleneck"]["text"], f"the GPU may be busy.*{words}.*--profile")
+            self.assertNotRegex(" ".join([report["verdict"]["text"], *report["notices"]]), "pause|stall|straggler|slowest")
 
     def test_small_calls_are_limited_by_latency(self):
         for elements, headline in (32, "Limited by latency"), (10**6, "Limited by bandwidth"):
@@ -169,6 +181,7 @@ class WholeRun(RecordsTest):
         job.end()
         report = self.report()
         self.assertIn("do not decide", report["bottleneck"]["text"])
+        self.assertEqual(report["verdict"]["headline"], "Bottleneck unknown")
         self.assertEqual(report["pauses"], [{"step": 10, "seconds": 5, "rank": None, "phase": ""}])
 
 

@@ -113,6 +113,24 @@ double temporaryBytes(const LargeRun& run, std::int64_t stage) {
     return plan.fusesKernels() ? std::max(loss, recomputed) : loss + recomputed;
 }
 
+/// What autocast keeps beside the 32-bit weights and gradients. It adds to the peak only if an earlier
+/// micro-batch has already left its gradients. Sharded and frozen weights, and the leaner optimisers, work
+/// with 16-bit weights directly, and with 32-bit gradients the ledger already has both precisions.
+double autocastBytes(const LargeRun& run, std::int64_t stage, const LocalParameters& held) {
+    const ParallelPlan& plan = run.plan;
+    if (plan.fusesKernels() || plan.usesLora() || plan.layers.offload || plan.layers.optimizerBits < 32 ||
+        plan.shards() > 1 || plan.microBatches == 1)
+        return 0;
+    const auto weights = static_cast<double>(plan.layers.fp32Gradients ? 0 : kHalfBytes * held.total());
+    if (plan.layers.recompute != Recomputation::None) return weights;
+    // In a layer, the two normalised tensors have 32 bits, and each of the five matrices behind them casts
+    // its own input, where 16-bit weights share two.
+    constexpr double kMoreHiddenTensors = 5;
+    const auto layers = static_cast<double>(run.layersOfStage(stage) * passesInFlight(plan, stage)) /
+                        static_cast<double>(plan.chunks);
+    return weights + kMoreHiddenTensors * layers * LayerActivations(run.model, plan).input;
+}
+
 /// A GPU's part of state that ZeRO shards from the given stage on.
 std::int64_t ownedPart(const ParallelPlan& plan, const LocalParameters& parameters,
                        std::int64_t shardedFromStage) {
@@ -144,7 +162,8 @@ RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage) {
                       .gradients = gradients * plan.gradientBytes(),
                       .optimizer = plan.layers.offload ? 0 : optimizerStateBytes(plan, trained),
                       .activations = wholeBytes(activationsInFlight(run, stage)),
-                      .buffers = wholeBytes(temporaryBytes(run, stage)) + unshardedBytes(run, held, trained),
+                      .buffers = wholeBytes(temporaryBytes(run, stage) + autocastBytes(run, stage, held)) +
+                                 unshardedBytes(run, held, trained),
                       .capacity = run.gpu.memoryBytes};
     memory.peak = memory.owned() + memory.activations + memory.buffers;
     return memory;

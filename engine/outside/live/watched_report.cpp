@@ -83,8 +83,8 @@ Report unanalysedReport(const JobHistory& history, const RunSpec& spec) {
     if (attempt.onGpu())
         report.bottleneck = {
             .cause =
-                "The records do not decide what limits this job, because the host sees only when GPU work is "
-                "posted.",
+                "The records do not decide what limits this job, because the GPU may be busy while its host "
+                "waits.",
             .remark = "For a timeline and a verdict, watch it with --profile STEP, and open its folder."};
     else if (const RankProcess* blind = attempt.blindRank())
         report.bottleneck = {
@@ -119,6 +119,23 @@ std::string slowestStepNotice(const Attempt& attempt, const JobPause& pause, Mic
     const profiler::TracedJob job = tracedJobOf(attempt, {number, number}, zero);
     const Bottleneck found = profiler::diagnoseTrace(profiler::JobModel(job)).bottleneck;
     return found.rank ? notice + ' ' + found.cause : notice;
+}
+
+/// A host that is ahead of its GPU waits for all queued steps at once, so that is no pause of the job.
+std::string longestHostWaitNotice(const JobPause& wait) {
+    std::string notice = "The host waits longest in step " + groupedDigits(wait.step) + ", for " +
+                         quantityText(wait.seconds, Quantity::Time);
+    if (wait.rank) notice += " on rank " + std::to_string(*wait.rank);
+    return notice + ". The GPU may be working on earlier steps meanwhile.";
+}
+
+void notePauses(const JobHistory& history, OutsideReport& details, Report& report) {
+    const Attempt& attempt = attemptToAnalyse(history);
+    std::vector<JobPause> pauses = pausesOf(attempt);
+    if (pauses.empty()) return;
+    if (attempt.onGpu()) return report.notices.push_back(longestHostWaitNotice(pauses.front()));
+    report.notices.push_back(slowestStepNotice(attempt, pauses.front(), history.zero));
+    details.pauses = std::move(pauses);
 }
 
 std::vector<std::string> noticesAbout(const JobRecords& records, const JobHistory& history) {
@@ -212,10 +229,7 @@ Report reportOfWatched(const JobRecords& records, const JobHistory& history, con
             report.notices.push_back(std::move(outdated));
     }
     for (std::string& notice : noticesAbout(records, history)) report.notices.push_back(std::move(notice));
-    if (!history.attempts.empty()) details.pauses = pausesOf(attemptToAnalyse(history));
-    if (!details.pauses.empty())
-        report.notices.push_back(
-            slowestStepNotice(attemptToAnalyse(history), details.pauses.front(), history.zero));
+    if (!history.attempts.empty()) notePauses(history, details, report);
     if (history.isOver && history.awaitsRanks && history.exitCode == 0)
         report.notices.emplace_back(
             "The command started no rank that Rondo could watch. A rank is recorded from its "

@@ -167,6 +167,23 @@ class WholeRun {
         return delays;
     }
 
+    /// One of delaysIn(), in words that blame nothing: a GPU may work through its queue while its host waits.
+    std::string hostWaitText(const Delay& delay, const TimeLosses& losses) const {
+        const std::string fraction = formatPercent(delay.stepSeconds) + " of the time";
+        if (delay.rank) {
+            const auto rank = static_cast<std::size_t>(
+                std::ranges::find(attempt_.stepping, *delay.rank, &RankProcess::rank) -
+                attempt_.stepping.begin());
+            const Account account = largestAccount(losses.late[rank]);
+            return rankOnHost(rank) + " waits longer than the others in its " + accountText(account) +
+                   placeOf(rank, account) + ", for " + fraction + '.';
+        }
+        if (delay.kind == BottleneckKind::Data)
+            return "The host waits for data loading for " + fraction + '.';
+        return "The host waits in some of the steps, for " + fraction +
+               ", as it does when it reads a value from the GPU.";
+    }
+
     /// Adds the rank and the phase that made a step slow, if the totals tell.
     void explain(JobPause& pause) const {
         const TimeLosses losses =
@@ -345,6 +362,10 @@ void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& repor
             part.seconds > 0 && areAlike(delays, run.delaysIn(part)))
             return;
     if (!matters && attempt.onGpu()) return;
+    if (attempt.onGpu() && timed.empty()) {
+        report.bottleneck.cost = run.hostWaitText(largest, whole);
+        return;
+    }
     const double computing = (entryOf(whole.usual, Account::Other) + entryOf(whole.usual, Account::Backward) +
                               entryOf(whole.usual, Account::Update) - entryOf(whole.paused, Account::Other)) /
                              whole.seconds;
@@ -355,8 +376,7 @@ void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& repor
                                  : bottleneckFor({}, {.compute = computing, .waiting = 1 - computing});
     if (attempt.onGpu())
         verdict.remark =
-            "These are the host's times, during which the GPU may be busy. To find out, watch the job with "
-            "--profile STEP.";
+            "These are the host's times, during which the GPU may be busy. Profile such a step to find out.";
     else if (matters && largest.kind == BottleneckKind::None)
         verdict.remark = "The records cannot tell whether that is useful work or a pause.";
     const Bottleneck& own = report.bottleneck;
