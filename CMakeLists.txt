@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(rondo VERSION 0.9.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
+project(rondo VERSION 0.10.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
 
 option(RONDO_UI "Build the desktop (needs Qt Widgets and QCustomPlot)" ON)
 option(RONDO_TESTS "Build the tests" ON)

@@ -137,7 +137,8 @@ rondo_scripts(outside test_launch test_script_mistakes test_script_fidelity test
     test_mpi test_homework test_watch test_watch_records test_shared_budget test_client_data test_folder_layouts test_private_data
     test_link_verdicts test_private_samples test_encrypted_class test_stated_epsilon test_grading_sandbox test_models test_running_statistics
     test_site_rounds test_local_steps test_studies test_table_choices test_honest_scores test_data_as_saved test_leaving test_lasting_numbers
-    test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_stored_files test_good_models ARGUMENTS --verbose)
+    test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_stored_files test_good_models
+    test_best_model ARGUMENTS --verbose)
 rondo_scripts(web test_page test_phone_page test_phone_rounds ARGUMENTS --verbose)
 # One short trial, which checks the counts but not the speed.
 rondo_scripts(web voters ARGUMENTS --trials 1 --seconds 0.5)

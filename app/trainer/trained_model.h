@@ -12,8 +12,8 @@ namespace rondo::cli {
 Problems writeModel(const std::string& file, const TrainingResult& result);
 
 /// The same, but a good model in `file` survives. The model of a run that failed or diverged goes beside it.
-/// If the run was stopped early, learnt nothing, or has another model or other data, the earlier file gets
-/// another name. Returns a sentence that tells the user so; it is empty if nothing needs telling.
+/// The earlier file gets another name unless this run's model is known to score about as well on the same
+/// task. Returns a sentence that tells the user so; it is empty if nothing needs telling.
 Result<std::string> writeModelSafely(const std::string& file, const TrainingResult& result);
 
 /// Makes the run save its last weights in `file` before it ends, unless it has none or they are not finite.

@@ -129,16 +129,6 @@ bool isTooShortToLearn(const Report& report) {
            likelyRemedies(report.spec).empty();
 }
 
-bool hasFallenSince(const Report& report, std::int64_t step) {
-    std::optional<double> before, last;
-    for (const HistoryEntry& entry : report.history) {
-        if (!judgedScoreAt(report, entry)) continue;
-        last = judgedScoreAt(report, entry);
-        if (entry.step <= step) before = last;
-    }
-    return before && last && *before - *last >= notableFall(report);
-}
-
 std::optional<PoorLearning> poorLearningOf(const Report& report) {
     if (!report.testLoss || !isJudged(report)) return std::nullopt;
     const Metric score = judgedScoreOf(report);

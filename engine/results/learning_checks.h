@@ -21,9 +21,6 @@ std::vector<std::string> noLearningSentences(const Report& report);
 /// True if the run is so short that this may be why it learnt nothing, and no setting is a likelier reason.
 bool isTooShortToLearn(const Report& report);
 
-/// True if the final test score is notably below the last one that was measured up to this step.
-bool hasFallenSince(const Report& report, std::int64_t step);
-
 /// What went wrong in the course of a run that learnt something.
 struct PoorLearning {
     std::string headline, sentence;

@@ -14,6 +14,7 @@
   <launchable type="desktop-id">rondo.desktop</launchable>
   <categories><category>Education</category><category>Science</category></categories>
   <releases>
+    <release version="0.10.0" date="2027-01-10"/>
     <release version="0.9.0" date="2027-01-09"/>
     <release version="0.8.0" date="2027-01-05"/>
     <release version="0.7.0" date="2027-01-04"/>

@@ -92,7 +92,7 @@ class TestBadHour : public QObject {
     }
 
     void repeatedCommand_keepsTheCheckpointOfTheCrashedRun() {
-        // The model must learn: a run at chance level keeps the earlier file too.
+        // The model must improve, because a better checkpoint would be kept too.
         const QStringList command = kRun + QStringList{"--set",
                                                        "data.kind=moons",
                                                        "--set",

@@ -1,4 +1,4 @@
-"""A bad run never replaces a good model or checkpoint, and a healthy one leaves no extra files."""
+"""A model or checkpoint that may be better is never destroyed, and a healthy run leaves no extra files."""
 import json
 import random
 import os
@@ -8,7 +8,7 @@ import time
 import unittest
 
 from command_line import CLI, CommandLineTest
-from depth import exhaustive_only, sample
+from depth import sample
 
 WILD = "--set", "optimizer.learning_rate=50"
 SETTINGS = {"run_on": "simulated", "workers": 2, "batch": 16, "data": {"kind": "csv", "path": "flats.csv", "label": "price"},
@@ -67,11 +67,20 @@ class GoodModels(CommandLineTest):
     def test_a_healthy_run_replaces_its_model_whatever_its_seed_and_rate(self):
         for option, name, changes in (("--weights", "m.safetensors", ("--set", "seed=2")),
                                       ("--checkpoint", "c.safetensors", ("--set", "seed=2")),
-                                      *sample([("--weights", f"m.{kind}", ()) for kind in ("onnx", "pt")], 2)):
+                                      *sample([("--weights", f"m.{kind}", ("--set", "seed=2")) for kind in ("onnx", "pt")], 2)):
             good = self.first(option, name)
             self.train(option, f"out/{name}", "--set", "optimizer.learning_rate=0.03", *changes)
             self.assertEqual(list(self.files()), [name])
             self.assertNotEqual(self.files()[name], good)
+
+    def test_a_short_trial_keeps_the_trained_model_in_every_format(self):
+        outputs = ("--weights", "m.onnx"), ("--checkpoint", "c.safetensors"), ("--weights", "m.safetensors"), ("--weights", "m.pt")
+        for option, name in sample(outputs, 2):
+            good = self.first(option, name)
+            report = self.train(option, f"out/{name}", "--set", "stop.steps=8")
+            kept, = set(self.files()) - {name}
+            self.assertEqual(self.files()[kept], good)
+            self.assertRegex(report["notices"][-1], f"kept as out/{kept}, because this run's test R² is")
 
     def test_a_c_file_is_replaced_only_by_the_same_task(self):
         classes = "--set", "data.label=price in 2 ranges"
@@ -95,7 +104,6 @@ class GoodModels(CommandLineTest):
                 self.assertEqual(self.files()[kept], good)
                 self.assertTrue(any(kept in notice for notice in report["notices"]))
 
-    @exhaustive_only
     def test_weights_never_take_the_place_of_a_checkpoint_or_a_foreign_file(self):
         good = self.first("--checkpoint", "c.safetensors")
         self.write("out/notes.safetensors", "my notes")
@@ -131,11 +139,11 @@ class GoodModels(CommandLineTest):
         self.assertFalse(report.get("diverged"))
         self.assertEqual(self.files()["c-step-300.safetensors"], good)
 
-    def test_a_run_that_is_stopped_or_killed_keeps_the_earlier_files(self):
+    def test_a_slow_run_that_is_stopped_or_killed_keeps_the_earlier_files(self):
         for how in signal.SIGINT, signal.SIGKILL:
             self.first("--checkpoint", "c.safetensors", "--weights", "out/m.safetensors")
             before = self.files()
-            self.interrupt(how, "--checkpoint", "out/c.safetensors", "--weights", "out/m.safetensors")
+            self.interrupt(how, "--checkpoint", "out/c.safetensors", "--weights", "out/m.safetensors", "--set", "optimizer.learning_rate=0.001")
             self.assertEqual(self.files()["c-step-100.safetensors"], before["c.safetensors"])
             self.assertEqual(self.files()["m-earlier.safetensors" if how == signal.SIGINT else "m.safetensors"], before["m.safetensors"])
 

@@ -68,6 +68,29 @@ class Release08(CommandLineTest):
         self.assertIn("model.hidden is [4] instead of", report["notices"][0])
 
 
+class Release09(CommandLineTest):
+    """An asynchronous run over long links, on a table in which each of ten remarks was a category."""
+
+    def setUp(self):
+        super().setUp()
+        shutil.copytree(ROOT / "tests/outside/released/0.9", self.folder, dirs_exist_ok=True)
+        self.stored = json.loads((self.folder / "report.json").read_text())
+
+    def test_the_checkpoint_resumes_twice_with_its_times_and_categories(self):
+        self.cli("run", "run.json", "--resume", "half.checkpoint", "--set", "stop.steps=9", "--checkpoint", "later")
+        for checkpoint in "half.checkpoint", "later":
+            report = self.json("run", "run.json", "--resume", checkpoint)
+            self.assertEqual((report["steps"], report["data"]["columns"]), (12, self.stored["data"]["columns"]))
+            self.assertAlmostEqual(report["seconds"], self.stored["seconds"], 9)
+            self.assertAlmostEqual(report["test_loss"], self.stored["test_loss"], 5)
+
+    def test_weights_without_a_score_are_kept(self):
+        self.cli("quantize", "model.safetensors")
+        earlier = (self.folder / "model.safetensors").read_bytes()
+        self.cli("run", "run.json", "--weights", "model.safetensors")
+        self.assertEqual((self.folder / "model-earlier.safetensors").read_bytes(), earlier)
+
+
 class SlowCodecs(CommandLineTest):
     """An asynchronous run that was stored with the compression costs of Rondo 0.6."""
 

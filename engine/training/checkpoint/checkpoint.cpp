@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "engine/base/atomic_file.h"
+#include "engine/base/format_text.h"
 #include "engine/base/functions.h"
 #include "engine/base/invariant.h"
 #include "engine/base/json/read_json.h"
@@ -66,7 +67,7 @@ json::object described(const char* type, std::size_t elements, std::size_t begin
     return {{"dtype", type}, {"shape", {elements}}, {"data_offsets", {begin, begin + bytes}}};
 }
 
-std::string headerOf(const Checkpoint& checkpoint) {
+json::object headerOf(const Checkpoint& checkpoint, const CheckpointMetadata& metadata) {
     json::object header;
     header["__metadata__"] = {{"format", kFormat},
                               {"version", versionOf(checkpoint)},
@@ -74,6 +75,7 @@ std::string headerOf(const Checkpoint& checkpoint) {
                               {"device", usesGpu(checkpoint.spec) ? "cuda" : "cpu"},
                               {"libtorch", checkpoint.libTorch},
                               {"checkpoint", json::serialize(plainToJson(checkpoint))}};
+    for (const auto& [key, text] : metadata) header["__metadata__"].as_object()[key] = text;
     std::size_t offset = 0;
     eachTensor(checkpoint, [&](const std::string& name, const std::vector<float>& values) {
         const std::size_t bytes = values.size() * sizeof(float);
@@ -82,9 +84,7 @@ std::string headerOf(const Checkpoint& checkpoint) {
         offset += bytes;
     });
     header[kDigestName] = described("U8", kDigest, offset, kDigest);
-    std::string text = json::serialize(header);
-    text.resize((text.size() + 7) / 8 * 8, ' ');  // the data starts aligned
-    return text;
+    return header;
 }
 
 std::array<std::byte, kDigest> digestOf(const std::string& hexadecimal) {
@@ -95,22 +95,34 @@ std::array<std::byte, kDigest> digestOf(const std::string& hexadecimal) {
     return digest;
 }
 
-void encodeTo(const Checkpoint& checkpoint, FunctionRef<void(std::span<const std::byte>)> write) {
+using ByteWriter = FunctionRef<void(std::span<const std::byte>)>;
+
+/// Writes the header, the bytes that `putTensors` passes on, and the checksum of both.
+void encodeWithChecksum(const json::object& header, FunctionRef<void(ByteWriter)> putTensors,
+                        ByteWriter write) {
     Sha256 hash;
     const auto put = [&](std::span<const std::byte> bytes) {
         hash.add(bytes);
         write(bytes);
     };
-    const std::string header = headerOf(checkpoint);
+    std::string text = json::serialize(header);
+    text.resize((text.size() + 7) / 8 * 8, ' ');  // the data starts aligned
     std::array<std::byte, 8> length;
     for (std::size_t i = 0; i < length.size(); ++i)
-        length[i] = static_cast<std::byte>(header.size() >> (8 * i));
+        length[i] = static_cast<std::byte>(text.size() >> (8 * i));
     put(length);
-    put(std::as_bytes(std::span(header)));
-    eachTensor(checkpoint, [&](const std::string&, const std::vector<float>& values) {
-        put(std::as_bytes(std::span(values)));
-    });
+    put(std::as_bytes(std::span(text)));
+    putTensors(put);
     write(digestOf(hash.end()));
+}
+
+void encodeTo(const Checkpoint& checkpoint, const CheckpointMetadata& metadata, ByteWriter write) {
+    const auto putTensors = [&](ByteWriter put) {
+        eachTensor(checkpoint, [&](const std::string&, const std::vector<float>& values) {
+            put(std::as_bytes(std::span(values)));
+        });
+    };
+    encodeWithChecksum(headerOf(checkpoint, metadata), putTensors, write);
 }
 
 // Reading. Errors are thrown as BadInput, with the byte as `where` if it is known.
@@ -181,25 +193,30 @@ std::pair<RankState*, std::string> placeOf(Checkpoint& checkpoint, const std::st
 
 std::vector<std::byte> encodeCheckpoint(const Checkpoint& checkpoint) {
     std::vector<std::byte> bytes;
-    encodeTo(checkpoint,
+    encodeTo(checkpoint, {},
              [&](std::span<const std::byte> more) { bytes.insert(bytes.end(), more.begin(), more.end()); });
     return bytes;
 }
 
-Problems writeCheckpoint(const std::string& file, const Checkpoint& checkpoint) {
+Problems writeCheckpoint(const std::string& file, const Checkpoint& checkpoint,
+                         const CheckpointMetadata& metadata) {
     AtomicFile out(file);
-    encodeTo(checkpoint, [&](std::span<const std::byte> bytes) { out.write(bytes); });
+    encodeTo(checkpoint, metadata, [&](std::span<const std::byte> bytes) { out.write(bytes); });
     return out.finish();
 }
 
 namespace {
 
-Checkpoint decoded(std::span<const std::byte> bytes) {
-    const Header header = headerFrom(bytes, bytes.size());
+void verifyChecksum(std::span<const std::byte> bytes) {
     const auto before = bytes.first(bytes.size() - kDigest), digest = bytes.last(kDigest);
     const auto right = digestOf(sha256(before));
     if (!std::equal(digest.begin(), digest.end(), right.begin()))
         damagedAt(before.size(), "the SHA-256 checksum does not match; the file is damaged or was modified");
+}
+
+Checkpoint decoded(std::span<const std::byte> bytes) {
+    const Header header = headerFrom(bytes, bytes.size());
+    verifyChecksum(bytes);
     Checkpoint checkpoint = plainFromJson(parsedObject(header.plain, "the checkpoint in the header"));
     const auto moment = checkpoint.moment ? std::make_shared<Checkpoint>(*checkpoint.moment) : nullptr;
     checkpoint.moment = moment;
@@ -249,6 +266,20 @@ class CheckpointInput {
         readUpTo(size_);
         return decoded(bytes_);
     }
+    void writeWith(const CheckpointMetadata& metadata, ByteWriter write) {
+        const std::size_t headerEnd = bytes_.size();
+        readUpTo(size_);
+        verifyChecksum(bytes_);
+        json::object header =
+            parsedObject({reinterpret_cast<const char*>(bytes_.data()) + 8, headerEnd - 8}, "the header");
+        json::object entries;
+        for (const auto& [key, text] : header.at("__metadata__").as_object())
+            if (!key.starts_with("rondo_") || key == kVersionKey) entries[key] = text;
+        for (const auto& [key, text] : metadata) entries[key] = text;
+        header["__metadata__"] = std::move(entries);
+        const auto tensors = std::span(bytes_).subspan(headerEnd, size_ - headerEnd - kDigest);
+        encodeWithChecksum(header, [&](ByteWriter put) { put(tensors); }, write);
+    }
 
   private:
     void readUpTo(std::size_t end) {
@@ -273,6 +304,28 @@ Result<Checkpoint> decodeCheckpoint(std::span<const std::byte> bytes) {
     } catch (const BadInput& problem) {
         return problem.problems();
     }
+}
+
+Problems replaceCheckpointMetadata(const std::string& file, const CheckpointMetadata& metadata) {
+    try {
+        AtomicFile out(file);
+        CheckpointInput(file).writeWith(metadata,
+                                        [&](std::span<const std::byte> bytes) { out.write(bytes); });
+        return out.finish();
+    } catch (const BadInput& problem) {
+        return inFile(problem.problems(), file);
+    }
+}
+
+std::string checksumOfCheckpoint(const std::string& file) {
+    std::error_code unknown;
+    if (!std::filesystem::is_regular_file(file, unknown)) return {};
+    std::array<char, kDigest> digest{};
+    std::ifstream in(file, std::ios::binary);
+    if (!in.seekg(-std::ssize(digest), std::ios::end).read(digest.data(), std::ssize(digest))) return {};
+    std::string text;
+    for (const char byte : digest) text += formatText("{:02x}", static_cast<unsigned char>(byte));
+    return text;
 }
 
 Result<Checkpoint> readCheckpointHeader(const std::string& file) {

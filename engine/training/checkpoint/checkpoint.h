@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -86,8 +87,16 @@ struct Checkpoint {
 //
 // Memory to write: the header. To read: twice the file.
 
+/// Further entries of "__metadata__", which resuming does not need. Their names begin with "rondo_".
+using CheckpointMetadata = std::map<std::string, std::string>;
+
 /// Replaces the file whole or not at all (atomic_file.h); empty when it worked.
-Problems writeCheckpoint(const std::string& file, const Checkpoint& checkpoint);
+Problems writeCheckpoint(const std::string& file, const Checkpoint& checkpoint,
+                         const CheckpointMetadata& metadata = {});
+/// Writes the file again, with these further entries instead of its own.
+Problems replaceCheckpointMetadata(const std::string& file, const CheckpointMetadata& metadata);
+/// The checksum at the file's end in hexadecimal, without verifying it; empty if it can't be read.
+std::string checksumOfCheckpoint(const std::string& file);
 std::vector<std::byte> encodeCheckpoint(const Checkpoint& checkpoint);
 
 /// Problems name the file, the byte if known, and the reason. Lengths are checked before memory is allocated,

@@ -4,10 +4,8 @@
 #include <exception>
 #include <filesystem>
 
-#include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
 #include "engine/training/checkpoint/checkpoint_guard.h"
-#include "engine/training/checkpoint/earlier_model.h"
 #include "engine/training/checkpoint/sharded_state.h"
 
 namespace rondo {
@@ -96,7 +94,7 @@ void CheckpointFiles::writeAfterLoss(Checkpoint checkpoint, std::int64_t first, 
     if (!saved && guard_->resumesFile()) saved = first;
     if (rule_.take || checkpoint.stepsDone <= saved.value_or(first)) return;
     if (!complete) {
-        const std::string kept = saved ? keepAs(rule_.file, newFileNameAtStep(rule_.file, *saved)) : "";
+        const std::string kept = saved ? guard_->keepCurrent(*saved) : "";
         if (saved && kept.empty()) return;
         tell_(Notice::Kind::Warning,
               "The last checkpoint has the model after " + counted(checkpoint.stepsDone, "step") +
@@ -132,6 +130,7 @@ void CheckpointFiles::end(const std::vector<Save>& open, bool failed,
             tell_(Notice::Kind::Warning,
                   "No checkpoint was written to " + file + ", because the ranks ended at different steps.");
     writer_.reset();
+    if (last && lastProblem_.empty()) guard_->markLastAsFinal();
     if (rule_.file.empty() || failed || !rule_.onFailure) return;
     // The rule's file was written last.
     if (!last)

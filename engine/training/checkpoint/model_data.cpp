@@ -1,18 +1,15 @@
 #include "engine/training/checkpoint/model_data.h"
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 #include <filesystem>
 #include <memory>
 
-#include "engine/base/plain_number.h"
 #include "engine/base/platform/cores.h"
-#include "engine/base/sha256.h"
 #include "engine/base/shape_words.h"
 #include "engine/data/same_data.h"
 #include "engine/quantization/c_export.h"
-#include "engine/settings/run_spec_json.h"
 #include "engine/stored/earlier_readings.h"
+#include "engine/training/checkpoint/export_origin.h"
 
 namespace rondo {
 
@@ -68,18 +65,6 @@ DataSchema schemaOf(const SavedModel& model, const std::string& file) {
     return dataOf(model, file).schema;
 }
 
-std::string originOf(const ModelSpec& model, const DataSpec& data, const DataSchema& schema) {
-    const DataSchema shared = schema.shareable();
-    const boost::json::value settings = toJson(RunSpec{.data = data, .model = model});
-    std::string text = boost::json::serialize(settings.at("model")) + shared.fingerprint + shared.label;
-    if (!isFromFiles(data)) text += boost::json::serialize(settings.at("data"));
-    // Under differential privacy there is no fingerprint.
-    for (const ColumnSchema& column : shared.columns) text += column.name + roundedNumber(column.mean);
-    for (const std::string& name : shared.classes) text += name;
-    constexpr std::size_t kDigits = 24;
-    return sha256(std::as_bytes(std::span(text))).substr(0, kDigits);
-}
-
 ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bool raw) {
     const bool saved = model.trained && model.trained->schema;
     if (!saved && !raw) return {};
@@ -94,7 +79,7 @@ ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bo
         throw BadInput(Problem{"--inputs raw",
                                std::string(bad.what()) + ". Without the data, use --inputs preprocessed"});
     }
-    exported.origin = originOf(model.spec, model.trained->data, *exported.schema);
+    exported.origin = ExportOrigin::of(model.spec, *model.trained, *exported.schema).text();
     if (raw) exported.raw = rawInputsOf(*exported.schema, model.plan.input);
     return exported;
 }

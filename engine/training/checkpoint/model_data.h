@@ -28,10 +28,6 @@ ActivationRanges rangesAfter(const ModelPlan& plan, std::span<const float> weigh
 /// run did, which throws BadInput like dataOf().
 DataSchema schemaOf(const SavedModel& model, const std::string& file);
 
-/// A hash of the architecture and the training data. An export contains it as text, so that a later run can
-/// tell whether it repeats the same task.
-std::string originOf(const ModelSpec& model, const DataSpec& data, const DataSchema& schema);
-
 /// The shareable schema of an export and, if `raw`, the preprocessing to fold in. Throws BadInput.
 ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bool raw);
 

@@ -237,6 +237,7 @@ Problems writeWeights(const std::string& file, const ModelSpec& model, const Mod
         metadata[kTrainedEntry] = noteOf(*trained, std::filesystem::path(file).parent_path().string());
     if (trained && trained->schema)
         metadata[kSchemaEntry] = boost::json::serialize(toJson(trained->schema->shareable()));
+    if (trained && trained->bestScore) metadata[kBestScoreEntry] = toText(*trained->bestScore);
     const std::string header = weightsHeader(plan, std::move(metadata), halves.empty() ? "F32" : "F16",
                                              halves.empty() ? sizeof(float) : sizeof(std::uint16_t));
     const std::uint64_t size = header.size();
@@ -261,6 +262,11 @@ std::optional<DataSchema> schemaIn(const TensorFile& opened, const std::string& 
     auto schema = schemaFrom(*written, file);
     if (!schema) throw BadInput(schema.problems());
     return std::move(*schema);
+}
+
+std::optional<TestScore> bestScoreIn(const TensorFile& file) {
+    const auto entry = file.metadata().find(kBestScoreEntry);
+    return entry == file.metadata().end() ? std::nullopt : testScoreFrom(entry->second);
 }
 
 bool isCheckpoint(const TensorFile& file) {
@@ -315,6 +321,7 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
         saved.trained = trainedBy(settings ? *settings : checkpoint.spec);
         if (checkpoint.schema) followSchema(saved.plan, *checkpoint.schema);
         saved.trained->schema = std::move(checkpoint.schema);
+        saved.trained->bestScore = bestScoreIn(*opened);
         saved.trained->privateRun = saved.trained->privateRun || trainedBy(checkpoint.spec).privateRun;
         return saved;
     }
@@ -357,7 +364,9 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
     if (!schema && settings && saved.plan.input.isRegression())
         schema = loadDataset(settings->data, static_cast<std::uint64_t>(settings->seed)).schema;
     if (schema) followSchema(saved.plan, *schema);
-    if (saved.trained) saved.trained->schema = std::move(schema);
+    if (!saved.trained) return saved;
+    saved.trained->schema = std::move(schema);
+    saved.trained->bestScore = bestScoreIn(*opened);
     return saved;
 }
 

@@ -11,6 +11,7 @@
 #include "engine/quantization/model_footprint.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/checkpoint/tensor_file.h"
+#include "engine/training/checkpoint/test_score.h"
 
 namespace rondo {
 
@@ -26,6 +27,7 @@ struct TrainedWith {
     /// A file may lack it. A weights file holds only the shareable part.
     std::optional<DataSchema> schema = {};
     bool privateRun = false;  ///< trained with differential privacy, as far as the file says
+    std::optional<TestScore> bestScore = {};  ///< of any model under the file's name; a file may lack it
 };
 
 /// Writes all parameters as a .safetensors file ("fc1.weight", "fc1.bias", …; little-endian, float32 or with
@@ -54,6 +56,9 @@ SavedModel modelOf(const Checkpoint& checkpoint, const SampleShape& input);
 
 /// The schema in a weights file or checkpoint; empty if it has none. Throws BadInput if it is damaged.
 std::optional<DataSchema> schemaIn(const TensorFile& opened, const std::string& file);
+
+/// The best score in a weights file or checkpoint, if it has one.
+std::optional<TestScore> bestScoreIn(const TensorFile& file);
 
 /// Whether the file is one of writeCheckpoint.
 bool isCheckpoint(const TensorFile& file);

@@ -52,6 +52,7 @@
 #include "engine/training/checkpoint/start_weights.h"
 #include "engine/training/checkpoint/tensor_file.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "engine/training/coordinator/entered_scores.h"
 #include "engine/training/coordinator/run_periods.h"
 #include "engine/training/gpu/gpu_check.h"
 #include "engine/training/live/live_model.h"
@@ -106,6 +107,15 @@ std::vector<float> weightsIn(const Checkpoint& checkpoint, const ModelPlan& mode
     } catch (const BadInput&) {
         return {};
     }
+}
+
+std::optional<TestScore> scoreOfCheckpoint(const Checkpoint& checkpoint, const ModelPlan& model,
+                                           const Dataset& data) {
+    const std::vector<float> weights = weightsIn(checkpoint, model);
+    if (std::ssize(weights) != model.parameters()) return std::nullopt;
+    HistoryEntry evaluation;
+    enterScores(evaluate(Replica(model, weights), data.test), data, evaluation);
+    return testScoreOf(evaluation, data.schema);
 }
 
 /// `options` with a checkpoint whose compression state, if any, these settings can use.
@@ -558,7 +568,7 @@ TrainingResult RunFrame::end() {
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     result_.report.signs = sink_.signs();
     files_.reset();  // after an error, its thread may still be writing
-    if (guard_) guard_->conclude(result_.report, first_.value);
+    if (guard_) guard_->conclude(result_.report);
     if (std::string warning = options_.beforeEnd ? options_.beforeEnd(result_) : ""; !warning.empty())
         noticeFromOutside(Notice::Kind::Warning, std::move(warning));
     std::ranges::copy(sink_.sentences(),
@@ -673,9 +683,12 @@ bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {
         const auto tell = [this](Notice::Kind kind, std::string text) {
             noticeFromOutside(kind, std::move(text));
         };
+        const auto score = [this](const Checkpoint& found) {
+            return scoreOfCheckpoint(found, result_.model, *data_);
+        };
+        const TrainedWith data{spec_.name, spec_.data, spec_.seed, {}, result_.report.data};
         guard_ = std::make_shared<CheckpointGuard>(
-            options_.checkpoints, spec_.model,
-            TrainedWith{spec_.name, spec_.data, spec_.seed, {}, result_.report.data},
+            options_.checkpoints, CheckpointGuard::Run{spec_.model, data, score},
             [this] { return sink_.signs().diverged; }, tell);
         files_.emplace(options_.checkpoints, data_->asFirstEdition,
                        fromFile() ? initialWeights_ : std::vector<float>(), guard_, tell);

@@ -8,7 +8,7 @@
 #include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/model/learning_rates.h"
-#include "engine/results/regression_scores.h"
+#include "engine/training/coordinator/entered_scores.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/evaluator.h"
 
@@ -293,17 +293,10 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
     evaluatedAt_ = stepsDone;
     entry.seconds = secondsOf(worker.lastStepEnded() - worker.firstStepBegan());
     entry.trainLoss = totals_->lossOf(Step{static_cast<std::int32_t>(stepsDone - 1)});
-    if (replica && data_.schema.target) {
-        const RegressionScores fit = regressionScores(data_.test, scores.outputs, *data_.schema.target);
-        entry.testRmse = fit.rmse;
-        entry.testR2 = fit.r2;
-    } else {
-        entry.testAccuracy = scores.accuracy;
-        entry.auc = scores.auc;
-        if (const auto macro =
-                scores.predicted.empty() ? std::nullopt : macroAverage(scores.confusion.byClass()))
-            entry.macroF1 = macro->f1;
-    }
+    if (replica)
+        enterScores(scores, data_, entry);
+    else
+        entry.testAccuracy = kUnknown;
     entry.testLoss = scores.loss;
     entry.consensusDistance = distance;
     if (privacy_)

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <format>
 #include <limits>
 #include <ranges>
 #include <stdexcept>
 
+#include "engine/base/format_text.h"
 #include "engine/base/random.h"
 #include "engine/training/gpu/device_replica.h"
 
@@ -125,7 +125,7 @@ bool agreesClosely(const TrainingGpu& gpu, const RunSpec& spec, const ModelPlan&
     const double allowed =
         std::max(kTolerance, std::isfinite(closestOnCpu) ? trial.maxMultiple * closestOnCpu : 0);
     if (closest <= allowed) return false;
-    throw std::runtime_error(std::format(
+    throw std::runtime_error(formatText(
         "the GPU ({}) failed its check: the loss or the gradient of one step differs from the CPU's by a "
         "relative {:.2g}, and at most {:.2g} is allowed. Nothing was trained on it. Set device to cpu, or "
         "update the driver and PyTorch",
