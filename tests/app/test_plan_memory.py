@@ -14,7 +14,8 @@ TOKENS, WIDTH, HEADS, MLP_WIDTH, VOCABULARY = 32, 256, 4, 896, 8000
 
 def planned_memory(batch=1, recompute="none"):
     options = (f"--family llama --layers 1 --width {WIDTH} --heads {HEADS} --mlp-width {MLP_WIDTH} --sequence {TOKENS} "
-               f"--vocabulary {VOCABULARY} --devices 1 --batch {batch} --micro-batch 1 --recompute {recompute} --flash-attention off --json")
+               f"--vocabulary {VOCABULARY} --devices 1 --batch {batch} --micro-batch 1 --recompute {recompute} "
+               "--flash-attention off --json")
     return json.loads(subprocess.check_output([CLI, "plan", *options.split()]))["plans"][0]["memory"]
 
 

@@ -143,7 +143,8 @@ class GoodModels(CommandLineTest):
         for how in signal.SIGINT, signal.SIGKILL:
             self.first("--checkpoint", "c.safetensors", "--weights", "out/m.safetensors")
             before = self.files()
-            self.interrupt(how, "--checkpoint", "out/c.safetensors", "--weights", "out/m.safetensors", "--set", "optimizer.learning_rate=0.001")
+            self.interrupt(how, "--checkpoint", "out/c.safetensors", "--weights", "out/m.safetensors",
+                           "--set", "optimizer.learning_rate=0.001")
             self.assertEqual(self.files()["c-step-100.safetensors"], before["c.safetensors"])
             self.assertEqual(self.files()["m-earlier.safetensors" if how == signal.SIGINT else "m.safetensors"], before["m.safetensors"])
 

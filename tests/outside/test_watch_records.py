@@ -146,14 +146,15 @@ class WholeRun(RecordsTest):
 
     def test_a_hosts_times_do_not_show_that_its_gpu_is_idle(self):
         """A loop that reads its loss every 20 steps, a loader that the GPU may hide, and one rank's slow loader."""
-        for pattern, rank, phase, period, words in (("periodic", None, watch.BETWEEN, 20, "The host waits in some of the steps"),
-                                                    ("steady", None, watch.LOAD, 1, "The host waits for data loading"),
-                                                    ("steady", 1, watch.LOAD, 1, "Rank 1 waits longer than the others in its data loading")):
+        jobs = [("periodic", None, watch.BETWEEN, 20, "The host waits in some of the steps"),
+                ("steady", None, watch.LOAD, 1, "The host waits for data loading"),
+                ("steady", 1, watch.LOAD, 1, "Rank 1 waits longer than the others in its data loading")]
+        for pattern, rank, phase, period, words in jobs:
             self.setUp()
             plant_delay(self.folder / "job", random.Random(1), Cause(pattern, rank, phase, 0.9, 200, 2, True), period, 0)
             report = self.report()
-            self.assertEqual((report["verdict"]["headline"], report["bottleneck"]["kind"], report["bottleneck"]["rank"], report.get("pauses")),
-                             ("Bottleneck unknown", "none", None, None))
+            self.assertEqual((report["verdict"]["headline"], report.get("pauses")), ("Bottleneck unknown", None))
+            self.assertEqual((report["bottleneck"]["kind"], report["bottleneck"]["rank"]), ("none", None))
             self.assertRegex(report["bottleneck"]["text"], f"the GPU may be busy.*{words}.*--profile")
             self.assertNotRegex(" ".join([report["verdict"]["text"], *report["notices"]]), "pause|stall|straggler|slowest")
 

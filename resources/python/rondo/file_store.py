@@ -1,4 +1,6 @@
-"""Replaces PyTorch's TCP store, which listens on all interfaces, by files. Each process of `launch --real` runs this after importing torch."""
+"""Replaces PyTorch's TCP store, which listens on all interfaces, by files.
+
+Each process of `launch --real` runs this after it has imported torch."""
 from __future__ import annotations
 
 import os

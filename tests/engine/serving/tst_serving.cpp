@@ -227,7 +227,7 @@ class TestServing : public QObject {
     void manyReplicas_waitLeastInOneQueue() {
         SKIP_UNLESS_SAMPLED(2);
         QFETCH(int, replicas);
-        RunSpec spec = servingSpec(replicas, 100, 0.9 * 10 * replicas, 25 * replicas);
+        RunSpec spec = servingSpec(replicas, 100, 0.9 * 10 * replicas, std::int64_t{25} * replicas);
         const auto wait = [&](Queues queues) {
             spec.serving = ReplicaServing{.queues = queues};
             return *figuresOf(spec).waitMs.mean;
