@@ -135,7 +135,7 @@ rondo_scripts(gpu test_training test_routing ARGUMENTS --verbose)
 rondo_scripts(app test_plan_memory ARGUMENTS --verbose)
 rondo_scripts(outside test_launch test_script_mistakes test_script_fidelity test_grading test_exercises test_traces test_trace_causes
     test_mpi test_homework test_watch test_watch_records test_shared_budget test_client_data test_folder_layouts test_private_data
-    test_link_verdicts test_private_samples test_encrypted_class test_stated_epsilon test_grading_sandbox test_models test_running_statistics
+    test_link_verdicts test_private_samples test_private_cells test_encrypted_class test_stated_epsilon test_grading_sandbox test_models test_running_statistics
     test_site_rounds test_local_steps test_studies test_table_choices test_honest_scores test_data_as_saved test_leaving test_lasting_numbers
     test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_stored_files test_good_models
     test_best_model ARGUMENTS --verbose)

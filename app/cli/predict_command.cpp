@@ -6,15 +6,18 @@
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
 #include "app/command_line/report_text.h"
+#include "engine/account/account_words.h"
+#include "engine/account/derivation.h"
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/privacy_summary.h"
+#include "engine/base/format_text.h"
 #include "engine/base/json/json_fields.h"
+#include "engine/base/quantity.h"
 #include "engine/data/batches/client_split.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_rounds.h"
-#include "engine/preview/derivation.h"
 #include "engine/preview/step_preview.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/metrics.h"
@@ -78,20 +81,19 @@ struct PredictedOutcome {
     DataSchema schema = {};
 };
 
-std::vector<DerivationLine> derivationOf(const ResolvedRun& run, const Prediction& prediction,
-                                         std::span<const std::int64_t> amounts) {
-    const auto work = predictedWork(run, prediction, amounts);
-    return work ? deriveStep(run, prediction, *work) : std::vector<DerivationLine>();
-}
-
-Bottleneck predictBottleneck(const ResolvedRun& run, Prediction prediction,
-                             std::span<const std::int64_t> amounts) {
+PredictedOutcome outcomeOf(const ResolvedRun& run, Prediction prediction,
+                           std::span<const std::int64_t> amounts) {
+    Prediction explained = prediction;  // the JSON has the verdict instead of the delay
     if (const auto samples = run.data().trainSamples; samples && hasModelledTimes(run.spec())) {
-        prediction.machines = rankTitles(run.spec(), run.data().clientNames);
-        prediction.delay = predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps,
-                                        {clientTitles(run.spec(), run.data().clientNames)});
+        explained.machines = rankTitles(run.spec(), run.data().clientNames);
+        explained.delay = predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps,
+                                       {clientTitles(run.spec(), run.data().clientNames)});
     }
-    return previewVerdict(run, prediction).bottleneck;
+    addAccount(explained, run, amounts);
+    const auto work = predictedWork(run, prediction, amounts);
+    prediction.account = explained.account;
+    return {prediction, previewVerdict(run, explained).bottleneck,
+            work ? deriveStep(run, prediction, *work) : std::vector<DerivationLine>()};
 }
 
 /// Reads and splits the data as a run would, so that both refuse the same files.
@@ -99,10 +101,11 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     if (!canLoad(spec)) {
         checkModelFiles(spec, run.data().shape, nullptr);
-        const Prediction prediction = predict(run);
-        return {prediction, predictBottleneck(run, prediction, {}), derivationOf(run, prediction, {})};
+        return outcomeOf(run, predict(run), {});
     }
-    const auto loaded = loadData(spec, {});
+    RunSpec reading = spec;
+    reading.data = dataForModelsOf(spec);
+    const auto loaded = loadData(reading, {});
     const Dataset& data = *loaded;
     const bool federated = traitsOf(spec).hasClients();
     const ClientSplit split =
@@ -115,8 +118,9 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
     DataFacts facts{data.train.shape, data.train.size()};
     facts.clientNames = run.data().clientNames;
     const ResolvedRun loadedRun(spec, facts);
-    return {prediction, predictBottleneck(loadedRun, prediction, split.amounts()),
-            derivationOf(loadedRun, prediction, split.amounts()), data.schema};
+    PredictedOutcome outcome = outcomeOf(loadedRun, prediction, split.amounts());
+    outcome.schema = data.schema;
+    return outcome;
 }
 
 }  // namespace
@@ -154,10 +158,15 @@ int predictCommand(const PredictOptions& options) {
     }
     std::string text = predictionText(p, run);
     if (!derivation.empty()) text += derivationTitle(spec, *infoOf(Metric::StepSeconds).predicted(p)) + ":\n";
+    for (const AccountEntry& entry : p.account)
+        text += formatText("  {:>9}  {}\n", quantityText(entry.seconds, Quantity::Time),
+                           withoutCommands(entry.resource));
     for (const DerivationLine& line : derivation) text += "  " + withoutCommands(line.text()) + '\n';
     std::vector<std::string> lines{verdict.kind == VerdictKind::None ? "" : verdict.text};
     // The remedies follow the line that they address.
-    if (bottleneck.text() != verdict.text)
+    if (!bottleneck.cause.empty() && lines[0].ends_with(bottleneck.cause))
+        lines[0] += bottleneck.text().substr(bottleneck.cause.size());
+    else if (bottleneck.text() != verdict.text)
         lines.insert(forSpeed ? lines.end() : lines.begin(), bottleneck.text());
     for (const std::string& line : lines) text += line.empty() ? "" : line + '\n';
     for (const RunRemedy& remedy : remedies) {

@@ -75,10 +75,11 @@ std::string majorityRow(const DataSchema& data) {
                                         '"');
 }
 
-std::string leakRows(const DataSchema& data) {
+std::string scoreCaveatRows(const DataSchema& data) {
     std::string text;
     for (const std::string& leak : data.leaks) text += row("possible leak", withoutCommands(leak));
-    return text;
+    const std::string ignored = ignoredTextColumns(data);
+    return ignored.empty() ? text : text + row("ignored columns", withoutCommands(ignored));
 }
 
 /// "12,345 messages"
@@ -337,8 +338,8 @@ std::string reportText(const Report& report) {
     }
     if (!report.spec.weights.modelled && !report.serving)  // a shape-only model learns nothing
         text +=
-            metricRows(report, {mainScoreOf(report), Metric::Auc, Metric::TestRmse}) + leakRows(report.data) +
-            majorityRow(report.data) +
+            metricRows(report, {mainScoreOf(report), Metric::Auc, Metric::TestRmse}) +
+            scoreCaveatRows(report.data) + majorityRow(report.data) +
             row("test loss", printed("{:.4f}", report.testLoss) +
                                  printed("  (exact least-squares solution: {:.4f})", report.exactTestLoss)) +
             row("train loss", printed(traitsOf(report.spec).trainsLocally()

@@ -20,6 +20,7 @@ class TerminalProgress final : public EventSink {
     using EventSink::publish;
     bool wantsSamples() const override { return false; }
     void publish(std::span<Event> batch) override { queue_.publish(batch); }
+    void publishPrivately(const Event& event, const Event* /*standIn*/) override { publish(event); }
 
   private:
     void serve();

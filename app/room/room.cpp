@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "engine/results/memory_need.h"
+#include "engine/results/run_end.h"
 #include "engine/settings/validate.h"
 #include "engine/training/coordinator/coordinated_run.h"
 #include "engine/training/serving_run/remote_replicas.h"
@@ -206,11 +207,7 @@ TrainingResult endBeforeItBegan(const RunSpec& spec, EventSink& sink, std::uint3
     result.report.spec = spec;
     result.report.status = state;
     result.report.error = error;
-    RunEnded ended;
-    ended.stamp.run = run;
-    ended.state = state;
-    ended.report = boost::json::serialize(toJson(result.report));
-    sink.publish(ended);
+    publishEnd(sink, {.run = run}, result.report, false, {});
     return result;
 }
 

@@ -51,6 +51,12 @@ void RunEvents::publish(std::span<Event> batch) {
     window_.publish(batch);
 }
 
+void RunEvents::publishPrivately(const Event& event, const Event* standIn) {
+    if (standIn) viewers_.publish({standIn, 1}, viewerGeneration_);
+    if (standIn && recorder_) record({standIn, 1});
+    window_.publish(event);
+}
+
 void RunEvents::record(std::span<const Event> batch) {
     std::vector<Event> copy(batch.begin(), batch.end());
     recorder_->publish(std::span<Event>(copy));
@@ -110,9 +116,9 @@ void RoomEvents::publish(std::span<Event> batch) {
     if (run_) run_->publish(batch);  // drops the changes of members
 }
 
-void RoomEvents::publishPrivately(const Event& event) {
+void RoomEvents::publishPrivately(const Event& event, const Event* standIn) {
     const std::shared_lock lock(mutex_);
-    if (run_) run_->publishPrivately(event);
+    if (run_) run_->publishPrivately(event, standIn);
 }
 
 }  // namespace rondo::cli

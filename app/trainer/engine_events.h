@@ -43,7 +43,7 @@ class RunEvents final : public EventSink {
     std::uint64_t dropped() const override;
     std::string failure() const override;
     void publish(std::span<Event> batch) override;
-    void publishPrivately(const Event& event) override { window_.publish(event); }
+    void publishPrivately(const Event& event, const Event* standIn) override;
 
   private:
     void record(std::span<const Event> batch);
@@ -68,7 +68,7 @@ class RoomEvents final : public EventSink {
     std::uint64_t dropped() const override;
     std::string failure() const override;
     void publish(std::span<Event> batch) override;
-    void publishPrivately(const Event& event) override;
+    void publishPrivately(const Event& event, const Event* standIn) override;
 
   private:
     EventSink& window_;

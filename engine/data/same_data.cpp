@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/data/data_words.h"
@@ -52,7 +53,10 @@ std::vector<std::string> columnChanges(const DataSchema& before, const DataSchem
         if (was[i].type != is[i].type)
             return {"column " + name + " has type " + std::string(nameOf(is[i].type)) + " instead of " +
                     std::string(nameOf(was[i].type))};
-        if (was[i].categories != is[i].categories)
+        if (was[i].withheldCategories > 0 && was[i].inputs() != is[i].inputs())
+            return {formatText("column {} has {} categories instead of {}", name, is[i].inputs(),
+                               was[i].inputs())};
+        if (was[i].withheldCategories == 0 && was[i].categories != is[i].categories)
             return {"in column " + name + ", " +
                     firstListChange("category", was[i].categories, is[i].categories)};
     }
@@ -141,6 +145,15 @@ DataSpec withRandomTestSet(DataSpec data, bool groupCopies) {
         data);
     auto* table = std::get_if<CsvData>(&data);
     if (table && table->holdOut == HoldOut::Auto && table->group.empty()) table->holdOut = HoldOut::Random;
+    return data;
+}
+
+DataSpec withCategoriesOf(const DataSchema& model, DataSpec data) {
+    DataUse use = useOf(data);
+    if (use.ofModel || !std::ranges::contains(model.columns, ColumnType::Category, &ColumnSchema::type))
+        return data;
+    use.ofModel = std::make_shared<const DataSchema>(model);
+    setUse(data, use);
     return data;
 }
 

@@ -25,6 +25,8 @@ std::string changesText(const std::vector<std::string>& changes);
 DataSpec withScalingOf(const ImageSchema& image, DataSpec data);
 /// `data` with a random test set, and with copies kept together or not, unless its settings say otherwise.
 DataSpec withRandomTestSet(DataSpec data, bool groupCopies);
+/// `data` so that a table keeps the categories of a saved model, unless it already has another model's.
+DataSpec withCategoriesOf(const DataSchema& model, DataSpec data);
 /// `data` so that reading it follows the decisions in `schema` instead of guessing.
 DataSpec asRecorded(DataSpec data, const DataSchema& schema);
 

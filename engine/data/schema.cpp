@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 
 #include "engine/base/json/json_fields.h"
 #include "engine/base/plain_number.h"
@@ -25,6 +26,8 @@ void columnFields(auto& io, auto& column) {
         io("std", column.std, std::numeric_limits<double>::denorm_min());
     }
     io.optional("categories", column.categories);
+    io.optional("category_count", column.withheldCategories, 0);
+    io.optional("pools_rare_values", column.poolsRareValues);
     io.optional("date_order", column.dateOrder);
 }
 
@@ -102,7 +105,7 @@ std::string ColumnSchema::title() const {
 
 std::int64_t ColumnSchema::inputs() const {
     if (role != ColumnRole::Feature) return 0;
-    return type == ColumnType::Category ? std::ssize(categories) : 1;
+    return type == ColumnType::Category ? std::ssize(categories) + withheldCategories : 1;
 }
 
 std::string ImageSchema::inputsText() const {
@@ -152,6 +155,34 @@ DataSchema DataSchema::shareable() const {
         if (column.role == ColumnRole::Client) column.categories.clear();
     }
     return shared;
+}
+
+DataSchema DataSchema::withoutCells() const {
+    DataSchema shown = *this;
+    for (ColumnSchema& column : shown.columns) {
+        if (column.role != ColumnRole::Feature || column.type != ColumnType::Category) continue;
+        column.withheldCategories = column.inputs();
+        column.categories.clear();
+    }
+    for (auto* sentences : {&shown.notes, &shown.warnings})
+        for (std::string& sentence : *sentences) sentence = withoutCells(std::move(sentence));
+    return shown;
+}
+
+std::string DataSchema::withoutCells(std::string sentence) const {
+    const std::size_t first = sentence.find('"'), last = sentence.rfind('"');
+    if (first == last || columns.empty()) return sentence;
+    const auto isName = [this](std::string_view quote) {
+        const auto is = [quote](const std::string& name) { return plainCell(name) == quote; };
+        return std::ranges::any_of(classes, is) || std::ranges::any_of(columns, is, &ColumnSchema::title) ||
+               quote.starts_with(plainCell(label) + " in ");
+    };
+    auto quotes = std::string_view(sentence).substr(first + 1, last - first - 1) | std::views::split('"') |
+                  std::views::stride(2);
+    if (std::ranges::all_of(quotes, [&](const auto& quote) { return isName(std::string_view(quote)); }))
+        return sentence;
+    // A cell may itself contain quotes, so everything between the outermost ones goes.
+    return sentence.replace(first + 1, last - first - 1, "…");
 }
 
 boost::json::object toJson(const DataSchema& schema) {

@@ -28,7 +28,8 @@ constexpr auto namesOf(ColumnType) {
 ///
 /// - A number, or a date as days since 1970, is one input: (value − mean) / std if the schema is
 ///   `standardised`, otherwise the value itself. A missing value is replaced by `mean` first.
-/// - A category is one-hot encoded, with one input for each of `categories`. An unknown value sets none.
+/// - A category is one-hot encoded, with one input for each of `categories`. A rare or unknown value
+///   sets none.
 /// - A pixel is one input, scaled as ImageSchema describes.
 struct ColumnSchema {
     std::string name;           ///< empty if the column has none
@@ -41,6 +42,8 @@ struct ColumnSchema {
     /// Of a category or client column, in order. The empty text is the category of missing values.
     std::vector<std::string> categories = {};
     DateOrder dateOrder = DateOrder::Auto;  ///< how dates such as 01/02/2024 were read
+    bool poolsRareValues = false;           ///< the data had values that are too rare for `categories`
+    std::int64_t withheldCategories = 0;    ///< their number, if withoutCells() has emptied `categories`
 
     /// The name, or "column 3" if there is none.
     std::string title() const;
@@ -127,6 +130,10 @@ struct DataSchema {
     /// The part that may be published with a model. Under differential privacy this leaves out what describes
     /// the training rows: counts, client names, files, notes, warnings, leaks and the fingerprint.
     DataSchema shareable() const;
+    /// The part for recordings and viewers, in which a feature has only the number of its categories.
+    DataSchema withoutCells() const;
+    /// A sentence about the data with "…" for its quotes, unless they name only classes and columns.
+    std::string withoutCells(std::string sentence) const;
     bool operator==(const DataSchema&) const = default;
 };
 

@@ -13,6 +13,17 @@ std::string paragraphOf(const DataSchema& schema) {
     return text;
 }
 
+std::string ignoredTextColumns(const DataSchema& schema) {
+    std::string text;
+    for (const char* reason : {kFreeText, kRareValues, kNamesSubjects}) {
+        std::vector<std::string> names;
+        for (const ColumnSchema& column : schema.columns)
+            if (column.reason == reason) names.push_back(column.title());
+        if (!names.empty()) text += (text.empty() ? "" : "; ") + listOfNames(names) + " (" + reason + ')';
+    }
+    return text;
+}
+
 std::string columnText(const ColumnSchema& column, bool withStatistics) {
     if (column.role == ColumnRole::Label) return "label";
     if (column.role == ColumnRole::Ignored) return "ignored: " + column.reason;
@@ -22,6 +33,7 @@ std::string columnText(const ColumnSchema& column, bool withStatistics) {
     if (column.type == ColumnType::Category) {
         std::vector<std::string> names = column.categories;
         if (!names.empty() && names[0].empty()) names[0] = "(missing)";
+        if (column.poolsRareValues) names.emplace_back("(rare values)");
         text = "categorical: " + listOfNames(names, 4);
     } else if (column.type == ColumnType::Date) {
         text = column.dateOrder == DateOrder::DayFirst     ? "date, day first"

@@ -97,7 +97,10 @@ Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSecond
         return std::ranges::all_of(cause.periods, [](const PeriodCause* one) { return one->found.isCost; });
     };
     found.isCost = isCost(first);
-    const std::string verb = found.isCost ? " costs " : " takes ";
+    const auto withoutIt = [&](const SharedCause& cause) {
+        return "the run would take " + quantityText(std::max(0.0, runSeconds - cause.lost), Quantity::Time) +
+               " instead of " + quantityText(runSeconds, Quantity::Time) + '.';
+    };
     if (first.isInterruption()) {
         found.cost = first.periods.size() == 1
                          ? "This takes " + share
@@ -107,10 +110,13 @@ Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSecond
         // The figures in the text are those of one period.
         found.addRemark("This describes " + stepsOfCause({{&shown}}, step) +
                         (membersChange ? ", with " + counted(shown.workers, worker) : "") + '.');
-        if (found.kind != BottleneckKind::None)
-            found.addRemark(
-                (first.periods.size() > 1 ? "In " + stepsOfCause(first, step) + ", the same cause" : "It") +
-                verb + share);
+        const bool recurs = first.periods.size() > 1;
+        const std::string steps = stepsOfCause(first, step);
+        if (found.isCost)
+            found.addRemark((recurs ? "Without the same cause in " + steps + ", " : "Without it, ") +
+                            withoutIt(first));
+        else if (found.kind != BottleneckKind::None)
+            found.addRemark((recurs ? "In " + steps + ", the same cause takes " : "It takes ") + share);
     }
     // What all workers pay all the time is no news beside a fault.
     for (const SharedCause& other : std::span(causes).subspan(1)) {
@@ -118,8 +124,12 @@ Bottleneck costliestCause(std::span<const PeriodCause> periods, double runSecond
         const bool hasCulprit = minor.rank || (leading && leading->rank) || other.isInterruption();
         if (!isNotable(other) || !hasCulprit) continue;
         const std::string when = other.isInterruption() ? "" : " in " + stepsOfCause(other, step);
-        found.addRemark((isCost(other) ? "Another cause costs " : "Another cause takes ") +
-                        formatPercent(shareOf(other)) + when + ": " + minor.cause);
+        if (isCost(other))
+            found.addRemark("There is another cause" + when + ": " + minor.cause + " Without it, " +
+                            withoutIt(other));
+        else
+            found.addRemark("Another cause takes " + formatPercent(shareOf(other)) + when + ": " +
+                            minor.cause);
         break;
     }
     return found;

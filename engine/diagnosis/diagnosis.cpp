@@ -9,6 +9,7 @@
 #include <span>
 #include <utility>
 
+#include "engine/account/account_words.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/base/phrases.h"
 #include "engine/base/plain_number.h"
@@ -157,9 +158,8 @@ class TrainingDiagnosis {
             delay.cause = isOne ? describeFault(first, struck, peerOf(first.peer.value_or(kNone)))
                                 : "The faults of " + struck + " slow down the run together";
             if (cause.cost >= thresholdOf(delay))
-                passedOver_ =
-                    (isOne ? "The fault of " + struck + " costs " : "The faults of " + struck + " cost ") +
-                    formatPercent(cause.cost) + '.';
+                passedOver_ = (isOne ? "Without the fault of " : "Without the faults of ") + struck + ", " +
+                              timeWithout(cause.cost) + '.';
         } else {
             RealMachines real = cause.machines;
             for (auto rank = static_cast<std::int32_t>(real.names.size());
@@ -172,7 +172,8 @@ class TrainingDiagnosis {
             delay.kind != BottleneckKind::Server && clientsOf(spec_)->clients != spec_.workers)
             delay.rank.reset();
         if (!onlyFaults && cause.cost >= thresholdOf({}))
-            passedOver_ = "Another cause costs " + formatPercent(cause.cost) + ": " + delay.cause + '.';
+            passedOver_ =
+                "There is another cause: " + delay.cause + ". Without it, " + timeWithout(cause.cost) + '.';
         consider(std::move(delay), Source::Repetition);
         return cause.costOfAll * step_;
     }
@@ -373,7 +374,36 @@ class TrainingDiagnosis {
         return formatPercent(fraction) + (isRegular() ? " of every step" : " of the time");
     }
 
+    /// True if the interval's steps are those that the prediction's account describes.
+    bool followsAccount() const {
+        constexpr double kMaxRatio = 1.25;
+        if (prediction_.account.empty() || traits_.represented || !predictionHolds() ||
+            !measured_.faults.empty())
+            return false;
+        const auto isStep = [this](double seconds) {
+            return step_ < kMaxRatio * seconds && seconds < kMaxRatio * step_;
+        };
+        const bool isMeanStep = prediction_.seconds && prediction_.steps > 0 &&
+                                isStep(*prediction_.seconds / static_cast<double>(*prediction_.steps));
+        return input_.isPredicted || isMeanStep || isStep(secondsIn(prediction_.account));
+    }
+
+    /// "a step would take 55 ms instead of 98 ms", if that `fraction` of the time is saved.
+    std::string timeWithout(double fraction) const {
+        const std::string step = traits_.hasClients() ? "round" : "step";
+        const bool isOfStep = measured_.steps == 1 || (measured_.faults.empty() && traits_.lockStep());
+        const double seconds = isOfStep ? step_ : measured_.seconds;
+        return (isOfStep ? "a " + step : "these " + counted(measured_.steps, step)) + " would take " +
+               quantityText((1 - fraction) * seconds, Quantity::Time) + " instead of " +
+               quantityText(seconds, Quantity::Time);
+    }
+
     Bottleneck withoutBottleneck() const {
+        if (followsAccount()) {
+            const std::string next = nextPartText(prediction_.account);
+            return {.cause = largestPartText(prediction_.account, spec_) + '.',
+                    .cost = next.empty() ? next : next + '.'};
+        }
         if (!shares_.compute) return {.cause = "No single worker or link limits this run."};
         const std::string takes = " takes " + percentOfTime(*shares_.compute) + ".";
         if (const auto large = largeRunOf(spec_))
@@ -388,35 +418,39 @@ class TrainingDiagnosis {
                             '.'};
         return {.cause = "Computation" + takes,
                 .cost = "The largest overhead is " + overheadName(*minor, nameOf(minor->rank.value_or(0))) +
-                        ", at " + formatPercent(fraction) + remainderClause(*shares_.compute, fraction) +
-                        "."};
+                        ", at " + formatPercent(fraction) + "."};
     }
 
-    std::string describeOverheads(StepBreakdown time) const {
+    static std::string describeOverheads(StepBreakdown time) {
         time.compute += std::exchange(time.recompute, 0) + std::exchange(time.update, 0);
-        const double largest = std::max(time.bubble, time.*time.longestTransfer().seconds);
-        std::string text = largestOverhead(time);
-        return text.insert(text.size() - 1,
-                           remainderClause(shares_.compute.value_or(1), largest / time.seconds()));
+        return largestOverhead(time);
     }
 
+    /// A cause's part of the step, and the time without it. That saving is never given as a percentage.
     std::string effectOf(const Delay& delay, double fraction) const {
-        if (const auto waiting = waitingOfOthers(delay)) return waitingSentence(*waiting);
-        // The gain from bandwidth is less than the time in transfers, which includes their latency.
-        const bool bandwidth = delay.kind == BottleneckKind::Link && !delay.rank && !delay.isOfSlowPart;
+        const bool hasWords = followsAccount() && !delay.part.empty();
+        const auto waiting = hasWords && input_.isPredicted ? std::nullopt : waitingOfOthers(delay);
+        if (hasWords)
+            return (waiting ? waitingSentence(*waiting) : delay.part) + (delay.saving.empty() ? "" : ". ") +
+                   delay.saving;
+        if (delay.kind == BottleneckKind::Bubble && followsAccount())
+            return bubbleText(prediction_.account, spec_);
+        const bool isSaving =
+            source_ != Source::Measurement && delay.kind != BottleneckKind::Bubble && !traits_.represented;
+        const bool isOfAllLinks = delay.kind == BottleneckKind::Link && !delay.rank && !delay.isOfSlowPart;
+        std::string saving = isOfAllLinks ? "With unlimited bandwidth, " : "Without this cause, ";
+        saving += timeWithout(fraction);
+        if (waiting) return waitingSentence(*waiting) + (isSaving ? ". " + saving : "");
+        if (isSaving) return saving;
         // Workers' waits for a core overlap in ways that only roughly add up.
         constexpr double kMostOfStep = 0.75;
         if (delay.kind == BottleneckKind::Cpu && fraction > kMostOfStep) return "This takes most of the time";
-        const char* lead = bandwidth ? "Limited bandwidth costs " : "This costs ";
-        if (source_ == Source::Measurement) lead = "This takes ";
-        std::string cost =
-            (delay.kind == BottleneckKind::Bubble ? "It takes " : lead) + percentOfTime(fraction);
+        const std::string takes =
+            (delay.kind == BottleneckKind::Bubble ? "It takes " : "This takes ") + percentOfTime(fraction);
         // The cost of a straggler or of shared cores is itself time spent in computation.
         if (!shares_.compute || delay.kind == BottleneckKind::Cpu || isSpentComputing(delay.kind))
-            return cost;
-        const std::string remainder = remainderClause(*shares_.compute, fraction);
-        return cost + (remainder.empty() ? ", and" : ",") + " computation takes " +
-               formatPercent(*shares_.compute) + remainder;
+            return takes;
+        return takes + ", and computation takes " + formatPercent(*shares_.compute);
     }
 
     std::string waitingSentence(double waiting) const {

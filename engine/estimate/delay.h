@@ -94,6 +94,8 @@ struct Delay {
     /// What `cause` says, if dry runs have found it; the most costly part first. It is not stored.
     std::vector<CausePart> parts = {};
     bool isOfSlowPart = false;  ///< a slow worker, link or uplink, and not an overhead of the strategy
+    /// Sentences like `cause`: its part of the step's account, and the step of a repetition without it.
+    std::string part = {}, saving = {};
 
     static void fields(auto& io, auto& delay) {
         io("kind", delay.kind);
@@ -102,6 +104,8 @@ struct Delay {
         io("cause", delay.cause);
         io.optional("minor", delay.minor);
         io.optional("of_slow_part", delay.isOfSlowPart);
+        io.optional("part", delay.part);
+        io.optional("saving", delay.saving);
     }
     /// Its kind and rank follow from the first part.
     static Delay of(std::vector<CausePart> parts, double stepSeconds);

@@ -7,7 +7,6 @@
 
 #include "engine/comm/link_loads.h"
 #include "engine/comm/ring_shortcut.h"
-#include "engine/comm/slow_start.h"
 #include "engine/comm/transfer_log.h"
 #include "engine/spec/link_sharing.h"
 
@@ -59,7 +58,9 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
         const Picoseconds entered = runtime.now();
         ring.clocks[position] = secondsOf(entered);
         if (++ring.entered == members.size()) {
+            ComputedRing computed{{members.begin(), members.end()}, ring.clocks, {}, {}, bytes};
             network_.advance(ring.clocks, members, bytes);
+            if (network_.isTraced_) keep(std::move(computed), ring.clocks);
             for (std::size_t i = 0; i < members.size(); ++i)
                 beginSend(members[i], {.tag = kRingEnds,
                                        .bytes = std::as_bytes(std::span(&ring.clocks[i], 1)),
@@ -73,6 +74,13 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
     }
 
   private:
+    void keep(ComputedRing ring, const std::vector<double>& ended) {
+        ring.ended = ended;
+        for (std::size_t i = 0; i < ring.members.size(); ++i)
+            ring.links.push_back(
+                network_.linkOfRing(ring.members[i], ring.members[(i + 1) % ring.members.size()]));
+        network_.computed_.push_back(std::move(ring));
+    }
     /// In each of the N−1 ring steps a rank transfers for as long as the slower of its two links takes.
     void logRing(std::span<const Rank> members, std::size_t position, double bytes, Picoseconds entered) {
         const std::size_t n = members.size();
@@ -93,11 +101,24 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
 
 namespace {
 
-/// True if the messages of rings may share a link or start slowly, which the recurrence does not know.
+/// True if the messages of rings may share a link or start slowly, which the recurrence only estimates.
 bool ringsMayCompete(const ClusterSpec& cluster) {
     return sharesFairly(cluster) &&
            (hasUplinks(cluster) || !cluster.sites.empty() || needsFairSharing(cluster) ||
             hasUnequalNics(cluster) || hasLongPaths(cluster));
+}
+
+/// Sites have no effect under fifo sharing, which a large ring has only so that it is computed.
+ClusterSpec withSitesInEffect(ClusterSpec cluster) {
+    if (!cluster.sites.empty()) cluster.link.sharing = LinkSharing::Fair;
+    return cluster;
+}
+
+/// In a ring whose links are all long, two messages follow each other within a round trip. True if they use
+/// at most half of the window, which then neither delays them nor grows.
+bool isAmpleFor(double bytes, const CongestionWindow& window, const LinkTerms& path) {
+    return 4 * bytes <= static_cast<double>(window.bytes) &&
+           (window.bytes < CongestionWindow::kMaxBytes || !CongestionWindow::limits(path));
 }
 
 /// The N−1 steps of a ring in linear time: t'[i] = (N−1)·S/β + the maximum over k < N of t[i−k] + kα.
@@ -117,10 +138,13 @@ void advanceOverEqualLinks(std::vector<double>& clocks, double sending, double l
 
 }  // namespace
 
-DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost, bool sendsRings)
+DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost,
+                       const DrySteps& steps)
     : runtime_(runtime),
-      links_(cluster),
-      sendsRings_(sendsRings || ringsMayCompete(cluster)),
+      links_(withSitesInEffect(cluster)),
+      sendsRings_(steps.sendsRings || ringsMayCompete(cluster)),
+      ringsStartSlowly_(steps.ringsStartSlowly),
+      isTraced_(steps.trace != nullptr),
       jitter_(cluster.times.messageMs ? 0 : cluster.link.jitterUs * 1e-6),
       maxCost_(maxCost) {
     for (int rank = 0; rank < runtime.worldSize(); ++rank) {
@@ -128,10 +152,7 @@ DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_
         for (const Lane lane : {Lane::Compute, Lane::Communication})
             endpoints_.push_back(std::make_unique<Endpoint>(*this, Rank{rank}, lane));
     }
-    if (sendsRings_ || cluster.sites.empty()) return;
-    ClusterSpec shared = cluster;
-    shared.link.sharing = LinkSharing::Fair;
-    sharesOfRing_ = sharesOfRing(ClusterLinks(shared), runtime.worldSize());
+    if (!sendsRings_ && !cluster.sites.empty()) sharesOfRing_ = sharesOfRing(links_, runtime.worldSize());
 }
 
 DryNetwork::~DryNetwork() = default;
@@ -145,10 +166,23 @@ void DryNetwork::addCost(std::int64_t cost) {
     if (cost_ > maxCost_) throw std::runtime_error("the dry run is too expensive");
 }
 
+std::vector<DryNetwork::LongLink> DryNetwork::longLinksOf(std::span<const Rank> members, double bytes) {
+    std::vector<LongLink> found;
+    if (!ringsStartSlowly_) return found;
+    for (std::size_t i = 0; i < members.size(); ++i) {
+        const Rank from = members[i], to = members[(i + 1) % members.size()];
+        if (const LinkTerms path = links_.between(from.value, to.value); startsSlowly(path.latency))
+            found.push_back({i, path, &windows_[{from, to}]});
+    }
+    if (found.size() == members.size() && isAmpleFor(bytes, {}, found[0].path)) found.clear();
+    return found;
+}
+
 // A rank finishes a ring step when its own message has left and that of its left neighbour has arrived:
 // t'[i] = max(t[i] + S/β[i], t[i−1] + α[i−1] + S/β[i−1]).
 void DryNetwork::advance(std::vector<double>& clocks, std::span<const Rank> members, double bytes) {
     constexpr std::size_t kUpdatesPerMessage = 200;
+    constexpr std::ptrdiff_t kSendsPerMessage = 50;
     const std::size_t n = members.size();
     addCost(static_cast<std::int64_t>(n * n / kUpdatesPerMessage));
     std::vector<double> sending(n), arriving(n);
@@ -160,12 +194,25 @@ void DryNetwork::advance(std::vector<double>& clocks, std::span<const Rank> memb
     const auto allEqual = [](const std::vector<double>& times) {
         return std::ranges::count(times, times[0]) == std::ssize(times);
     };
-    if (jitter_ == 0 && allEqual(sending) && allEqual(arriving))
+    const std::vector<LongLink> longLinks = longLinksOf(members, bytes);
+    if (jitter_ == 0 && longLinks.empty() && allEqual(sending) && allEqual(arriving))
         return advanceOverEqualLinks(clocks, sending[0], arriving[0] - sending[0]);
     const auto jitter = [this] { return jitter_ > 0 ? jitter_ * random_.uniform() : 0.0; };
     double* const clock = clocks.data();
     const double *const send = sending.data(), *const arrive = arriving.data();
+    std::vector<LongLink> growing = longLinks;
     for (std::size_t step = 1; step < n; ++step) {
+        std::erase_if(growing, [&](const LongLink& link) {
+            const std::size_t i = link.member;
+            const bool hasRoom =
+                step > 1 && longLinks.size() == n && isAmpleFor(bytes, *link.window, link.path);
+            const double held =
+                hasRoom ? 0
+                        : secondsOf(link.window->send(picosecondsOf(clock[i]), bytes, link.path)) - clock[i];
+            arriving[i] = std::max(sending[i], held) + link.path.latency;
+            return hasRoom;
+        });
+        addCost(std::ssize(growing) / kSendsPerMessage);
         double fromLeft = clock[n - 1] + arrive[n - 1];
         for (std::size_t i = 0; i < n; ++i) {
             const double began = clock[i];
@@ -173,6 +220,8 @@ void DryNetwork::advance(std::vector<double>& clocks, std::span<const Rank> memb
             fromLeft = began + arrive[i];
         }
     }
+    for (const LongLink& link : longLinks)
+        link.window->keepBusyUntil(picosecondsOf(clock[link.member] - link.path.latency));
 }
 
 }  // namespace rondo

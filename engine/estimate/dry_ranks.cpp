@@ -10,6 +10,7 @@
 #include "engine/algorithms/shard_times.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/lane_recorder.h"
+#include "engine/comm/slow_start.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/estimate/dry_network.h"
 #include "engine/estimate/predict_large_model.h"
@@ -394,7 +395,7 @@ struct DryRanks::Parts {
     Parts(const RunSpec& spec, const ModelPlan& model, const Algorithm& code, const DrySteps& steps,
           Runtime& runtime, std::int64_t maxCost)
         : algorithm(code),
-          network(runtime, spec.cluster, maxCost, steps.sendsRings),
+          network(runtime, spec.cluster, maxCost, steps),
           world{.spec = spec,
                 .model = model,
                 .steps = steps,
@@ -442,6 +443,7 @@ DryTimes DryRanks::finish() {
         lanes.communication.flush();
     }
     world.times.cost = parts_->network.cost();
+    world.times.rings = parts_->network.takeRings();
     return std::move(world.times);
 }
 
@@ -471,7 +473,9 @@ std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model,
     const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, dry.cluster,
                                             static_cast<std::uint64_t>(spec.seed), control, nullptr,
                                             {.servers = traitsOf(spec).servers});
-    DryRanks ranks(dry, model, algorithm, steps, *runtime, maxCost);
+    DrySteps own = steps;
+    own.ringsStartSlowly = hasLongPaths(simulatedClusterOf(spec));
+    DryRanks ranks(dry, model, algorithm, own, *runtime, maxCost);
     try {
         runtime->run([&](Rank rank) { ranks.run(rank); });
     } catch (const std::runtime_error&) {

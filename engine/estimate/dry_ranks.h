@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/algorithms/make_algorithm.h"
+#include "engine/comm/network_terms.h"
 #include "engine/events/event_sink.h"
 #include "engine/model/model_plan.h"
 
@@ -36,6 +37,15 @@ struct DrySteps {
     DryHost* host = nullptr;     ///< null if the ranks have their devices to themselves
     bool byLayer = false;        ///< each layer's backward passes are charged singly, as a slowdown needs
     bool sendsRings = false;     ///< no ring is computed, because its messages may meet faults or other runs
+    bool ringsStartSlowly = false;  ///< computed rings have slow start, although the cluster is a fifo one
+};
+
+/// The N−1 steps of a ring that were computed instead of sent. Its lists are in the order of the ring.
+struct ComputedRing {
+    std::vector<Rank> members;
+    std::vector<double> entered, ended;  ///< seconds
+    std::vector<LinkTerms> links;        ///< to the next member
+    double bytes = 0;                    ///< of each message
 };
 
 struct DryTimes {
@@ -43,6 +53,7 @@ struct DryTimes {
     std::vector<double> computing;              ///< seconds, by rank: workers, then servers
     std::int64_t cost = 0;                      ///< of the simulation, in messages or their equivalent
     std::vector<GradientApplied> applied = {};  ///< by the servers, if the run is traced
+    std::vector<ComputedRing> rings = {};       ///< likewise
 };
 
 /// Attacks and defences change values, but neither the size of messages nor any modelled time.
@@ -68,7 +79,7 @@ class DryRanks {
 
 /// The cluster on which a run without faults is predicted. DryNetwork can compute one ring of all workers
 /// without its N² messages, and then needs no fair sharing. That is exact on racks. A ring of more than 64
-/// workers also gets a fixed share of each link between sites, and no slow start.
+/// workers also gets a fixed share of each link between sites.
 ClusterSpec dryClusterOf(const RunSpec& spec);
 
 /// Runs such ranks on that cluster. Empty if the run deadlocks, exceeds the longest simulated time, or

@@ -146,6 +146,29 @@ ClusterSpec withFasterLinks(ClusterSpec cluster, std::span<const CausePart> link
     return cluster;
 }
 
+ClusterSpec withoutLatency(ClusterSpec cluster) {
+    cluster.link.latencyUs = cluster.link.jitterUs = cluster.groups.latencyUs = 0;
+    for (WorkerOverride& own : cluster.overrides) own.latencyUs.reset();
+    for (SiteSpec& site : cluster.sites) site.latencyUs.reset();
+    if (cluster.serverLink.latencyUs) cluster.serverLink.latencyUs = 0;
+    if (cluster.times.messageMs) cluster.times.messageMs = 0;
+    return cluster;
+}
+
+ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
+    cluster.link.gbitPerS = cluster.groups.gbitPerS = kUnlimitedRate;
+    for (WorkerOverride& own : cluster.overrides) own.gbitPerS = own.downGbitPerS = std::nullopt;
+    if (cluster.serverLink.given()) cluster.serverLink = {cluster.serverLink.latencyUs, kUnlimitedRate};
+    cluster.mediumGbitPerS.reset();
+    for (DeviceSpec& device : cluster.devices) device.upMbitPerS = device.downMbitPerS = kUnlimitedRate;
+    for (SiteSpec& site : cluster.sites) {
+        site.gbitPerS = kUnlimitedRate;
+        site.downGbitPerS.reset();
+        site.mediumGbitPerS.reset();
+    }
+    return cluster;
+}
+
 std::vector<CausePart> limitingLinks(std::span<const CausePart> ranking, const ClusterSpec& cluster,
                                      double negligible, FunctionRef<double(const ClusterSpec&)> saving) {
     constexpr double kEnough = 0.4;

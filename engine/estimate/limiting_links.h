@@ -27,6 +27,10 @@ bool isSharedLink(const CausePart& part);
 ClusterSpec withFasterLinks(ClusterSpec cluster, std::span<const CausePart> links, double factor);
 /// A factor after which a link limits nothing.
 inline constexpr double kUnlimitedFactor = 1e12;
+inline constexpr double kUnlimitedRate = 1e12;  ///< in Gbit/s or GFLOP/s
+ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster);
+/// Kinds of client device keep their own latency.
+ClusterSpec withoutLatency(ClusterSpec cluster);
 
 /// The one link of `ranking` whose doubling saves two fifths of what doubling every link of the cluster
 /// saves, or else the shortest start of the ranking that does. Empty if even all of them do not, or if

@@ -266,10 +266,8 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     if (traits.hasClients()) {
         if (given) extrapolate(p, spec, *given);
         if (given || !trainSamples) return p;
-        if (const auto rounds = predictRounds(spec, model, *trainSamples, amounts, p.steps)) {
-            p.stepSeconds = rounds->roundSeconds;
-            if (p.steps) p.seconds = static_cast<double>(*p.steps) * rounds->roundSeconds;
-        }
+        p.stepSeconds = predictRoundSeconds(spec, model, *trainSamples, amounts, p.steps);
+        if (p.stepSeconds && p.steps) p.seconds = static_cast<double>(*p.steps) * *p.stepSeconds;
         return p;
     }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/estimate/delay.h"
+#include "engine/estimate/step_account.h"
 #include "engine/model/rank_memory.h"
 #include "engine/model/resolved_run.h"
 #include "engine/serving/serving_figures.h"
@@ -42,8 +43,9 @@ struct Prediction {
     };
     std::optional<Totals> totals;
 
-    // A run adds these two when it starts, for the diagnosis of its bottleneck (diagnosis/diagnosis.h).
+    // A run adds these when it starts, for the diagnosis of its bottleneck (diagnosis/diagnosis.h).
     std::optional<Delay> delay;         ///< the longest one in a simulated cluster
+    StepAccount account;                ///< empty without modelled times
     std::optional<std::int64_t> cores;  ///< that all ranks share
     std::vector<std::string> machines;  ///< the names of machines or clients, by rank; not stored in JSON
 
@@ -90,6 +92,7 @@ struct Prediction {
         io.optional("epsilon", p.epsilon);
         io.optional("memory", p.memory);
         io.optional("delay", p.delay);
+        io.optional("account", p.account);
         io.optional("cores", p.cores);
     }
 };

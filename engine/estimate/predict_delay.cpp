@@ -24,7 +24,6 @@ namespace {
 
 using DelayKind = BottleneckKind;
 using Suspected = CausePart::What;
-constexpr double kUnlimitedRate = 1e12;  ///< in Gbit/s or GFLOP/s
 
 /// One property that overrides can change, for every worker. Higher values are better.
 class WorkerProperty {
@@ -62,28 +61,6 @@ class WorkerProperty {
 std::int32_t busiestWorker(const RunSpec& spec, const DryRun::Estimate& estimate) {
     const auto begin = estimate.computing.begin();
     return static_cast<std::int32_t>(std::max_element(begin, begin + spec.workers) - begin);
-}
-
-ClusterSpec withoutLatency(ClusterSpec cluster) {
-    cluster.link.latencyUs = cluster.link.jitterUs = cluster.groups.latencyUs = 0;
-    for (WorkerOverride& own : cluster.overrides) own.latencyUs.reset();
-    for (SiteSpec& site : cluster.sites) site.latencyUs.reset();
-    if (cluster.serverLink.latencyUs) cluster.serverLink.latencyUs = 0;
-    if (cluster.times.messageMs) cluster.times.messageMs = 0;
-    return cluster;
-}
-
-ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
-    cluster.link.gbitPerS = cluster.groups.gbitPerS = kUnlimitedRate;
-    for (WorkerOverride& own : cluster.overrides) own.gbitPerS = own.downGbitPerS = std::nullopt;
-    if (cluster.serverLink.given()) cluster.serverLink = {cluster.serverLink.latencyUs, kUnlimitedRate};
-    cluster.mediumGbitPerS.reset();
-    for (SiteSpec& site : cluster.sites) {
-        site.gbitPerS = kUnlimitedRate;
-        site.downGbitPerS.reset();
-        site.mediumGbitPerS.reset();
-    }
-    return cluster;
 }
 
 /// Of an override or the server link, in Gbit/s.
@@ -517,9 +494,8 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
     };
     const bool uneven = !amounts.empty() && std::ranges::max(amounts) > std::ranges::min(amounts) + 1;
     const auto predictRound = [&](const RunSpec& variant) {
-        const auto rounds = predictRounds(variant, model, trainSamples, amounts,
-                                          std::min(steps.value_or(kSimulatedSteps), kSimulatedSteps));
-        return rounds ? std::optional(rounds->roundSeconds) : std::nullopt;
+        return predictRoundSeconds(variant, model, trainSamples, amounts,
+                                   std::min(steps.value_or(kSimulatedSteps), kSimulatedSteps));
     };
     auto delay = WhatIf(simulated, model, makeDryRun, predictRound, uneven, real).longestDelay();
     if (delay) delay->cause = describeCause(delay->parts, spec, real);

@@ -18,29 +18,20 @@ namespace rondo {
 
 namespace {
 
-/// Sums up where the time of the rounds goes. A round lasts as long as its last client. The time beyond that
-/// of the round's median client is charged to the last one, and the rest is split as the median client's.
-class RoundDelays {
+/// A round lasts as long as its last client. The time beyond that of the round's median client is charged to
+/// the last one.
+class LateClients {
   public:
-    /// `loads` are those of a ClientTimeline, and must outlive this object.
-    RoundDelays(const RunSpec& spec, std::span<const ClientLoad> loads)
-        : devices_(profilesOfClients(spec)), loads_(loads) {}
-
-    void add(const RoundPlan& plan, double seconds, bool waitsForAll) {
+    void add(const RoundPlan& plan, double seconds) {
         std::vector<Times> tasks;
         for (const ClientTask& task : plan.returns)
             if (task.outcome != ClientReturned::Outcome::Dropped) tasks.push_back(timesOf(task));
         if (tasks.empty()) return;
         std::ranges::sort(tasks, {}, &Times::all);
         const Times &median = tasks[(tasks.size() - 1) / 2], &last = tasks.back();
-        if (median.all() <= 0) return;
-        const double extra =
-            waitsForAll ? std::clamp(seconds - median.all(), 0.0, last.all() - median.all()) : 0;
-        const bool computes = last.computing - median.computing >= (last.all() - median.all()) / 2;
-        (computes ? slowDevices_ : slowLinks_)[last.client] += extra;
-        const double scale = std::min(seconds, median.all()) / median.all();
-        latency_ += scale * median.latency;
-        transfer_ += scale * median.transfer;
+        const bool computes = last.computing - median.computing >= (last.all - median.all) / 2;
+        (computes ? slowDevices_ : slowLinks_)[last.client] +=
+            std::clamp(seconds - median.all, 0.0, last.all - median.all);
     }
 
     Delay longest(double seconds, double rounds, std::span<const std::string> titles) const {
@@ -62,46 +53,28 @@ class RoundDelays {
         };
         stragglers(slowDevices_, BottleneckKind::Worker, "slower devices or more samples");
         stragglers(slowLinks_, BottleneckKind::Link, "slow links");
-        longest.consider({BottleneckKind::Link, std::nullopt, transfer_ / rounds,
-                          "The clients' bandwidth is the largest overhead"});
-        longest.consider({BottleneckKind::Latency, std::nullopt, latency_ / rounds,
-                          "Network latency is the largest overhead, not bandwidth"});
         return longest.delay();
     }
 
   private:
     struct Times {
         std::int64_t client = 0;
-        double computing = 0, latency = 0, transfer = 0;
-        double all() const { return computing + latency + transfer; }
+        double computing = 0, all = 0;
     };
-    Times timesOf(const ClientTask& task) const {
-        const DeviceProfile& device = devices_[static_cast<std::size_t>(task.client)];
+    static Times timesOf(const ClientTask& task) {
         // A deadline may have cut the task short.
-        const double computing =
-            secondsOf(std::min(task.trained, task.returned) - std::min(task.received, task.returned));
-        const double network = secondsOf(task.returned - task.begin) - computing;
-        const ClientLoad& load = loads_[loads_.size() == 1 ? 0 : static_cast<std::size_t>(task.client)];
-        const double onWire = load.bytesDown / device.downPerSecond + load.bytesUp / device.upPerSecond;
-        // Without contention, the time beyond that of the bytes is round trips, including those of slow
-        // start.
-        const double latency = std::min(network, std::max(2 * device.latency, network - onWire));
-        return {task.client, computing, latency, network - latency};
+        return {task.client,
+                secondsOf(std::min(task.trained, task.returned) - std::min(task.received, task.returned)),
+                secondsOf(task.returned - task.begin)};
     }
 
-    const std::vector<DeviceProfile> devices_;
-    const std::span<const ClientLoad> loads_;
     std::map<std::int64_t, double> slowDevices_, slowLinks_;  ///< seconds lost, by client
-    double latency_ = 0, transfer_ = 0;
 };
 
 Delay contentionAtServer(const RunSpec& spec, double seconds) {
     const ClusterLinks links = ClusterLinks::of(spec);
     const NetworkLink server{.index = static_cast<int>(spec.workers)};
     const LinkTerms link = LinkTerms::slower(links.terms({server, true}), links.terms({server, false}));
-    if (2 * (link.latency - links.nic(kNone).latency) > seconds / 2)
-        return {BottleneckKind::Latency, std::nullopt, seconds,
-                "The latency of the server's link is the largest overhead"};
     const double gbitPerS = link.bytesPerSecond * 8 / 1e9;
     if (const auto medium = spec.cluster.mediumGbitPerS; medium && *medium <= gbitPerS)
         return {.kind = BottleneckKind::Link,
@@ -128,19 +101,25 @@ struct RoundPlayer {
     const std::optional<std::int64_t> plannedRounds;
     const std::span<const std::string> titles;
 
-    std::optional<RoundsEstimate> on(const ClusterSpec& cluster, bool contends = true) const {
+    struct Without {
+        bool contention, latencyOfDevices;
+    };
+    /// Its delay is that of late clients.
+    std::optional<RoundsEstimate> on(const ClusterSpec& cluster, Without without = {}) const {
         RunSpec changed = spec;
         changed.cluster = cluster;
         ClientTimeline timeline(changed, loads);
-        if (!contends) timeline.removeContention();
-        RoundDelays delays(changed, loads);
+        if (without.contention) timeline.removeContention();
+        if (without.latencyOfDevices) timeline.removeLatencyOfDevices();
+        LateClients delays;
         Picoseconds end{0}, ofSites{0};
         try {
             for (std::int64_t round = 0; round < rounds; ++round) {
                 const RoundPlan plan = timeline.next();
                 const Picoseconds exchanges =
                     durationOf(plan.siteTransfers, false) + durationOf(plan.siteTransfers, true);
-                delays.add(plan, secondsOf(plan.ends - end - exchanges), traitsOf(spec).updateBuffer == 0);
+                if (traitsOf(spec).updateBuffer == 0)
+                    delays.add(plan, secondsOf(plan.ends - end - exchanges));
                 ofSites += exchanges;
                 end = plan.ends;
                 if (end >= kLongestRun) return std::nullopt;
@@ -166,20 +145,31 @@ struct RoundPlayer {
     }
 };
 
-/// Compares a round of `seconds` with those in which clients do not compete for some or all links.
-std::optional<Delay> delayWithContention(const RoundPlayer& player, double seconds) {
+/// Compares a round of `seconds` with repetitions without latency, and without the limits of some or all
+/// links.
+std::optional<Delay> longestDelayOfRounds(const RoundPlayer& player, double seconds) {
     const RunSpec& spec = player.spec;
+    const auto savingWithout = [&](const ClusterSpec& cluster, RoundPlayer::Without without) {
+        const auto estimate = player.on(cluster, without);
+        return estimate ? seconds - estimate->roundSeconds : 0;
+    };
+    const auto saving = [&](const ClusterSpec& cluster) { return savingWithout(cluster, {}); };
     ClusterSpec unshared = spec.cluster;
     unshared.serverLink = {};
-    const auto alone = player.on(unshared, false);
+    const auto alone = player.on(unshared, {.contention = true, .latencyOfDevices = false});
     if (!alone) return std::nullopt;
     LongestDelay longest(seconds);
     longest.consider(alone->delay);
-    const double contention = seconds - alone->roundSeconds;
-    const auto saving = [&](const ClusterSpec& cluster) {
-        const auto estimate = player.on(cluster);
-        return estimate ? seconds - estimate->roundSeconds : 0;
-    };
+    const double ofBandwidth = saving(withUnlimitedBandwidth(spec.cluster));
+    const double contention = std::clamp(seconds - alone->roundSeconds, 0.0, std::max(0.0, ofBandwidth));
+    // Slow links of single clients have been counted.
+    const double ofSlowLinks = alone->delay.kind == BottleneckKind::Link ? alone->delay.stepSeconds : 0;
+    longest.consider({BottleneckKind::Link, std::nullopt, ofBandwidth - contention - ofSlowLinks,
+                      "The clients' bandwidth is the largest overhead"});
+    longest.consider(
+        {BottleneckKind::Latency, std::nullopt,
+         savingWithout(withoutLatency(spec.cluster), {.contention = false, .latencyOfDevices = true}),
+         "Network latency is the largest overhead, not bandwidth"});
     if (!sitesHaveEffect(spec)) {
         longest.consider(contentionAtServer(spec, contention));
         return longest.delay();
@@ -208,20 +198,10 @@ std::optional<Delay> delayWithContention(const RoundPlayer& player, double secon
     return longest.delay();
 }
 
-}  // namespace
-
-std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan& model,
-                                            std::int64_t trainSamples, std::span<const std::int64_t> amounts,
-                                            std::optional<std::int64_t> rounds,
-                                            std::span<const std::string> titles) {
-    if (spec.runOn != RunOn::Virtual) {
-        // The ranks of a real run are its workers, which train other clients in each round.
-        auto simulated = predictRounds(asSimulation(spec), model, trainSamples, amounts, rounds, titles);
-        if (!simulated) return simulated;
-        simulated->delay.rank.reset();
-        if (simulated->delay.minor && simulated->delay.minor->rank) simulated->delay.minor.reset();
-        return simulated;
-    }
+std::optional<RoundPlayer> playerFor(const RunSpec& spec, const ModelPlan& model, std::int64_t trainSamples,
+                                     std::span<const std::int64_t> amounts,
+                                     std::optional<std::int64_t> rounds,
+                                     std::span<const std::string> titles) {
     const ClientsSpec& clients = *clientsOf(spec);
     const bool evenSplit = spec.quantitySkew == 0 && (std::holds_alternative<IidSplit>(spec.split) ||
                                                       std::holds_alternative<ShardsSplit>(spec.split));
@@ -245,11 +225,37 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
     if (visits > 10 * kMaxClientVisits) return std::nullopt;
     const std::int64_t simulated =
         std::max<std::int64_t>(1, std::min(rounds.value_or(kRoundsIfUnknown), kMaxClientVisits / visits));
-    const RoundPlayer player{spec, clientLoads(spec, model, samples), simulated, rounds, titles};
-    auto estimate = player.on(spec.cluster);
+    return RoundPlayer{spec, clientLoads(spec, model, samples), simulated, rounds, titles};
+}
+
+}  // namespace
+
+std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan& model,
+                                            std::int64_t trainSamples, std::span<const std::int64_t> amounts,
+                                            std::optional<std::int64_t> rounds,
+                                            std::span<const std::string> titles) {
+    if (spec.runOn != RunOn::Virtual) {
+        // The ranks of a real run are its workers, which train other clients in each round.
+        auto simulated = predictRounds(asSimulation(spec), model, trainSamples, amounts, rounds, titles);
+        if (!simulated) return simulated;
+        simulated->delay.rank.reset();
+        if (simulated->delay.minor && simulated->delay.minor->rank) simulated->delay.minor.reset();
+        return simulated;
+    }
+    const auto player = playerFor(spec, model, trainSamples, amounts, rounds, titles);
+    auto estimate = player ? player->on(spec.cluster) : std::nullopt;
     if (estimate && !spec.cluster.clientsOnWorkers)
-        estimate->delay = delayWithContention(player, estimate->roundSeconds).value_or(estimate->delay);
+        estimate->delay = longestDelayOfRounds(*player, estimate->roundSeconds).value_or(estimate->delay);
     return estimate;
+}
+
+std::optional<double> predictRoundSeconds(const RunSpec& spec, const ModelPlan& model,
+                                          std::int64_t trainSamples, std::span<const std::int64_t> amounts,
+                                          std::optional<std::int64_t> rounds) {
+    const RunSpec simulated = spec.runOn == RunOn::Virtual ? spec : asSimulation(spec);
+    const auto player = playerFor(simulated, model, trainSamples, amounts, rounds, {});
+    const auto estimate = player ? player->on(simulated.cluster) : std::nullopt;
+    return estimate ? std::optional(estimate->roundSeconds) : std::nullopt;
 }
 
 std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::string> names) {

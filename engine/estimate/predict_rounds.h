@@ -23,6 +23,11 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
                                             std::optional<std::int64_t> rounds,
                                             std::span<const std::string> titles = {});
 
+/// The same without the repetitions that find the delay.
+std::optional<double> predictRoundSeconds(const RunSpec& spec, const ModelPlan& model,
+                                          std::int64_t trainSamples, std::span<const std::int64_t> amounts,
+                                          std::optional<std::int64_t> rounds);
+
 /// What verdicts call the clients of a run with modelled times, if its data has these `names` for them or
 /// its machines are named. Empty for other runs.
 std::vector<std::string> clientTitles(const RunSpec& spec, std::span<const std::string> names);

@@ -7,6 +7,7 @@
 #include "engine/algorithms/representative.h"
 #include "engine/algorithms/shared_budget.h"
 #include "engine/comm/control/fault_plan.h"
+#include "engine/comm/slow_start.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/spec/link_sharing.h"
@@ -70,6 +71,7 @@ double RunReplay::secondsWith(const RunSpec& given) {
     const ModelPlan& model = run_.model();
     const DryRun slices(spec, model, run_.data().trainSamples, work_.amounts, 1, 1);
     DrySteps steps = slices.firstSteps(sharesBudget(spec) ? work_.steps * workers : work_.steps, false);
+    steps.ringsStartSlowly = hasLongPaths(simulatedClusterOf(given));
     std::int64_t samples = 0, begun = 0;
     const auto admits = [&](Rank worker, std::int64_t step) {
         if (!sharesWork) return true;

@@ -24,9 +24,11 @@ class EventSink {
     virtual std::string failure() const { return {}; }
     virtual void publish(std::span<Event> batch) = 0;  ///< may move from the events
     void publish(Event event) { publish(std::span<Event>(&event, 1)); }
-    /// For an event about single samples of private data. Only the window that started the run gets it, so a
-    /// sink drops it unless it leads there.
-    virtual void publishPrivately(const Event&) {}
+    /// For an event that shows private samples or cells. Only a sink that leads to the window or the terminal
+    /// that started the run may pass it on. All others get `standIn`, if there is one.
+    virtual void publishPrivately(const Event& /*event*/, const Event* standIn) {
+        if (standIn) publish(*standIn);
+    }
 };
 
 /// Publishes an event about single samples: to all readers if the run shares its samples, and otherwise
@@ -35,7 +37,7 @@ inline void publishSamples(EventSink& sink, const RunSpec& spec, Event event) {
     if (sharesSamples(spec))
         sink.publish(std::move(event));
     else
-        sink.publishPrivately(event);
+        sink.publishPrivately(event, nullptr);
 }
 
 /// Passes every batch to several sinks in turn, without spans and messages for sinks that need none. The list
@@ -73,8 +75,8 @@ class FanOut final : public EventSink {
             if (!copy.empty()) sink->publish(std::span<Event>(copy));
         }
     }
-    void publishPrivately(const Event& event) override {
-        for (EventSink* sink : sinks_) sink->publishPrivately(event);
+    void publishPrivately(const Event& event, const Event* standIn) override {
+        for (EventSink* sink : sinks_) sink->publishPrivately(event, standIn);
     }
 
   private:

@@ -258,11 +258,8 @@ Bottleneck bottleneckFor(const Delay& delay, const TimeSplit& mean, bool namesSe
                 (namesSeveralRanks ? "Waiting for them costs " : "Waiting for it costs ") +
                     formatPercent(fraction) + " of the time."};
     std::string text = "This takes " + formatPercent(fraction) + " of the time";
-    if (mean.compute > 0 && delay.kind != BottleneckKind::Data && fraction + mean.compute / total < 1.01) {
-        const std::string remainder = remainderClause(fraction, mean.compute / total);
-        text += (remainder.empty() ? ", and computation takes " : ", computation takes ") + computation +
-                remainder;
-    }
+    if (mean.compute > 0 && delay.kind != BottleneckKind::Data && fraction + mean.compute / total < 1.01)
+        text += ", and computation takes " + computation;
     return {delay.kind, delay.rank, fraction, delay.cause + '.', text + '.'};
 }
 

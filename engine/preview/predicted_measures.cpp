@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/account/step_work.h"
 #include "engine/estimate/run_replay.h"
 #include "engine/preview/step_preview.h"
-#include "engine/preview/step_work.h"
+#include "engine/results/step_parts.h"
 #include "engine/spec/sites.h"
 
 namespace rondo {
@@ -28,9 +29,13 @@ std::optional<double> predictedMeasure(const ResolvedRun& run, Metric metric) tr
     if (metric == Metric::Bubble) return previewVerdict(run).shares.bubble;
     if (metric != Metric::ComputeSeconds && metric != Metric::CommunicationSeconds)
         return MetricValues::predictedBy(prediction)[metric];
-    const auto work = predictedWork(run, prediction);
-    if (!work) return std::nullopt;
-    return metric == Metric::ComputeSeconds ? work->parts.compute : work->parts.communication;
+    // The preview of a very large cluster leaves the account out.
+    const StepAccount account = prediction.account.empty()
+                                    ? predictedWork(run, prediction).value_or(StepWork()).account
+                                    : prediction.account;
+    if (account.empty()) return std::nullopt;
+    const StepParts parts = stepPartsOf(account);
+    return metric == Metric::ComputeSeconds ? parts.compute : parts.communication;
 } catch (const std::runtime_error&) {  // the model does not fit its data
     return std::nullopt;
 }

@@ -6,13 +6,14 @@
 #include <memory>
 #include <mutex>
 
+#include "engine/account/account_words.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/plain_number.h"
 #include "engine/diagnosis/diagnosis.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/estimate/predict_quickly.h"
 #include "engine/estimate/predict_rounds.h"
-#include "engine/preview/preview_amounts.h"
+#include "engine/estimate/preview_amounts.h"
 #include "engine/results/step_trace.h"
 #include "engine/serving/queue_theory.h"
 #include "engine/settings/run_spec_json.h"
@@ -29,6 +30,8 @@ struct RunPreview {
     std::optional<StepTrace> trace = {};
     bool knowsShards = false;  ///< although they depend on the data
 };
+
+constexpr auto kRepeatQuickly = [](const ResolvedRun& run) { return previewStepSeconds(run); };
 
 /// True for the schedules whose first stage begins a step before the others have ended the previous one.
 bool hasStaggeredStages(const RunSpec& spec) {
@@ -96,6 +99,7 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
     if (const auto samples = run.data().trainSamples; samples && cost <= kMaxFullCost) {
         prediction = predict(run);
         prediction.delay = predictDelay(spec, run.model(), *samples, {}, prediction.steps);
+        addAccount(prediction, run);
         stepSeconds = meanStepSeconds(prediction).value_or(stepSeconds);
     } else {
         // A server staggers its workers and a pipeline fills, so later steps are faster than the first.
@@ -105,8 +109,10 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
         const double later = longer ? longer->seconds - traced : stepSeconds;
         prediction = predictQuickly(run, StepSeconds{traced - static_cast<double>(steps - 1) * later, later});
         // A large model's delay is a closed form.
-        if (traits.represented || cost * steps <= kMaxDelayCost)
+        if (traits.represented || cost * steps <= kMaxDelayCost) {
             prediction.delay = predictDelay(spec, run.model(), meshOf(spec).data * spec.batch, {}, steps);
+            addAccount(prediction, run, {}, kRepeatQuickly);
+        }
     }
     prediction.machines = rankTitles(spec, {});
     if (hasUnknownShards(spec) && !prediction.stepSeconds && !prediction.seconds)
@@ -146,6 +152,7 @@ void previewRounds(RunPreview& preview, const ResolvedRun& run) {
         spec.cluster.clientsOnWorkers
             ? predictDelay(spec, run.model(), *run.data().trainSamples, amounts, preview.prediction.steps)
             : rounds->delay;
+    addAccount(preview.prediction, run, amounts, kRepeatQuickly);
     preview.verdict.bottleneck = diagnose({.spec = spec,
                                            .prediction = preview.prediction,
                                            .measured = {.seconds = rounds->roundSeconds, .steps = 1},
@@ -268,12 +275,6 @@ SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction
 
 Prediction previewPrediction(const ResolvedRun& run) {
     return cachedPreview(run)->prediction;
-}
-
-std::int64_t drainingSteps(const RunSpec& spec) {
-    const StagesSpec* stages = stagesOf(spec);
-    if (!stages || stages->flushes()) return 0;
-    return (meshOf(spec).pipeline - 1 + stages->microBatches - 1) / stages->microBatches;
 }
 
 std::optional<double> meanStepSeconds(const Prediction& prediction) {

@@ -41,9 +41,6 @@ Prediction previewPrediction(const ResolvedRun& run);
 /// preview. It is not cached. Empty where previewStep() is, and for rounds whose shards depend on the data.
 std::optional<double> previewStepSeconds(const ResolvedRun& run);
 
-/// How many steps at the end of a run drain a pipeline without flushes; as many fill it. 0 for other runs.
-std::int64_t drainingSteps(const RunSpec& spec);
-
 /// The predicted seconds of an average step, if the prediction has times.
 std::optional<double> meanStepSeconds(const Prediction& prediction);
 

@@ -41,7 +41,11 @@ class NoticeLog final : public EventSink {
         }
         next_.publish(batch);
     }
-    void publishPrivately(const Event& event) override { next_.publishPrivately(event); }
+    void publishPrivately(const Event& event, const Event* standIn) override {
+        const auto* notice = std::get_if<Notice>(&event);
+        if (notice && notice->kind != Notice::Kind::Information) keep(notice->text);
+        next_.publishPrivately(event, standIn);
+    }
 
     /// Keeps a sentence that is not a warning.
     void keep(const std::string& sentence) {

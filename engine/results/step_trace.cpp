@@ -23,26 +23,27 @@ void addToTraffic(const Message& message, double times, std::map<std::pair<int, 
 /// Keeps all spans, and the messages unless there are too many.
 class TraceSink final : public EventSink {
   public:
-    explicit TraceSink(bool wanted) : wanted_(wanted) {}
+    explicit TraceSink(bool wanted, std::size_t maxMessages = kMaxDrawnMessages)
+        : wanted_(wanted), maxMessages_(maxMessages) {}
     using EventSink::publish;
     bool wantsSamples() const override { return wanted_; }
     void publish(std::span<Event> batch) override {
         for (Event& event : batch) {
             if (const auto* message = std::get_if<Message>(&event)) addToTraffic(*message, 1, traffic);
-            if (!isMessage(event) || ++messages_ <= kMaxMessages) events_.push_back(std::move(event));
+            if (!isMessage(event) || ++messages_ <= maxMessages_) events_.push_back(std::move(event));
         }
     }
     std::vector<Event> take() {
-        if (messages_ > kMaxMessages) std::erase_if(events_, isMessage);
+        if (messages_ > maxMessages_) std::erase_if(events_, isMessage);
         return std::move(events_);
     }
     std::map<std::pair<int, int>, PairTraffic> traffic;
 
   private:
-    static constexpr std::size_t kMaxMessages = 20'000;
     static bool isMessage(const Event& event) { return std::holds_alternative<Message>(event); }
 
     const bool wanted_;
+    const std::size_t maxMessages_;
     std::size_t messages_ = 0;
     std::vector<Event> events_;
 };
@@ -72,14 +73,15 @@ void endWithFastestWorker(StepTrace& trace, std::int64_t workers) {
 }  // namespace
 
 std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents,
-                                    std::span<const std::int64_t> amounts) {
+                                    std::span<const std::int64_t> amounts, std::size_t maxMessages) {
     constexpr std::int64_t kMaxCost = 250'000;
-    TraceSink sink(withEvents);
+    TraceSink sink(withEvents, maxMessages);
     const DryRun dryRun(run.spec(), run.model(), run.data().trainSamples, amounts, steps, steps);
     const auto times = dryRun.trace(steps, sink, kMaxCost);
     if (!times) return std::nullopt;
     StepTrace trace{sink.take(),         steps,          times->seconds,
-                    times->cost / steps, times->applied, std::move(sink.traffic)};
+                    times->cost / steps, times->applied, std::move(sink.traffic),
+                    times->rings};
     if (sharesBudget(run.spec())) endWithFastestWorker(trace, run.spec().workers);
     return trace;
 }
@@ -175,6 +177,12 @@ std::optional<StepTrace> traceBatch(const ResolvedRun& run, std::int64_t batchSi
     }
     replicas->figures();  // publishes the remaining spans
     return StepTrace{.events = sink.take(), .seconds = secondsOf(replicas->now())};
+}
+
+std::int64_t drainingSteps(const RunSpec& spec) {
+    const StagesSpec* stages = stagesOf(spec);
+    if (!stages || stages->flushes()) return 0;
+    return (meshOf(spec).pipeline - 1 + stages->microBatches - 1) / stages->microBatches;
 }
 
 }  // namespace rondo

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/estimate/dry_ranks.h"
 #include "engine/events/event.h"
 #include "engine/model/resolved_run.h"
 
@@ -25,11 +26,16 @@ struct StepTrace {
     std::vector<GradientApplied> applied = {};  ///< by parameter servers
     /// By sender and receiver. It is complete even if `events` has no room for the messages.
     std::map<std::pair<int, int>, PairTraffic> traffic = {};
+    std::vector<ComputedRing> rings = {};  ///< their messages are in neither `events` nor `traffic`
 };
+
+/// A picture has room for this many messages. A trace with more has none.
+inline constexpr std::size_t kMaxDrawnMessages = 20'000;
 
 // Each is empty if the steps can't be simulated, and may throw BadInput for invalid settings.
 std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents,
-                                    std::span<const std::int64_t> amounts = {});
+                                    std::span<const std::int64_t> amounts = {},
+                                    std::size_t maxMessages = kMaxDrawnMessages);
 /// The spans and messages from a synchronous parameter server's second update to its third, shifted to begin
 /// at 0. Unlike in the first step, its replies stagger the workers, as they do in all later steps.
 std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run);
@@ -37,5 +43,8 @@ std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run);
 std::optional<StepTrace> traceRound(const ResolvedRun& run, std::span<const std::int64_t> amounts);
 /// Each replica serves one batch of `batchSize` requests.
 std::optional<StepTrace> traceBatch(const ResolvedRun& run, std::int64_t batchSize);
+
+/// How many steps at the end of a run drain a pipeline without flushes; as many fill it. 0 for other runs.
+std::int64_t drainingSteps(const RunSpec& spec);
 
 }  // namespace rondo

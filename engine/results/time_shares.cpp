@@ -1,10 +1,8 @@
 #include "engine/results/time_shares.h"
 
 #include <algorithm>
-#include <cmath>
 #include <numeric>
 
-#include "engine/base/quantity.h"
 #include "engine/model/large/plan_estimate.h"
 #include "engine/spec/split_learning.h"
 
@@ -66,12 +64,6 @@ TimeShares timeSharesOf(const RunSpec& spec, const MeasuredInterval& measured,
 
 TimeShares timeSharesOf(const Report& report) {
     return timeSharesOf(report.spec, intervalOf(report), report.timeSplit);
-}
-
-std::string remainderClause(double first, double second) {
-    const double percent = 100 - std::round(100 * first) - std::round(100 * second);
-    if (percent < 1 || 1 - first - second < 0.01) return {};
-    return ", and other overheads add up to " + formatPercent(percent / 100);
 }
 
 MeasuredInterval intervalOf(const Report& report) {

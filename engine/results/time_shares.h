@@ -38,10 +38,6 @@ TimeShares timeSharesOf(const Report& report);
 /// The bubble of one pipeline stage, as a fraction of its time.
 double idleFractionOf(const RunSpec& spec, const TimeSplit& stage);
 
-/// Ends a sentence that has stated two shares of the time, so that its percentages add up to 100: ", and
-/// other overheads add up to 53%". Empty if the two leave less than one percent.
-std::string remainderClause(double first, double second);
-
 /// The whole run as one interval.
 MeasuredInterval intervalOf(const Report& report);
 

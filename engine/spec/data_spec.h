@@ -175,6 +175,8 @@ struct DataUse {
     /// data/same_data.h).
     std::shared_ptr<const DataSchema> recorded = {};
     bool recordsDecisions = true;  ///< false for a reading that a schema cannot express
+    /// The schema of a model that will get the samples. A table keeps that model's categories.
+    std::shared_ptr<const DataSchema> ofModel = {};
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell

@@ -225,7 +225,7 @@ std::shared_ptr<const Dataset> readAsTrained(
     DataSpec data, const std::optional<DataSchema>& schema,
     FunctionRef<std::shared_ptr<const Dataset>(const DataSpec&)> read) {
     if (!schema) return read(asReleased(withFormerSplit(data)));
-    data = withTarget(std::move(data), schema->targetKind());
+    data = withCategoriesOf(*schema, withTarget(std::move(data), schema->targetKind()));
     if (schema->image) data = withScalingOf(*schema->image, std::move(data));
     // Releases up to 0.3 shuffled the private rows of all clients together.
     if (auto* table = std::get_if<CsvData>(&data); table && schema->poolsPrivateRows())

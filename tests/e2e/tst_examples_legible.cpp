@@ -62,12 +62,12 @@ class TestExamplesLegible final : public QObject {
                 problems_ << when + ": the figures disagree in " + all;
             return values.size();
         };
-        statements("omputation takes|Efficiency:");
+        statements(R"(omputation takes(?= <?[\d.]+%)|Efficiency:)");
         statements("makes each \\w+|Compression:");
         statements("has spent ε =|Privacy loss ε:");
         const auto bubbles =
             statements("Bubble:?|bubble, at|bubble takes|bubble is the largest overhead. It takes");
-        if (bubbles == 1 && texts[1].contains("Bubble"))
+        if (bubbles == 1 && texts[1].contains("Bubble") && !texts[0].contains("pipeline bubble"))
             problems_ << when + ": the timeline has no bubble in " + all;
     }
     void auditTabs(const QString& what) {

@@ -135,13 +135,25 @@ class TestLabFigures final : public QObject {
     void addExpected(Figures& figures) const {
         if (!store().result()) return;
         std::map<std::pair<int, bool>, double> bytes;
-        double most = 0;
         for (const LinkReport& link : store().result()->links)
             for (const auto& end : {std::pair(link.from.value, true), {link.to.value, false}})
-                most = std::max(most, bytes[end] += static_cast<double>(link.traffic.payloadBytes));
-        const double used = 8 * most / store().result()->seconds / 1e9;
+                bytes[end] += static_cast<double>(link.traffic.payloadBytes);
+        std::map<int, double> sums;
+        double one = 0, both = 0;
+        for (const auto& [end, own] : bytes) {
+            one = std::max(one, own);
+            both = std::max(both, sums[end.first] += own);
+        }
+        // A ring uses both directions at once, and a synchronous server in turns. The others lie between.
+        const RunSpec& spec = store().spec();
+        const bool hasServer = serversOf(spec) > 0;
+        const double perByte = 8 / store().result()->seconds / 1e9,
+                     least = perByte * (hasServer && traitsOf(spec).lockStep() ? both : one),
+                     most = perByte * (hasServer || meshOf(spec).pipeline > 1 ? both : one);
+        const double used = (least + most) / 2;
         if (used > 0)
-            figures["Highest utilisation"].push_back({"report", QString::number(used), used, 0.02 * used});
+            figures["Highest utilisation"].push_back(
+                {"report", QString::number(used), used, 0.02 * used + (most - least) / 2});
     }
     /// Empty if all figures agree.
     QString disagreement(const QStringList& required) const {

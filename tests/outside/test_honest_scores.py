@@ -134,7 +134,8 @@ class Groups(Tables):
 
     def test_explain_keeps_the_random_test_set_of_a_private_run(self):
         self.table("code,a,b,c,d,label", self.visits(40))
-        self.assertGreater(self.json("run", "t.csv", *PRIVATE, "--set=stop.rounds=20", "--explain")["explanation"]["twin"]["score"], 0.9)
+        report = self.json("run", "t.csv", *PRIVATE, '--set=data.categorical=["code"]', "--set=stop.rounds=20", "--explain")
+        self.assertGreater(report["explanation"]["twin"]["score"], 0.9)
 
     def test_a_checkpoint_follows_its_record(self):
         for seed in 0, 10:

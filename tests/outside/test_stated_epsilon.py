@@ -23,6 +23,13 @@ class StatedEpsilon(CommandLineTest):
         weights = [{self.json("run", "wards", *TESTED, *more)["weights_sha256"] for _ in range(2)} for more in ([], [SEEDED])]
         self.assertEqual(list(map(len, weights)), [2, 1])
 
+    def test_seeded_noise_on_own_files_states_no_epsilon(self):
+        done = self.cli("run", "wards", *TESTED, SEEDED, "--report=report.json")
+        self.assertIsNone(json.loads((self.folder / "report.json").read_text())["epsilon"])
+        self.assertIn("no privacy guarantee", done.stderr)
+        self.assertIsNone(self.json("predict", "wards", *TESTED, SEEDED).get("epsilon"))
+        self.assertIsNotNone(self.json("run", "wards", *TESTED)["epsilon"])
+
     def test_whatever_needs_to_repeat_such_a_run_says_that_it_cannot(self):
         self.assertTrue(self.json("run", "wards", *TESTED, "--record=run.rondo")["privacy"]["secure"])
         self.assertTrue(self.json("replay", "run.rondo")["privacy"]["secure"])

@@ -2,10 +2,14 @@
 #include <QRegularExpression>
 #include <QTest>
 
+#include "engine/account/account_words.h"
+#include "engine/account/derivation.h"
+#include "engine/base/json/read_json.h"
 #include "engine/data/sources/data_files.h"
-#include "engine/preview/derivation.h"
+#include "engine/estimate/predict_delay.h"
 #include "engine/preview/predicted_measures.h"
 #include "engine/preview/step_preview.h"
+#include "engine/results/step_parts.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/chosen_seed.h"
 #include "tests/support/runs/random_runs.h"
@@ -33,12 +37,15 @@ RunSpec candidate(RandomRuns& random, int strategy) {
     spec.cluster.link.latencyUs = random.logUniform(1, 20'000);
     if (random.chance(0.3))
         spec.cluster.overrides = {{.worker = random.below(spec.workers), .speed = random.logUniform(0.1, 1)}};
+    if (random.chance(0.1))
+        spec.cluster.overrides.push_back({.worker = random.below(spec.workers), .latencyUs = 30'000});
     if (random.chance(0.15)) spec.cluster.mediumGbitPerS = random.logUniform(0.001, 1);
     if (random.chance(0.4) && spec.cluster.groups.size == 0) {
         spec.cluster.sites.resize(2);
         for (char name = 'A'; SiteSpec & site : spec.cluster.sites) {
             site.name = {name++};
             site.gbitPerS = random.logUniform(0.001, 1);
+            if (random.chance(0.5)) site.latencyUs = random.logUniform(1000, 50'000);
         }
         for (int worker = 0; worker < spec.workers; ++worker)
             spec.cluster.sites[static_cast<std::size_t>(random.below(2))].workers.push_back(worker);
@@ -73,7 +80,7 @@ struct Sum {
 
 Sum sumOf(QString terms) {
     Sum sum;
-    terms.remove(QStringLiteral(" of transfers")).replace(QStringLiteral(" − "), QStringLiteral(" + -"));
+    terms.replace(QStringLiteral(" − "), QStringLiteral(" + -"));
     for (QString term : terms.split(QStringLiteral(" + "))) {
         double product = term.startsWith(u'-') ? -1 : 1;
         if (product < 0) term.remove(0, 1);
@@ -105,6 +112,18 @@ QString faultIn(const std::vector<DerivationLine>& lines, double step) {
     return addsUp ? QString() : QStringLiteral("%1 s of %2 s are explained.").arg(seconds).arg(step);
 }
 
+/// True if some entries add up to this rounded time.
+bool isSumOfEntries(double seconds, const StepAccount& account) {
+    constexpr std::size_t kMaxEntries = 16;
+    for (unsigned chosen = 1; chosen < 1U << std::min(account.size(), kMaxEntries); ++chosen) {
+        double sum = 0;
+        for (std::size_t i = 0; i < std::min(account.size(), kMaxEntries); ++i)
+            sum += (chosen >> i & 1U) * account[i].seconds;
+        if (std::abs(sum - seconds) <= 0.006 * seconds) return true;
+    }
+    return false;
+}
+
 class TestDerivation : public QObject {
     Q_OBJECT
     static void addDraws(int each) {
@@ -120,17 +139,83 @@ class TestDerivation : public QObject {
         const Prediction prediction = predict(run);
         const auto work = predictedWork(run, prediction);
         if (!work) QFAIL(toText(run.spec()).c_str());
-        const StepParts& parts = work->parts;
-        QVERIFY(parts.compute > 0 && parts.waiting() >= 0 && parts.hidden() >= 0);
-        QVERIFY(parts.compute <= 1.000001 * parts.step && parts.communication <= 1.000001 * parts.step);
         std::vector<DerivationSubject> subjects{{}, {.site = 0}, {.site = 1}};
         for (const auto& [rank, worker] : work->workers) subjects.push_back({.rank = rank});
         for (const auto& [ends, traffic] : work->connections) subjects.push_back({.connection = ends});
         QVERIFY(!deriveStep(run, prediction, *work).empty());
         for (const DerivationSubject& subject : subjects) {
-            const QString fault = faultIn(deriveStep(run, prediction, *work, subject), parts.step);
+            const QString fault = faultIn(deriveStep(run, prediction, *work, subject), work->step);
             QVERIFY2(fault.isEmpty(), qPrintable(fault + QString::fromStdString(toText(run.spec()))));
         }
+    }
+
+    void theAccount_addsUp_isDerived_andHasTheVerdictsFigures_data() { addDraws(exhaustive() ? 40 : 4); }
+    void theAccount_addsUp_isDerived_andHasTheVerdictsFigures() {
+        QFETCH(int, index);
+        const ResolvedRun run = resolveRun(drawnRun(index));
+        Prediction prediction = predict(run);
+        prediction.delay =
+            predictDelay(run.spec(), run.model(), *run.data().trainSamples, {}, prediction.steps);
+        addAccount(prediction, run);
+        const StepAccount& account = prediction.account;
+        const double step = prediction.stepSeconds.value_or(*meanStepSeconds(prediction));
+        const QString verdict = QString::fromStdString(previewVerdict(run, prediction).bottleneck.text());
+        const QByteArray context = (verdict + QString::fromStdString(toText(run.spec()))).toUtf8();
+        QVERIFY2(std::abs(secondsIn(account) / step - 1) < 0.01, context);
+        // Only clients can keep a round waiting for nothing.
+        QVERIFY2(clientsOf(run.spec()) || secondsIn(account, StepResource::Waiting) < 0.01 * step, context);
+
+        const std::vector<DerivationLine> lines =
+            deriveStep(run, prediction, *predictedWork(run, prediction));
+        QVERIFY2(std::ranges::contains(lines, account.front().seconds, &DerivationLine::value), context);
+        for (const DerivationLine& line : lines)
+            if (line.unit == "s" && !line.isSymbolic && !line.label.starts_with("The rest"))
+                QVERIFY2(std::ranges::contains(account, line.value, &AccountEntry::seconds),
+                         line.text().c_str());
+
+        QVERIFY2(!verdict.contains(u'%'), context);
+        static const QRegularExpression kPart(
+            QStringLiteral(R"((?:takes?|for|with|another|each|average) ([\d.,]+\x{a0}(?:[nµm]?s|min)\b))"));
+        for (const auto& part : kPart.globalMatch(verdict.section(QStringLiteral("would take"), 0, 0)))
+            QVERIFY2(isSumOfEntries(quantityIn(part.captured(1)), account), context);
+    }
+
+    void aSaving_isTheStepOfARunWithoutTheCause_data() {
+        QTest::addColumn<QString>("cause");
+        QTest::addColumn<QString>("repair");
+        QTest::addColumn<QString>("words");
+        const QString server = R"(algorithm={"kind":"parameter_server"} )";
+        QTest::newRow("server") << server << "cluster.server_link.gbit_per_s=1e6" << "It is busy for";
+        QTest::newRow("straggler") << R"(cluster.overrides=[{"worker":1,"speed":0.02}])"
+                                   << "cluster.overrides=[]" << "It computes for";
+        QTest::newRow("latency") << "cluster.link.latency_us=40000" << "cluster.link.latency_us=0"
+                                 << "Without latency";
+        QTest::newRow("next uplink")
+            << server +
+                   R"(cluster.sites=[{"name":"Alder","workers":[0,1],"gbit_per_s":0.004},{"name":"Brook","workers":[2,3],"gbit_per_s":0.0062}])"
+            << "cluster.sites.0.gbit_per_s=1e6" << "the uplink of Brook would take over";
+    }
+    void aSaving_isTheStepOfARunWithoutTheCause() {
+        QFETCH(QString, cause);
+        QFETCH(QString, repair);
+        QFETCH(QString, words);
+        const auto specWith = [](const QString& changes) {
+            boost::json::value settings =
+                readJson(R"({"run_on": "simulated", "workers": 4, "batch": 16, "stop": {"steps": 60},
+                "model": {"kind": "mlp", "hidden": [64], "weights": "shape_only"}, "data": {"kind": "digits", "train": 6400},
+                "cluster": {"device_gflops": 1, "link": {"gbit_per_s": 0.1}}})")
+                    .value;
+            for (const QString& change : changes.split(u' ', Qt::SkipEmptyParts))
+                settings = valueOrThrow(withAssignment(settings, change.toStdString()));
+            return valueOrThrow(runSpecFrom(settings));
+        };
+        const QString verdict =
+            QString::fromStdString(previewVerdict(resolveRun(specWith(cause))).bottleneck.text());
+        QVERIFY2(verdict.contains(words), qPrintable(verdict));
+        const Report repaired = train(specWith(cause + ' ' + repair)).report;
+        const QString promised =
+            QRegularExpression(R"(would take ([\d.]+\x{a0}\w+))").match(verdict).captured(1);
+        compareClosely(quantityIn(promised), repaired.seconds / 60, 0.02, qPrintable(verdict));
     }
 
     void exactPrediction_isTheResultOfTheRun_data() { addDraws(exhaustive() ? 20 : 3); }
@@ -164,8 +249,11 @@ class TestDerivation : public QObject {
             spec.cluster.link = {.latencyUs = 10'000, .gbitPerS = 0.1};
             spec.stop = {.steps = 200};
             const ResolvedRun run = resolveRun(spec);
-            const StepParts predicted = predictedWork(run, predict(run)).value_or(StepWork()).parts,
-                            measured = stepPartsOf(train(spec).report).value_or(StepParts());
+            const StepParts predicted =
+                stepPartsOf(predictedWork(run, predict(run)).value_or(StepWork()).account);
+            Report report = train(spec).report;
+            report.predicted.clear();  // so that the parts are the measured ones
+            const StepParts measured = stepPartsOf(report).value_or(StepParts());
             QVERIFY(measured.communication > 0);
             QVERIFY2(std::abs(predicted.communication - measured.communication) < 0.05 * measured.step,
                      qPrintable(QStringLiteral("%1 s instead of %2 s")

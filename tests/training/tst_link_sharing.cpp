@@ -1,12 +1,12 @@
 // cluster.link.sharing: the default, its formulas, and what a slow link does under each kind.
 #include <QTest>
 
+#include "engine/account/step_formula.h"
 #include "engine/algorithms/doubts.h"
 #include "engine/base/random.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/estimate/step_cost.h"
-#include "engine/results/step_formula.h"
 #include "engine/spec/link_sharing.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/runs/chosen_seed.h"

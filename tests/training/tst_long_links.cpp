@@ -3,6 +3,8 @@
 #include <QTest>
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
+#include "engine/base/random.h"
+#include "engine/comm/slow_start.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "tests/support/runs/small_runs.h"
@@ -57,6 +59,56 @@ class TestLongLinks final : public QObject {
             const Report report = train(spec).report;
             compareClosely(report.seconds / 12 - 1, real, 0.1, "a step without its pause");
             compareClosely(predict(spec).seconds.value_or(0), report.seconds, 0.005, "the prediction");
+        }
+    }
+
+    /// Likewise. A chunk of the larger model needs one more round trip, but the chunks behind it need it
+    /// anyway.
+    void ringAfterAPause_takesAsLongAsOnRealTcp() {
+        RunSpec spec = withPauses(farSites(AllReduceAlgorithm{.overlap = false}, 25));
+        compareClosely(stepSecondsOf(spec) - 1, 0.37, 0.1, "two workers");
+        spec.workers = 8;
+        spec.stop = {.steps = 4};
+        spec.cluster.times.forwardMs = 2000;
+        spec.cluster.link.gbitPerS = 0.3;
+        spec.cluster.sites = {{"east", {0, 1, 2, 3}, 0.3, 20'000}, {"west", {4, 5, 6, 7}, 0.3, 20'000}};
+        spec.model = MlpModel{{250}};
+        const double seconds = stepSecondsOf(spec) - 2;
+        compareClosely(seconds, 0.57, 0.1, "eight workers");
+        spec.model = MlpModel{{262}};
+        compareClosely(stepSecondsOf(spec) - 2, seconds, 0.05, "slightly larger chunks");
+    }
+
+    void connection_carriesAtMostFourMebibytesPerRoundTrip() {
+        const LinkTerms path{.latency = 0.05, .bytesPerSecond = 1e9};
+        constexpr double kLargest = 4 << 20;
+        Random random(5);
+        for (const double size : {3e4, 1e6, 3e6, 8e7}) {
+            // A checkpoint may have a larger window.
+            CongestionWindow window{.bytes = std::int64_t{1} << 40};
+            Picoseconds now{0};
+            for (int message = 0; message < 200; ++message)
+                now = window.send(now + picosecondsOf(0.01 * random.uniform()), size, path);
+            QVERIFY(200 * size <= kLargest * (secondsOf(now) / 0.1 + 1));
+            // After a round trip, a message that fits into the window leaves at once.
+            const Picoseconds ready = now + picosecondsOf(0.1);
+            QCOMPARE(secondsOf(window.send(ready, size, path) - ready) < 1.001 * size / 1e9, size < kLargest);
+        }
+    }
+
+    void largeRing_isPredictedWithSlowStart() {
+        for (const std::int64_t workers : {64, 65, 90}) {
+            RunSpec spec = farSites(AllReduceAlgorithm{.overlap = false}, 20);
+            spec.workers = workers;
+            spec.batch = 1;
+            spec.model = MlpModel{{2048}};
+            spec.weights.modelled = true;
+            spec.stop = {.steps = 2};
+            spec.cluster.sites = {{"east", {}, 1, 20'000}, {"west", {}, 1, 20'000}};
+            for (std::int64_t worker = 0; worker < workers; ++worker)
+                spec.cluster.sites[worker < 32 ? 0 : 1].workers.push_back(worker);
+            compareClosely(predict(spec).seconds.value_or(0), train(spec).report.seconds, 0.02,
+                           "the prediction");
         }
     }
 

@@ -4,6 +4,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "engine/comm/uniform_ring.h"
 #include "engine/estimate/predict.h"
 #include "engine/events/recording.h"
 #include "engine/settings/run_spec_json.h"
@@ -193,6 +194,31 @@ class TestModelled : public QObject {
         computed.wallSeconds = simulated.report.wallSeconds;
         QCOMPARE(computed.status, RunState::Finished);
         QCOMPARE(boost::json::serialize(toJson(computed)), boost::json::serialize(toJson(simulated.report)));
+    }
+
+    void computedRingOnLongLinks_takesAsLongAsItsMessages_data() {
+        QTest::addColumn<QString>("changes");
+        for (const char* changes :
+             {"model.megabytes=0.05", "model.megabytes=3", "model.megabytes=60 cluster.link.gbit_per_s=10",
+              "model.megabytes=2 cluster.times.forward_ms=900", "algorithm.bucket_mb=0.02 workers=19",
+              "model.megabytes=1 cluster.overrides.0.worker=3 cluster.overrides.0.speed=0.0001"})
+            QTest::newRow(changes) << changes;
+    }
+    void computedRingOnLongLinks_takesAsLongAsItsMessages() {
+        QFETCH(QString, changes);
+        RunSpec base = modelledSpec(7, 0.100003, AllReduceAlgorithm{});
+        base.model = MlpModel{{31, 400, 31}};
+        base.stop = {.steps = 5};
+        base.cluster.link.latencyUs = 20'000;
+        boost::json::value settings = toStandardJson(base);
+        for (const QString& one : changes.split(' '))
+            settings = withAssignment(settings, one.toStdString()).value();
+        const RunSpec spec = runSpecFrom(settings).value();
+        QVERIFY(hasUniformRing(spec));
+        const Report computed = train(spec).report, simulated = TracedRun(spec).report;
+        compareClosely(computed.seconds, simulated.seconds, 1e-6, "seconds");
+        compareClosely(computed.timeSplit.at(0).transfer, simulated.timeSplit.at(0).transfer, 1e-3,
+                       "transfer");
     }
 
     void largeRing_hasTheMessagesOfSixteenRanks_andEverythingElseOfAll_data() {

@@ -3,10 +3,10 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "engine/account/step_formula.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/diagnosis/diagnosis.h"
 #include "engine/results/simulated_class.h"
-#include "engine/results/step_formula.h"
 #include "engine/training/coordinator/class_findings.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/runs/small_runs.h"

@@ -164,8 +164,11 @@ class TestPrivacyGuarantee : public QObject {
                 RunControl control(static_cast<int>(spec.workers), spec.runOn == RunOn::Virtual);
                 NullSink sink;
                 const TrainingResult result = runTraining(spec, control, sink, {});
-                return std::isfinite(result.report.epsilon.value_or(HUGE_VAL)) ? result.weights
-                                                                               : std::vector<float>();
+                // Only the seeded noise, which makes the runs comparable, may void ε.
+                RunSpec secure = spec;
+                std::get<DifferentialPrivacySpec>(secure.privacy).secure = true;
+                const bool holds = whyEpsilonIsVoid(secure, result.report.data, result.report.faults).empty();
+                return holds ? result.weights : std::vector<float>();
             };
             const std::vector<float> before = weightsAfter(RowChange::None);
             const double divisor = kClients * clientsOf(spec)->fraction;
@@ -281,7 +284,8 @@ class TestPrivacyGuarantee : public QObject {
             reportOf({kSites, kByColumn, "stop.rounds=3", "data.missing=refuse", "data.hold_out=random",
                       "data.group_copies=false", "privacy.secure_mode=false"},
                      {.resume = saved});
-        verifyNoEpsilon(report, "split.column");
+        verifyNoEpsilon(report, "privacy.secure_mode");
+        VERIFY_FACTS(whyEpsilonIsVoid(specWith({}), report.data, {}), "…split.column…");
         QCOMPARE(report.data.fingerprint, saved->schema->fingerprint);
     }
 

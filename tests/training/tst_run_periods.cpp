@@ -84,9 +84,10 @@ class TestRunPeriods : public QObject {
         QCOMPARE(found.rank, 1);
         QCOMPARE(found.fraction, 11.0 / 20);
         QCOMPARE(found.firstStep, 31);
-        QCOMPARE(found.remark,
-                 "This describes steps 31 to 35. In steps 1 to 2 and 31 to 35, the same cause costs 55% of "
-                 "the whole run's time.");
+        QCOMPARE(
+            found.remark,
+            "This describes steps 31 to 35. Without the same cause in steps 1 to 2 and 31 to 35, the run "
+            "would take 9\u00a0s instead of 20\u00a0s.");
     }
 
     void sumOfPeriods_isACostOnlyIfEachHasOne() {
@@ -105,7 +106,8 @@ class TestRunPeriods : public QObject {
         periods = {periodWith(Link, 1, 0.8, 5, 1, 3), periodWith(Link, {}, 0.9, 15, 4, 99)};
         const Bottleneck found = costliestCause(periods, 20, "step", "worker");
         QVERIFY(!found.rank &&
-                found.remark.ends_with("Another cause costs 20% in steps 1 to 3: A slow link."));
+                found.remark.ends_with("There is another cause in steps 1 to 3: A slow link. Without it, the "
+                                       "run would take 16\u00a0s instead of 20\u00a0s."));
     }
 
     void interruption_canBeTheCostliestCause() {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/account/step_formula.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/preview/step_preview.h"
 #include "engine/results/speed_remedies.h"
-#include "engine/results/step_formula.h"
 #include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/exhaustive.h"

@@ -231,7 +231,12 @@ class TestTimeSplit : public QObject {
         const RunSpec spec = serverWithSlowLink();
         const Bottleneck predicted = previewVerdict(resolveRun(spec)).bottleneck,
                          measured = train(spec).report.bottleneck;
-        QCOMPARE(predicted.text(), measured.text());
+        QCOMPARE(predicted.cause, measured.cause);
+        // Between the cause and the saving, one gives its part of the account, and the other the measured
+        // waits.
+        const auto savingIn = [](const std::string& cost) { return cost.substr(cost.rfind(". ")); };
+        QVERIFY(savingIn(predicted.cost).contains("a step would take"));
+        QCOMPARE(savingIn(predicted.cost), savingIn(measured.cost));
         QCOMPARE(predicted.rank, measured.rank);
     }
 

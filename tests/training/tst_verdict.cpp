@@ -65,8 +65,11 @@ class TestVerdict : public QObject {
         const auto text = QString::fromStdString(report.bottleneck.text());
         QCOMPARE(QString::fromStdString(previewVerdict(resolveRun(spec)).bottleneck.text()), text);
         QVERIFY2(text.contains(overhead), qPrintable(text));
-        QVERIFY(text.contains(
-            QString::fromStdString("omputation takes " + formatPercent(*timeSharesOf(report).compute))));
+        const StepAccount account = previewPrediction(resolveRun(spec)).account;
+        const std::string figure = largeRunOf(spec)
+                                       ? "omputation takes " + formatPercent(*timeSharesOf(report).compute)
+                                       : " of each " + quantityText(secondsIn(account), Quantity::Time);
+        QVERIFY2(text.contains(QString::fromStdString(figure)), qPrintable(text));
     }
 
     void bubble_isTheTextbooksWithFreeMessages_andIncludesWaitingForThem() {

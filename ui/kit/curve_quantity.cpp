@@ -70,9 +70,8 @@ const QuantityInfo& infoOf(CurveQuantity quantity) {
          "busiest_link_bit_per_s",
          Unit::BitsPerSecond,
          {tr("Busiest link"), tr("Link")},
-         tr("The mean rate over whole steps, in bit/s, in the busier direction of the one link with the "
-            "highest "
-            "utilisation in the whole run. The dotted line is that link's bandwidth."),
+         tr("The mean rate over whole steps, in bit/s, in whichever direction is busier, of the link with "
+            "the highest utilisation in the whole run. The dotted line is that link's bandwidth."),
          CurveQuantity::Capacity},
         {"traffic",
          "step_bytes",

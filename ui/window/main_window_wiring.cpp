@@ -32,6 +32,7 @@
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/classroom/join_card.h"
 #include "ui/views/comparison/sweep_panel.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/memory/memory_view.h"
 #include "ui/views/panels/client_panel.h"
@@ -302,6 +303,11 @@ void MainWindow::connectSchedules() {
 }
 
 void MainWindow::connectPanels() {
+    connect(&panels_->get<TimelineView>(), &TimelineView::bandwidthPlotWanted, this, [this] {
+        const QString plot = QStringLiteral("bandwidth");
+        auto& curves = panels_->get<CurvePlot>();
+        curves.isVisible() ? curves.showSection(plot) : static_cast<void>(panels_->feature(plot));
+    });
     const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
     inspector_ = new Inspector({store_, focus_, controller_, document_}, panels_->get<TopologyView>(),
                                panels_->get<TimelineView>());

@@ -118,6 +118,10 @@ class ClientTimeline {
     std::vector<SiteTransfer> siteUploads() const;
     /// From now on, each client has its own link to the server, and shares no other. It is for what-ifs.
     void removeContention() { contends_ = false; }
+    /// Likewise, the clients' devices have no latency from now on.
+    void removeLatencyOfDevices() {
+        for (Client& client : all_) client.device.latency = 0;
+    }
 
   private:
     struct Client {

@@ -177,6 +177,9 @@ std::string whyEpsilonIsVoid(const RunSpec& spec) {
         reasons.append(reasons.empty() ? "" : ", and ").append(setting.path + ' ');
         reasons += rule ? rule->otherwise : kNotAnalysed;
     }
+    if (isUsersOwn(spec.data) && !usesSecureNoise(spec))
+        reasons.append(reasons.empty() ? "" : ", and ")
+            .append("privacy.secure_mode is off, so anyone who knows the seed can remove the noise");
     return reasons;
 }
 

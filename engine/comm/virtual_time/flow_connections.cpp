@@ -43,8 +43,7 @@ void FlowConnections::happen(std::uint32_t index) {
 Picoseconds FlowConnections::slowStartDelay(const Connection& connection, Picoseconds begin) {
     if (!connection.longPath) return {};
     const Waiting& message = connection.waiting.front();
-    CongestionWindow& window =
-        windows_[connection.from.value][2 * connection.to.value + (message.onward ? 1 : 0)];
+    CongestionWindow& window = windowOf(connection.from, connection.to, message.onward.has_value());
     window.send(begin, static_cast<double>(message.bytes), *connection.longPath);
     window.keepBusyUntil(scheduler_.now());
     return std::max(Picoseconds{0}, window.lastSent - scheduler_.now());

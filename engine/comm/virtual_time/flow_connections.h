@@ -33,6 +33,9 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
     /// Of the connections on which this rank sends.
     CongestionWindows windowsOf(Rank from) const;
     void setWindows(Rank from, CongestionWindows windows);
+    CongestionWindow& windowOf(Rank from, Rank to, bool afterRelay = false) {
+        return windows_[from.value][2 * to.value + (afterRelay ? 1 : 0)];
+    }
 
   private:
     struct Waiting {  // NOLINT(bugprone-exception-escape): paths have equal capacities, so moving one fits

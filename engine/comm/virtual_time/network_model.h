@@ -56,6 +56,7 @@ class NetworkModel {
     void startAt(Rank rank, const CardTimes& times) { cards_[rank.index()] = times; }
     /// Time of one message on an idle network.
     Picoseconds idleTime(Rank from, Rank to, std::int64_t bytes) const;
+    LinkTerms pathBetween(Rank from, Rank to) const { return cluster_.between(from.value, to.value); }
     /// With fair sharing, a server's reply waits if the earlier ones to `receivers` already fill its link.
     /// Perfectly fair shares would keep the workers of an asynchronous server in lockstep, whereas real
     /// connections drift apart. Returns the index of the reply to wait for.

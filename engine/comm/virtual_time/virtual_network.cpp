@@ -395,12 +395,18 @@ void VirtualNetwork::finishRing(OpenRing& ring, Lane lane, const RingPass& pass)
             {from, to, size, size, pass.bucket, (origin.value + pass.shift) % n, nanosecondsOf(arrival.sent),
              nanosecondsOf(arrival.received), pass.microBatch, pass.carries});
     };
-    const auto ends = ringTimes(ring.entered, holds, latency, logTransfer, ring.received.size(), noteArrival);
+    const LinkTerms path = model_.pathBetween(Rank{0}, Rank{1});
+    std::vector<CongestionWindow> windows;
+    for (Rank rank{0}; flows_ && startsSlowly(path.latency) && rank.value < n; ++rank.value)
+        windows.push_back(flows_->windowOf(rank, Rank{(rank.value + 1) % n}));
+    const auto ends = ringTimes(ring.entered, holds, latency, {path, bytes, windows}, logTransfer,
+                                ring.received.size(), noteArrival);
     for (Rank rank{0}; rank.value < n; ++rank.value) {
         // A rank sends every chunk but the one that its right neighbour starts with.
         const Rank right{(rank.value + 1) % n};
         const std::int64_t sent = allBytes - bytes[right.index()];
         endOf(rank, lane).meter.count(right, sent, sent, n - 1);
+        if (!windows.empty()) flows_->windowOf(rank, right) = windows[rank.index()];
         const RingEnd& end = ends[rank.index()];
         startAt(rank, {end.sent, end.received});
         scheduler_.wakeAt(std::max(end.sent, end.received), rank.value, ring.fibers[rank.index()]);

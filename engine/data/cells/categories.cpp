@@ -8,6 +8,7 @@
 #include <memory>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 
 #include "engine/base/typed_input.h"
 #include "engine/data/cells/cell_number.h"
@@ -58,6 +59,24 @@ std::string foldedSpelling(std::string_view text) {
 bool meansMissing(std::string_view word) {
     const bool dash = word == "-" || word == "–" || word == "—";
     return isMissingCell(word) && !dash && !sameName(word, "none") && word != "Na";
+}
+
+bool isShortValue(std::string_view text) {
+    constexpr std::size_t kMaxBytes = 32;  // some scripts put no spaces into a sentence
+    if (text.size() > kMaxBytes) return false;
+    int words = 0;
+    for (bool isInWord = false; !text.empty();) {
+        utf8proc_int32_t character = 0;
+        const utf8proc_ssize_t size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                                                       std::ssize(text), &character);
+        if (size <= 0) return false;
+        text.remove_prefix(static_cast<std::size_t>(size));
+        character = withUsualWidth(character, nullptr);
+        if (character == '@' || utf8proc_category(character) == UTF8PROC_CATEGORY_ND) return false;
+        const bool separates = std::u32string_view(U" \t\n_,;/").contains(static_cast<char32_t>(character));
+        if (!std::exchange(isInWord, !separates) && !separates) ++words;
+    }
+    return words <= 2;
 }
 
 Categories categoriesOf(std::span<const TableColumn* const> columns, const CategoryRules& rules) {

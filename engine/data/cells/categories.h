@@ -17,6 +17,9 @@ std::string foldedSpelling(std::string_view text);
 /// True for the empty text, and for "NA", "?" and the like. "None" and "-" are ordinary categories.
 bool meansMissing(std::string_view word);
 
+/// True for one or two words without digits and without @, such as "New York".
+bool isShortValue(std::string_view text);
+
 /// The categories of a column of words.
 struct Categories {
     std::vector<std::string> names;  ///< sorted, without the empty text

@@ -7,6 +7,7 @@
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
 #include "engine/data/data_words.h"
+#include "engine/data/schema_text.h"
 #include "engine/data/tables/column_names.h"
 #include "engine/data/tables/counters.h"
 #include "engine/data/tables/pixel_guess.h"
@@ -52,7 +53,7 @@ std::string whyUnusable(const ColumnSchema& column, const TableColumn& cells, co
     if (column.type != ColumnType::Category || !hasFreeText(cells.words.size(), cells.size())) return {};
     if (2 * surveyed.localDates > surveyed.words) return kAmbiguousDates;
     if (surveyed.wordsAreExceptions) return "numbers mixed with text, which needs data.missing set to fill";
-    return "free text";
+    return kFreeText;
 }
 
 /// The columns at the end of a table in which most cells are empty, unless they are half of the table.

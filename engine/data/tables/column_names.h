@@ -9,6 +9,10 @@ namespace rondo {
 bool isNamedLikeId(const std::string& name);
 /// True for what is measured repeatedly: patient, user_id, "Engine no".
 bool isNamedLikeSubject(const std::string& name);
+/// True for the people whom a table is about: patient, "Full name", customerName.
+bool isNamedLikeDataSubject(const std::string& name);
+/// True for them and for anyone else: attending_doctor, "Created by", "Mother's surname".
+bool isNamedLikePerson(const std::string& name);
 /// True for who may own data: hospital, user_id, "Store name".
 bool isNamedLikeClient(const std::string& name);
 bool isNamedLikeQuantity(const std::string& name);

@@ -12,7 +12,9 @@
 #include "engine/data/class_coverage.h"
 #include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
+#include "engine/data/schema_text.h"
 #include "engine/data/tables/column_names.h"
+#include "engine/data/tables/rare_values.h"
 
 namespace rondo {
 
@@ -177,10 +179,14 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
     const LookupFit baseline(pairs);
     if (!schema.target && baseline.errors < 10) return;
 
-    std::vector<std::string> copies, separating;
+    std::vector<std::string> copies, separating, subjects;
     for (std::size_t i = 0; i < schema.columns.size(); ++i) {
         const ColumnSchema& column = schema.columns[i];
-        if (column.role != ColumnRole::Feature) continue;
+        // The features of a subject give it away too, unless the test rows have other subjects.
+        const bool namesSubjects =
+            column.reason == kNamesSubjects && rows.has(i) && !schema.target &&
+            (schema.testSet != TestSet::Groups || schema.testColumn != column.position);
+        if (column.role != ColumnRole::Feature && !namesSubjects) continue;
         const TableColumn& cells = rows.cells()[i];
         if (schema.target) {
             constexpr double kNearlyAll = 0.999;
@@ -191,13 +197,14 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
         }
         for (std::size_t k = 0; k < some.size(); ++k)
             pairs[k].first = rows.isMissing(i, some[k]) ? -std::numeric_limits<double>::infinity()
+                             : namesSubjects            ? cells.key(some[k])
                              : cells.hasWords()         ? rows.category(i, some[k])
                                                         : cells.number(some[k]);
         const LookupFit fit(pairs);
         const bool separates = !cells.hasWords() && fit.errors == 0 && fit.runs == baseline.runs;
         if (5 * fit.values <= some.size() && 20 * fit.errors <= baseline.errors)
-            copies.push_back(column.title());
-        else if (separates)
+            (namesSubjects ? subjects : copies).push_back(column.title());
+        else if (separates && !namesSubjects)
             separating.push_back(column.title());
     }
     if (!copies.empty()) {
@@ -206,6 +213,13 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
                                " the label in nearly every row");
         schema.warnings.push_back("Possible label leakage: " + schema.leaks.back() +
                                   ". List columns that are unknown at prediction time in data.ignore");
+    }
+    if (!subjects.empty()) {
+        schema.leaks.push_back(
+            plainCell(subjects.front()) +
+            " alone predicts the label in nearly every row, and the test rows may have the same subjects");
+        schema.warnings.push_back("Possible label leakage: " + schema.leaks.back() +
+                                  ". To test on new ones, hold out whole groups by that column");
     }
     if (separating.empty()) return;
     schema.leaks.push_back("the classes are separated perfectly by " + listOfNames(separating));
@@ -234,7 +248,15 @@ void warnOfUnseenValues(DataSchema& schema, const TableRows& train, const Sample
             const std::int32_t index = test.category(i, row);
             return index >= 0 && !seen[static_cast<std::size_t>(index)];
         };
-        if (5 * std::ranges::count_if(testRows, isNew) > std::ssize(testRows))
+        const auto fractionOfRare = [i](const TableRows& table, const SampleNumbers& rows) {
+            const auto isRare = [&](std::uint32_t row) { return table.category(i, row) == kUnknownCategory; };
+            return static_cast<double>(std::ranges::count_if(rows, isRare)) /
+                   static_cast<double>(rows.size());
+        };
+        constexpr double kMany = 0.2;
+        const bool hasManyRare = column.poolsRareValues &&
+                                 fractionOfRare(test, testRows) > fractionOfRare(train, trainRows) + kMany;
+        if (hasManyRare || 5 * std::ranges::count_if(testRows, isNew) > std::ssize(testRows))
             shifted.push_back(column.title());
     }
     if (!shifted.empty())
@@ -249,15 +271,20 @@ void warnOfUnknownCategories(const DataSchema& schema, const TableRows& rows,
     for (std::size_t i = 0; i < schema.columns.size(); ++i) {
         const ColumnSchema& column = schema.columns[i];
         if (column.role != ColumnRole::Feature || column.type != ColumnType::Category) continue;
-        for (std::size_t row = 0; row < rows.size(); ++row) {
-            if (rows.category(i, row) != kUnknownCategory) continue;
-            const TableColumn& cells = rows.cells()[i];
-            // Under differential privacy, the value itself could identify a training row.
-            const bool secret = schema.fromTestRows && rows.file().setting == "data.path";
-            examples.push_back((secret ? "" : '"' + plainCell(cells.words[cells.codes[row]], 20) + "\" in ") +
-                               column.title());
-            break;
-        }
+        const TableColumn& cells = rows.cells()[i];
+        std::vector<std::size_t> counts(cells.words.size());
+        for (std::size_t row = 0; row < rows.size(); ++row)
+            if (rows.category(i, row) == kUnknownCategory) ++counts[cells.codes[row]];
+        const auto commonest = std::ranges::max_element(counts);
+        if (commonest == counts.end() || *commonest == 0) continue;
+        const std::string& value = cells.words[static_cast<std::size_t>(commonest - counts.begin())];
+        // The warnings about a run's own files are stored with the model.
+        const bool isStored = !rows.file().setting.empty(), isRare = *commonest < kMinRowsOfCategory;
+        if (isStored && isRare && column.poolsRareValues) continue;
+        const bool isPersonal = isRare && (!isShortValue(value) || isNamedLikePerson(column.name));
+        const bool secret =
+            (isStored && isPersonal) || (schema.fromTestRows && rows.file().setting == "data.path");
+        examples.push_back((secret ? "" : '"' + plainCell(value, 20) + "\" in ") + column.title());
     }
     if (!examples.empty())
         warnings.push_back("Values that are not among the model's categories are encoded as all zeros: " +

@@ -9,13 +9,13 @@
 
 #include "engine/base/random.h"
 #include "engine/base/text.h"
-#include "engine/data/cells/categories.h"
 #include "engine/data/cells/cell_number.h"
 #include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
 #include "engine/data/tables/client_tables.h"
 #include "engine/data/tables/column_names.h"
 #include "engine/data/tables/label_doubt.h"
+#include "engine/data/tables/rare_values.h"
 #include "engine/data/tables/table_checks.h"
 #include "engine/data/tables/table_classes.h"
 #include "engine/data/tables/table_record.h"
@@ -23,6 +23,8 @@
 namespace rondo {
 
 namespace {
+
+constexpr std::uint64_t kDefaultSeed = 1;
 
 /// Holds out a fraction of each client's rows. The draw depends only on the client's name and row count.
 SampleNumbers holdOutByClient(const TableColumn& clients, double fraction, std::uint64_t seed) {
@@ -92,7 +94,13 @@ void noteIgnoredColumns(DataSchema& schema, const ColumnChoices& choices) {
     if (!text.empty()) schema.notes.push_back("Ignored: " + text);
 }
 
-/// Warnings reach reports and viewers, so only a short mark or a spreadsheet's error is quoted.
+void requireFeatures(const DataSchema& schema, const TableFile& file) {
+    if (std::ranges::contains(schema.columns, ColumnRole::Feature, &ColumnSchema::role)) return;
+    file.refuse("has no feature column besides the label" +
+                (schema.notes.empty() ? "" : ". " + schema.notes.back()));
+}
+
+/// Warnings are stored with the model, so only a short mark or a spreadsheet's error is quoted.
 std::string exampleOf(const std::string& cell) {
     constexpr std::size_t kMaxMarkBytes = 4;
     const bool isError = cell.starts_with('#') && (cell.ends_with('!') || cell.ends_with('?'));
@@ -136,6 +144,8 @@ TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t 
     findClients(kept.train);
     bind();
     chooseRows(kept, choices);
+    limitCategories(kept, choices);
+    describeSpellings(choices);
     countMissing(kept);
     bind();
     measureColumns();
@@ -278,9 +288,7 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
         if (isFolder) ignoreColumnsOfFiles(schema_, first.cells(), choices);
     }
     noteIgnoredColumns(schema_, choices);
-    if (std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role) == 0)
-        train_->file().refuse("has no feature column besides the label" +
-                              (schema_.notes.empty() ? "" : ". " + schema_.notes.back()));
+    requireFeatures(schema_, train_->file());
     label_ = static_cast<std::size_t>(std::ranges::find(columns, ColumnRole::Label, &ColumnSchema::role) -
                                       columns.begin());
     schema_.label = train_->file().referenceTo(label_);
@@ -296,6 +304,7 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
 
 /// Finds the categories of the features, and the classes if the label is text.
 void TableReading::findCategories(const ColumnChoices& choices) {
+    spellings_.resize(schema_.columns.size());
     for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
         ColumnSchema& column = schema_.columns[i];
         const bool isLabel = i == label_;
@@ -304,14 +313,32 @@ void TableReading::findCategories(const ColumnChoices& choices) {
         if (test_ && !data_.use.privateRows && (isLabel || !sealsTest()))
             sources.push_back(&test_->cells()[i]);
         const bool guessed = !choices.categorical[i];
-        Categories found = categoriesOf(
+        const Categories& found = spellings_[i] = categoriesOf(
             sources,
             {.mergeSpellings = guessed, .dropMissing = guessed && data_.missing != MissingCells::Refuse});
-        const std::string name = plainCell(column.title());
         if (!isLabel && std::max(found.names.size(), sources[0]->words.size()) > kMaxCategories)
             throw BadInput(Problem{guessed ? "data.test_path" : "data.categorical",
-                                   name + " has more than " + std::to_string(kMaxCategories) +
+                                   plainCell(column.title()) + " has more than " +
+                                       std::to_string(kMaxCategories) +
                                        " distinct values, which is too many for one-hot encoding"});
+        (isLabel ? schema_.classes : column.categories) = found.names;
+    }
+}
+
+/// Quotes only the values that have stayed categories or classes.
+void TableReading::describeSpellings(const ColumnChoices& choices) {
+    for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
+        const ColumnSchema& column = schema_.columns[i];
+        const bool isLabel = i == label_, guessed = !choices.categorical[i];
+        const std::string name = plainCell(column.title());
+        const auto isDropped = [&](const std::string& value) {
+            return !isLabel && !std::ranges::contains(column.categories, value);
+        };
+        Categories& found = spellings_[i];
+        std::erase_if(found.names, isDropped);
+        std::erase_if(found.merged, [&](const auto& pair) { return isDropped(pair.second); });
+        std::erase_if(found.similar,
+                      [&](const auto& pair) { return isDropped(pair.first) || isDropped(pair.second); });
         if (!found.merged.empty())
             schema_.warnings.push_back(
                 "In " + name + ", different spellings are merged: " + spellingPairs(found.merged, " as ") +
@@ -327,7 +354,6 @@ void TableReading::findCategories(const ColumnChoices& choices) {
                 .push_back("In " + name + ", \"" + *sign + "\" is treated as a " +
                            (isLabel ? "class" : "category") +
                            ". Set data.missing to fill or drop to treat it as a missing value");
-        (isLabel ? schema_.classes : column.categories) = std::move(found.names);
     }
 }
 
@@ -471,6 +497,12 @@ void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice&
 /// Counts the missing cells, and gives them a category of their own where they are filled.
 void TableReading::countMissing(const SampleChoice& kept) {
     std::vector<std::string> filled;
+    const auto hasModelsCategories = [this](const ColumnSchema& column) {
+        const DataSchema* const model = savedModel();
+        return model && std::ranges::any_of(model->columns, [&](const ColumnSchema& saved) {
+                   return saved.name == column.name && saved.categories == column.categories;
+               });
+    };
     for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
         ColumnSchema& column = schema_.columns[i];
         if (column.role != ColumnRole::Feature) continue;
@@ -488,7 +520,7 @@ void TableReading::countMissing(const SampleChoice& kept) {
             filled.push_back(plainCell(column.title()) + " (" + std::to_string(column.missing) + ")");
         std::int64_t inReference = data_.use.privateRows ? inTest : column.missing;
         if (sealsTest()) inReference -= inTest;
-        if (column.type == ColumnType::Category && inReference > 0)
+        if (column.type == ColumnType::Category && inReference > 0 && !hasModelsCategories(column))
             column.categories.insert(column.categories.begin(), std::string());
     }
     if (!filled.empty())
@@ -528,11 +560,8 @@ void TableReading::chooseRows(SampleChoice kept, const ColumnChoices& choices) {
                                    " whose label is in no test row. Under differential privacy, the test "
                                    "rows must contain every class");
     if (kept.train.empty()) train_->file().refuse("has no training row whose label occurs in the test rows");
-    const auto count = std::ssize(kept.train);
     usableRows_ = kept.train.size() + (data_.testPath.empty() ? kept.test.size() : 0);
-    rows_ = drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
-    for (SampleNumbers* drawn : {&rows_.train, &rows_.test})
-        for (std::uint32_t& row : *drawn) row = kept.train[row];
+    rows_ = drawRows(kept.train, seed_);
     if (!test_) holdOutRows(kept.train, choices);
     if (schema_.rowsByClient)
         rows_.train = std::move(kept.train);  // each client shuffles its own in every epoch
@@ -549,6 +578,15 @@ void TableReading::chooseRows(SampleChoice kept, const ColumnChoices& choices) {
     schema_.test = std::ssize(rows_.test);
 }
 
+SampleChoice TableReading::drawRows(const SampleNumbers& kept, std::uint64_t seed) const {
+    const auto count = std::ssize(kept);
+    SampleChoice rows =
+        drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed);
+    for (SampleNumbers* drawn : {&rows.train, &rows.test})
+        for (std::uint32_t& row : *drawn) row = kept[row];
+    return rows;
+}
+
 void TableReading::holdOutRows(const SampleNumbers& kept, const ColumnChoices& choices) {
     const LabelledRows rows(schema_, *train_, kept);
     Copies copies = copiesAmong(rows, data_);
@@ -557,6 +595,15 @@ void TableReading::holdOutRows(const SampleNumbers& kept, const ColumnChoices& c
     const bool hasGroups = testChoice_.set == TestSet::Groups;
     if (hasGroups && column && ignoreGroupColumn(*column, choices)) copies = copiesAmong(rows, data_);
     drawTestSet(rows_, testChoice_, rows, copies, data_, seed_);
+    countedRows_ = rows_.train;
+    const auto hasCategories = [](const ColumnSchema& own) {
+        return own.inputs() > 0 && !own.categories.empty();
+    };
+    if (seed_ != kDefaultSeed && std::ranges::any_of(schema_.columns, hasCategories)) {
+        SampleChoice usual = drawRows(kept, kDefaultSeed);
+        drawTestSet(usual, testChoice_, rows, copies, data_, kDefaultSeed);
+        countedRows_ = std::move(usual.train);
+    }
     if (const std::optional<std::size_t> client = client_; client && hasGroups)
         dropClientsWithoutTraining(*client);
     schema_.testSet = testChoice_.set;
@@ -565,6 +612,24 @@ void TableReading::holdOutRows(const SampleNumbers& kept, const ColumnChoices& c
     schema_.warnings.insert(schema_.warnings.end(), testChoice_.warnings.begin(), testChoice_.warnings.end());
     copies.describeIn(schema_);
     hasCopies_ = copies.areReal || copies.stayTogether;
+}
+
+std::optional<std::size_t> TableReading::findSubjects(const SampleNumbers& kept) const {
+    if (testChoice_.set == TestSet::Groups) return testChoice_.column;
+    // `auto` has already looked for them. In a series, such as the sales of some shops, they are a feature.
+    const bool hasLooked = !test_ && data_.holdOut != HoldOut::Random;
+    if (hasLooked || data_.use.privateRows || !featureMayNameSubjects(schema_)) return std::nullopt;
+    const LabelledRows rows(schema_, *train_, kept);
+    return subjectsAmong(rows, copiesAmong(rows, data_));
+}
+
+void TableReading::limitCategories(const SampleChoice& kept, const ColumnChoices& choices) {
+    if (test_) countedRows_ = data_.use.privateRows ? kept.test : kept.train;
+    std::vector<bool> listed(schema_.columns.size());
+    for (std::size_t i = 0; i < listed.size(); ++i) listed[i] = choices.categorical[i] || choices.numeric[i];
+    dropRareValues(schema_, {reference(), countedRows_, listed, findSubjects(kept.train), savedModel()});
+    requireFeatures(schema_, train_->file());
+    bind();
 }
 
 /// The name of a group says nothing about a new one. Returns false if the column stays as it is.

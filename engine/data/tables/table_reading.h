@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/data/cells/categories.h"
 #include "engine/data/held_back.h"
 #include "engine/data/tables/column_guess.h"
 #include "engine/data/tables/table_rows.h"
@@ -47,6 +48,7 @@ class TableReading {
     SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
     void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
     void findCategories(const ColumnChoices& choices);
+    void describeSpellings(const ColumnChoices& choices);
     /// The numeric labels of the reference rows.
     std::vector<double> labelValues(const SampleChoice& kept) const;
     bool predictsNumber(const ColumnChoices& choices, const SampleChoice& kept) const;
@@ -57,10 +59,16 @@ class TableReading {
     void findClients(const SampleNumbers& kept);
     void chooseRows(SampleChoice kept, const ColumnChoices& choices);
     void holdOutRows(const SampleNumbers& kept, const ColumnChoices& choices);
+    SampleChoice drawRows(const SampleNumbers& kept, std::uint64_t seed) const;
+    std::optional<std::size_t> findSubjects(const SampleNumbers& kept) const;
+    void limitCategories(const SampleChoice& kept, const ColumnChoices& choices);
     bool ignoreGroupColumn(std::size_t column, const ColumnChoices& choices);
     void dropClientsWithoutTraining(std::size_t column);
     void measureColumns();
     void bind();
+    const DataSchema* savedModel() const {
+        return (data_.use.ofModel ? data_.use.ofModel : data_.use.recorded).get();
+    }
     const TableRows& reference() const { return data_.use.privateRows ? test() : train(); }
 
     CsvData data_;
@@ -73,6 +81,10 @@ class TableReading {
     bool hasTestInFolder_ = false, hasCopies_ = false;
     TestChoice testChoice_;
     SampleChoice rows_;
+    std::vector<Categories> spellings_;  ///< by column, before any value is dropped
+    /// The training rows of the default seed. All seeds count categories in them, and so have the same
+    /// inputs.
+    SampleNumbers countedRows_;
 };
 
 }  // namespace rondo

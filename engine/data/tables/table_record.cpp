@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/data/schema_text.h"
 #include "engine/data/tables/column_guess.h"
 
 namespace rondo {
@@ -39,7 +40,10 @@ void takeRecordedRoles(DataSchema& schema, const DataSchema& recorded, const Tab
         // The settings decide which columns are read at all, and which one names the clients.
         const bool isChosen = column.role != ColumnRole::Feature || was.role == ColumnRole::Client;
         if (isChosen && column.role != was.role) file.refuse("is read with other settings than before");
-        column.role = was.role, column.type = was.type, column.reason = was.reason;
+        column.type = was.type;
+        // These columns were still features while the test set was drawn.
+        if (was.reason == kRareValues || was.reason == kNamesSubjects) continue;
+        column.role = was.role, column.reason = was.reason;
         features += column.role == ColumnRole::Feature ? 1 : 0;
         pixels += column.role == ColumnRole::Feature && column.type == ColumnType::Pixel ? 1 : 0;
     }

@@ -212,6 +212,10 @@ Copies copiesAmong(const LabelledRows& rows, const CsvData& data) {
         data.groupCopies, data.use);
 }
 
+std::optional<std::size_t> subjectsAmong(const LabelledRows& rows, const Copies& copies) {
+    return subjectColumnOf(copies.areReal ? withoutCopies(rows, copies) : rows);
+}
+
 TestChoice chooseTestSet(const LabelledRows& rows, const Copies& copies, const CsvData& data,
                          std::optional<std::size_t> group, std::size_t count) {
     if (const DataSchema* recorded = data.use.recorded.get(); recorded && recorded->testSet) {

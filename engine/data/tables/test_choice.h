@@ -25,6 +25,9 @@ struct TestChoice {
 
 Copies copiesAmong(const LabelledRows& rows, const CsvData& data);
 
+/// The column whose groups `auto` would hold out, whatever the test set is.
+std::optional<std::size_t> subjectsAmong(const LabelledRows& rows, const Copies& copies);
+
 /// Follows `data.hold_out`, or the record of a saved run. The seed has no part in it. `group` is the column
 /// of `data.group`, and `count` the number of test rows. Throws BadInput.
 TestChoice chooseTestSet(const LabelledRows& rows, const Copies& copies, const CsvData& data,

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "engine/base/atomic_file.h"
+#include "engine/lessons/lecture/lecture_paths.h"
 #include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/page_recording.h"
@@ -39,15 +40,17 @@ Result<DraftRun> NewRunFiles::add(const PageSubject::Run& run, const std::string
                     .label = lineSource(run.label),
                     .preset = (folder_ / (stem + ".json")).string(),
                     .recording = (runs / (stem + ".rondo")).string()};
-    const std::string settings = prettyPrint(withPathsFor(toStoredJson(run.spec), folder_.string())) + '\n';
+    const std::string settings =
+        prettyPrint(withoutAbsolutePaths(toStoredJson(run.spec), folder_.string())) + '\n';
     made_.emplace_back(added.preset);
     AtomicFile file(added.preset);
     file.write(std::as_bytes(std::span(settings)));
     if (Problems problems = file.finish(); !problems.empty()) return problems;
     if (!run.recording.empty()) {
         made_.emplace_back(added.recording);
-        if (fs::copy_file(run.recording, added.recording, error); error)
-            return Problem{added.recording, "the recording cannot be copied here: " + error.message()};
+        if (const Problems problems = copyWithoutAbsolutePaths(run.recording, added.recording);
+            !problems.empty())
+            return Problem{added.recording, "the recording cannot be copied here: " + textOf(problems)};
     }
     const auto declared = experimentOf(added, presets_);
     if (!declared) return declared.problems();

@@ -6,6 +6,7 @@
 #include "engine/base/text.h"
 #include "engine/training/branch/branch_state.h"
 #include "engine/training/checkpoint/federated_resume.h"
+#include "engine/training/checkpoint/rank_states.h"
 #include "engine/training/checkpoint/resume.h"
 
 namespace rondo {
@@ -13,6 +14,11 @@ namespace rondo {
 namespace {
 
 using Notices = std::vector<std::string>;
+
+bool hasOversizedWindow(const CongestionWindows& windows) {
+    return std::ranges::any_of(
+        windows, [](const auto& entry) { return entry.second.bytes > CongestionWindow::kMaxBytes; });
+}
 
 /// Clients that train locally begin each round with a new optimiser, and DGC keeps the momentum itself.
 bool keepsSgdMomentum(const RunSpec& spec) {
@@ -111,6 +117,11 @@ std::string changedSettingsNotice(const Checkpoint& checkpoint, const RunSpec& s
 
 Notices lostStateNotices(const Checkpoint& checkpoint, const RunSpec& spec, std::int64_t killedWorkers) {
     Notices notices = federatedResumeWarnings(checkpoint, spec);
+    if (std::ranges::any_of(checkpoint.states.own, hasOversizedWindow, windowsIn) ||
+        hasOversizedWindow(clientWindowsIn(checkpoint)))
+        notices.emplace_back(
+            "The checkpoint has TCP windows above 4 MiB. From here on, a long link has at most "
+            "that much in flight, as on Linux, so its transfers may take longer.");
     if (checkpoint.stepsDone == 0 || spec.weights.modelled) return notices;
     addUnusedState(checkpoint.spec, spec, notices);
     addLostWorkers(checkpoint.spec, killedWorkers + checkpoint.states.workers - spec.workers, notices);

@@ -107,15 +107,20 @@ std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, c
 std::string whyEpsilonIsVoid(const Checkpoint& checkpoint, const RunSpec& spec) {
     if (checkpoint.stepsDone == 0) return {};
     const RunProgress& progress = checkpoint.progress;
-    if (!progress.epsilonVoidBecause.empty()) return progress.epsilonVoidBecause;
     if (usesSecureNoise(spec) && accountantOf(checkpoint.spec) &&
         federatedStateIn(checkpoint).secureRounds < checkpoint.stepsDone)
         return "the noise of earlier rounds came from the seed, so anyone can remove it";
+    if (!progress.epsilonVoidBecause.empty()) return progress.epsilonVoidBecause;
     return whyEpsilonIsVoid(checkpoint.spec, checkpoint.schema.value_or(DataSchema()), faultsOf(checkpoint));
 }
 
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint) {
     return clientsOf(checkpoint.spec) ? federatedStateIn(checkpoint).privacy : PrivacyHistory();
+}
+
+CongestionWindows clientWindowsIn(const Checkpoint& checkpoint) {
+    if (!clientsOf(checkpoint.spec) || checkpoint.states.own.empty()) return {};
+    return federatedStateIn(checkpoint).rounds.timeline.windows;
 }
 
 std::int64_t machineClientsOf(const Checkpoint& checkpoint) {

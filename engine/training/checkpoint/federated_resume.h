@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/algorithms/updates/privacy_history.h"
+#include "engine/comm/slow_start.h"
 #include "engine/training/checkpoint/checkpoint.h"
 
 namespace rondo {
@@ -24,6 +25,8 @@ std::string whyEpsilonIsVoid(const Checkpoint& checkpoint, const RunSpec& spec);
 
 /// The privacy that the checkpoint's rounds have spent; empty for runs without clients.
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint);
+/// Empty unless the checkpoint is of a simulated federated run over long links.
+CongestionWindows clientWindowsIn(const Checkpoint& checkpoint);
 /// The most clients that one machine has trained on its own data in those rounds; 0 if none has.
 std::int64_t machineClientsOf(const Checkpoint& checkpoint);
 

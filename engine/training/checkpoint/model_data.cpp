@@ -143,6 +143,13 @@ std::optional<DataSchema> storedSchemaIn(const std::string& file) {
     return opened ? schemaIn(*opened, file) : std::nullopt;
 }
 
+DataSpec dataForModelsOf(const RunSpec& spec) {
+    DataSpec data = spec.data;
+    for (const std::string& file : {spec.weights.startFrom, spec.distill.from})
+        if (const auto schema = storedSchemaIn(file)) data = withCategoriesOf(*schema, std::move(data));
+    return data;
+}
+
 std::optional<ImageSchema> imageSchemaIn(const std::string& file) {
     return storedSchemaIn(file).value_or(DataSchema{}).image;
 }

@@ -41,6 +41,8 @@ std::string cFileOf(const SavedModel& model, const std::string& file, Precision 
 
 /// Empty if the file has none, or cannot be opened.
 std::optional<DataSchema> storedSchemaIn(const std::string& file);
+/// The run's data, read with the categories of its initial weights, or else of its teacher.
+DataSpec dataForModelsOf(const RunSpec& spec);
 /// How the images were scaled on which the model in this file was trained; empty if the file does not say.
 std::optional<ImageSchema> imageSchemaIn(const std::string& file);
 

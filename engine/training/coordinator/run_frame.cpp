@@ -10,6 +10,7 @@
 #include <ranges>
 #include <set>
 
+#include "engine/account/account_words.h"
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/algorithms/federated/privacy_guarantee.h"
@@ -37,6 +38,7 @@
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/results/run_end.h"
 #include "engine/results/run_names.h"
 #include "engine/results/simulated_class.h"
 #include "engine/settings/run_spec_json.h"
@@ -225,6 +227,14 @@ void RunFrame::notice(Notice::Kind kind, std::string text) {
     sink_.publish(Notice{.stamp = stamp(), .kind = kind, .text = std::move(text)});
 }
 
+void RunFrame::noticeAboutData(Notice::Kind kind, const std::string& text, std::string forOthers) {
+    if (forOthers.empty()) forOthers = result_.report.data.withoutCells(text);
+    if (sharesSamples(spec_) || forOthers == text) return notice(kind, text);
+    const Stamp now = stamp();
+    const Event standIn = Notice{.stamp = now, .kind = kind, .text = std::move(forOthers)};
+    sink_.publishPrivately(Notice{.stamp = now, .kind = kind, .text = text}, &standIn);
+}
+
 void RunFrame::prepare(const DataSource& source) {
     const auto tell = [&](std::string what) {
         RunStateChanged preparing;
@@ -263,7 +273,11 @@ void RunFrame::prepare(const DataSource& source) {
     prediction_.delay =
         predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps,
                      {.names = clientTitles(spec_, data_->schema.clients()), .numbers = numbers_.first()});
-    if (!numbers_.areIndices()) {
+    DataFacts facts{data_->train.shape, data_->train.size()};
+    facts.clientNames = data_->schema.clients();
+    if (numbers_.areIndices()) {
+        addAccount(prediction_, {spec_, facts}, amounts);
+    } else {
         prediction_.machines.resize(std::max(prediction_.machines.size(), static_cast<std::size_t>(ranks_)));
         for (int rank = 0; rank < ranks_; ++rank)
             if (std::string& name = prediction_.machines[static_cast<std::size_t>(rank)]; name.empty())
@@ -287,7 +301,7 @@ void RunFrame::prepare(const DataSource& source) {
     publishStart();
     publishDeviceNotices();
     if (!drawn.empty()) notice(Notice::Kind::Information, drawn);
-    for (const std::string& warning : otherData) notice(Notice::Kind::Warning, warning);
+    for (const std::string& warning : otherData) noticeAboutData(Notice::Kind::Warning, warning);
     publishPrivacyNotices();
     if (!resumed_) return;
     options_.branch ? publishPast() : publishHistory();
@@ -384,17 +398,20 @@ std::vector<std::string> RunFrame::readData(const DataSource& source, const Load
         data_ = blankBatch(tokenDataOf(spec_, *model));
         return {};
     }
-    const auto read = [&](const DataSpec& data) {
+    const auto read = [&](const DataSpec& chosen) {
         RunSpec reading = spec_;
-        reading.data = data;
+        reading.data = chosen;
         return source(reading, watch);
     };
     const std::optional<ImageSchema> trained =
         resumed_ ? resumed_->schema.value_or(DataSchema{}).image : imageSchemaIn(spec_.weights.startFrom);
-    data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read)
-                     : read(trained && trained->black < 0 ? withScalingOf(*trained, spec_.data) : spec_.data);
+    const DataSpec data = resumed_ ? spec_.data : dataForModelsOf(spec_);
+    if (resumed_)
+        data_ = readAsTrained(data, resumed_->schema, read);
+    else
+        data_ = read(trained && trained->black < 0 ? withScalingOf(*trained, data) : data);
     if (!resumed_ && fromFile())
-        data_ = withTargetOfModel(data_, spec_.data, storedSchemaIn(spec_.weights.startFrom), read);
+        data_ = withTargetOfModel(data_, data, storedSchemaIn(spec_.weights.startFrom), read);
     if (Problems problems = regressionProblems(spec_, data_->train.shape); !problems.empty())
         throw BadInput(std::move(problems));
     std::vector<std::string> warnings;
@@ -595,11 +612,7 @@ TrainingResult RunFrame::end() {
         result_.report.bottleneck = {
             .cause = "The rounds were paced for the class, so their time shows no bottleneck."};
     }
-    RunEnded ended;
-    ended.stamp = stamp();
-    ended.state = result_.report.status;
-    ended.report = boost::json::serialize(toJson(result_.report, kMostInEvent));
-    sink_.publish(ended);
+    publishEnd(sink_, stamp(), result_.report, began_.has_value(), kMostInEvent);
     if (data_)
         result_.firstSamples =
             firstOf(result_.report.data.fromTestRows ? data_->test : data_->train, kMaxCalibrationSamples);
@@ -669,9 +682,9 @@ void RunFrame::publishStart() {
                                                  traits_.hasClients() ? "client" : "worker");
     if (!unused.empty()) notice(Notice::Kind::Warning, unused);
     if (const DataSchema& schema = result_.report.data; !schema.summary.empty() || !schema.notes.empty())
-        notice(Notice::Kind::Information, paragraphOf(schema));
+        noticeAboutData(Notice::Kind::Information, paragraphOf(schema), paragraphOf(schema.withoutCells()));
     for (const std::string& warning : result_.report.data.warnings)
-        notice(Notice::Kind::Warning, warning + ".");
+        noticeAboutData(Notice::Kind::Warning, warning + ".");
     const BlasInfo blas = blasInfo();
     if (!blas.optimised)
         notice(Notice::Kind::Warning, "LibTorch is using the slow " + blas.description + ".");

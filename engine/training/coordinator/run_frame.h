@@ -104,6 +104,7 @@ class RunFrame {
     void checkPrivacyGuarantee();
     void publishPrivacyNotices();
     std::string conditionMetByCheckpoint() const;
+    void noticeAboutData(Notice::Kind kind, const std::string& text, std::string forOthers = {});
     void publishStart();
     void publishPast();
     void publishHistory();

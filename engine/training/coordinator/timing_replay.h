@@ -73,8 +73,8 @@ class TimingReplay final : public StepGate, public StepReporter, public EventSin
     using EventSink::publish;
     bool wantsSamples() const override { return run_.sink.wantsSamples(); }
     void publish(std::span<Event> batch) override;
-    void publishPrivately(const Event& event) override {
-        if (!replaying_) run_.sink.publishPrivately(event);
+    void publishPrivately(const Event& event, const Event* standIn) override {
+        if (!replaying_) run_.sink.publishPrivately(event, standIn);
     }
 
   private:

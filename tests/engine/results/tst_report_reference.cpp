@@ -21,7 +21,7 @@ namespace {
 
 constexpr const char* kIntroduction = R"(# Report reference
 
-`rondo-cli run --report FILE` writes the report of a run as one JSON object, and `--json` prints it. A recording ends with the same report.
+`rondo-cli run --report FILE` writes the report of a run as one JSON object, and `--json` prints it. A recording ends with the same report, without the cells of a private table.
 Keys are never renamed and never change their meaning, but later versions may add new ones.
 
 A number that is NaN or infinite, such as the loss of a diverged run, is written as null. The last column of each table lists the other cases
@@ -300,7 +300,8 @@ std::vector<Section> sections() {
               "The diagnosis in words, made of the next three keys. The wording may change between "
               "versions."},
              {"bottleneck.cause", "string", "", "What causes the bottleneck."},
-             {"bottleneck.cost", "string", "", "Its share of the time.", "absent if the cause says it all"},
+             {"bottleneck.cost", "string", "", "Its part of the time, and the time without it.",
+              "absent if the cause says it all"},
              {"bottleneck.remark", "string", "", "What else matters, such as a fault.",
               "absent if nothing does"},
              {"bottleneck.first_step", "integer", "",
@@ -621,6 +622,14 @@ std::vector<Section> sections() {
              {"predicted.memory", "object", "", "The keys of [`memory`](#memory), without `resident`."},
              {"predicted.class_step_ratio", "number", "",
               "The step of the simulated class, divided by the measured one.", "only for a class"},
+             {"predicted.account", "list of objects", "",
+              "The parts of a step, the largest first. They add up to it.", "absent without modelled times"},
+             {"predicted.account[].resource", "string", "",
+              "What the time goes to, such as `the server's link`."},
+             {"predicted.account[].kind", "string", "",
+              "`compute`, `update`, `pass_overhead`, `codec`, `server`, `bandwidth`, `latency`, "
+              "`slow_start`, `window`, `bubble` or `waiting`."},
+             {"predicted.account[].seconds", "number", "s", "Its part of a step."},
              {"predicted.delay", "object", "",
               "The cause that costs the most time in a simulated cluster. Only a run adds it, not "
               "`predict`."},
@@ -632,6 +641,10 @@ std::vector<Section> sections() {
              {"predicted.delay.of_slow_part", "boolean", "",
               "The cause is a slow worker, link or uplink, and not an overhead of the strategy.",
               "absent if false"},
+             {"predicted.delay.part", "string", "", "A sentence on its part of the account.",
+              "absent without an account"},
+             {"predicted.delay.saving", "string", "", "A sentence on the step of a repetition without it.",
+              "absent if no setting removes it"},
              {"predicted.delay.minor", "object", "", "The largest overhead of a run without a bottleneck.",
               "only if `kind` is `none` and it takes at least 1% of the time"},
              {"predicted.delay.minor.kind", "string", "", "As `predicted.delay.kind`."},
@@ -736,7 +749,12 @@ std::vector<Section> sections() {
              {"data.columns[].std", "number", "", "The standard deviation.",
               "only for number and date features"},
              {"data.columns[].categories", "list of strings", "",
-              "The values of a category or client column, in order.", "absent for other columns"},
+              "The values of a category or client column, in order.",
+              "absent for other columns, and for the features of a private table in a recording"},
+             {"data.columns[].category_count", "integer", "", "The number of a feature's categories.",
+              "only where `categories` is withheld"},
+             {"data.columns[].pools_rare_values", "boolean", "",
+              "True if the column also has rare values, which set none of its inputs.", "absent otherwise"},
              {"data.columns[].date_order", "string", "", "`day_first` or `month_first`.",
               "absent if no order had to be chosen"},
              {"data.image", "object", "", "How pixel values are scaled to the range 0 to 1.",

@@ -55,6 +55,9 @@ inline Prediction fullPrediction() {
     prediction.sentPerStep = {100, 200};
     prediction.messagesPerStep = 2;
     prediction.delay->isOfSlowPart = true;
+    prediction.delay->part = "It is busy for 2 s of each 3 s step";
+    prediction.delay->saving = "With an unlimited link, a step would take 1.5 s";
+    prediction.account = {{StepResource::Bandwidth, "the server's link", 2}};
     return prediction;
 }
 
@@ -100,7 +103,9 @@ inline Report fullReport() {
                          .role = ColumnRole::Ignored,
                          .type = ColumnType::Category,
                          .reason = "constant",
-                         .categories = {"north"}}},
+                         .categories = {"north"},
+                         .poolsRareValues = true,
+                         .withheldCategories = 1}},
             .image = ImageSchema{},
             .majority = MajorityBaseline{1, 0.75},
             .standardised = true,

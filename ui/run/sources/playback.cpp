@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/preview/step_preview.h"
+#include "engine/results/step_trace.h"
 #include "ui/run/sources/event_pump.h"
 #include "ui/run/store/run_forks.h"
 

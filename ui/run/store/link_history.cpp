@@ -70,6 +70,16 @@ double ByteCurve::bytesBy(double seconds) const {
     return interpolate(points_, seconds);
 }
 
+double ByteCurve::appendChanges(double begin, double end, std::ptrdiff_t count,
+                                std::vector<double>& times) const {
+    merge();
+    const auto all = std::ranges::upper_bound(points_, begin, {}, &Point::seconds),
+               last = std::ranges::lower_bound(all, points_.end(), end, {}, &Point::seconds);
+    const auto first = last - std::min(count, last - all);
+    std::ranges::transform(first, last, std::back_inserter(times), &Point::seconds);
+    return first == all ? begin : first->seconds;
+}
+
 void LinkHistory::add(const Message& message, const LinkCapacities& capacities, double slowdown) {
     constexpr std::size_t kMaxPoints = 2'000'000, kMinPointsOfCurve = 256;
     const int from = capacities.ownerOfLink(message.from.value),

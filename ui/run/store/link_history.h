@@ -21,6 +21,9 @@ class ByteCurve {
     void add(double begin, double end, double bytes, std::size_t maxPoints);
     /// O(log points), once the transfers since the last call have been merged in.
     double bytesBy(double seconds) const;
+    /// Appends the last `count` times within the interval at which the rate changes. Returns the time from
+    /// which they are all of them.
+    double appendChanges(double begin, double end, std::ptrdiff_t count, std::vector<double>& times) const;
     double total() const { return total_; }
     std::size_t points() const { return points_.size() + pending_.size(); }
 

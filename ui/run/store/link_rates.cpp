@@ -20,6 +20,32 @@ double pressureOn(const LinkRates::Load& load) {
     return load.bytesPerSecond / load.capacity.value_or(kUnknownCapacity);
 }
 
+/// By what factor a link is busier than its busier direction, because the directions take turns. If they
+/// change more than `maxChanges` times, the end of the interval stands for all of it.
+double factorOfTurns(const RunStore& store, NetworkLink link, double begin, double end,
+                     std::ptrdiff_t maxChanges) {
+    const auto& curves = store.linkHistory().curves();
+    const auto out = curves.find({link, true}), in = curves.find({link, false});
+    if (out == curves.end() || in == curves.end()) return 1;
+    std::vector<double> times{end};
+    const double from = std::max(out->second.appendChanges(begin, end, maxChanges, times),
+                                 in->second.appendChanges(begin, end, maxChanges, times));
+    std::erase_if(times, [from](double time) { return time < from; });
+    times.push_back(from);
+    std::ranges::sort(times);
+    const auto sharesOf = [&](const auto& curve) {
+        const double capacity = store.capacities().of(curve.first).value_or(1);
+        const auto shareBy = [&](double time) { return curve.second.bytesBy(time) / capacity; };
+        return times | std::views::transform(shareBy) | std::ranges::to<std::vector>();
+    };
+    const std::vector<double> sent = sharesOf(*out), received = sharesOf(*in);
+    double either = 0;
+    for (std::size_t i = 1; i < times.size(); ++i)
+        either += std::max(sent[i] - sent[i - 1], received[i] - received[i - 1]);
+    const double busier = std::max(sent.back() - sent.front(), received.back() - received.front());
+    return busier > 0 ? std::clamp(either / busier, 1.0, 2.0) : 1;
+}
+
 bool belongsToSampledClient(NetworkLink link, const RunSpec& spec) {
     const ClientsSpec* clients = clientsOf(spec);
     return clients && traitsOf(spec).lockStep() && chosenPerRound(*clients) < watchedRanks(spec) &&
@@ -41,6 +67,15 @@ LinkRates::LinkRates(const RunStore& store, double begin, double end, std::optio
                last = only ? curves.upper_bound({*only, true}) : curves.end();
     for (const auto& [direction, curve] : std::ranges::subrange(first, last))
         add(direction, (curve.bytesBy(end) - curve.bytesBy(begin)) / (end - begin), store.capacities());
+    // A collective sends and receives the same bytes side by side, even if not at the same instants.
+    if (serversOf(store.spec()) == 0 && meshOf(store.spec()).pipeline == 1) return;
+    constexpr std::ptrdiff_t kAllChanges = 16'384, kMinChanges = 16, kMaxChanges = 1024;
+    const auto maxChanges =
+        std::clamp(kAllChanges / std::max<std::ptrdiff_t>(1, std::ssize(loads_)), kMinChanges, kMaxChanges);
+    for (auto& [link, load] : loads_) {
+        load.bytesPerSecond *= factorOfTurns(store, link, begin, end, maxChanges);
+        load.bytesPerSecond = std::min(load.bytesPerSecond, load.capacity.value_or(load.bytesPerSecond));
+    }
 }
 
 LinkRates LinkRates::ofReport(const RunStore& store) {
@@ -53,6 +88,13 @@ LinkRates LinkRates::ofReport(const RunStore& store) {
             bytes[direction] += static_cast<double>(entry.traffic.payloadBytes);
     for (const auto& [direction, sum] : bytes)
         rates.add(direction, sum / store.result()->seconds, capacities);
+    if (serversOf(store.spec()) > 0 && traitsOf(store.spec()).lockStep())  // pulls follow pushes
+        for (auto& [link, load] : rates.loads_) {
+            const LinkDirection back{link, !load.direction.outgoing};
+            const double scale = load.capacity.value_or(1) / capacities.of(back).value_or(1);
+            load.bytesPerSecond += scale * bytes[back] / store.result()->seconds;
+            load.bytesPerSecond = std::min(load.bytesPerSecond, load.capacity.value_or(load.bytesPerSecond));
+        }
     rates.end_ = store.duration();
     rates.knowsBandwidth_ = capacities.known();
     rates.isFromReport_ = true;

@@ -12,11 +12,12 @@ struct RunInterval;
 struct StepPoint;
 
 /// The mean rate of each link during some steps. The picture, the plots and the timeline take every link's
-/// load from here. A link's utilisation is the rate in its busier direction, divided by its bandwidth.
+/// load from here. A link's utilisation is the mean over time of the rate in whichever direction is busier
+/// at that moment, divided by its bandwidth.
 class LinkRates {
   public:
     struct Load {
-        LinkDirection direction;  ///< the busier one
+        LinkDirection direction;  ///< the one that is busier overall
         double bytesPerSecond = 0;
         std::optional<double> capacity;  ///< in bytes per second; empty if it is unlimited or unknown
 

@@ -9,7 +9,6 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/sources/preview_job.h"
-#include "ui/views/panels/derivation_picture.h"
 
 namespace rondo::ui {
 
@@ -47,7 +46,8 @@ const RunSpec* DerivationCard::spec() const {
 
 bool DerivationCard::hasSubject() const {
     if (!spec() || !traitsOf(*spec()).trains || isOutside(*spec())) return false;
-    return hasModelledTimes(*spec()) || (showsRun() && store_.result() && stepPartsOf(*store_.result()));
+    return hasModelledTimes(*spec()) ||
+           (showsRun() && store_.result() && StepBar::measuredIn(*store_.result()));
 }
 
 QString DerivationCard::title() const {
@@ -106,9 +106,9 @@ void DerivationCard::show(std::shared_ptr<const Predicted> predicted) {
     predicted_ = predicted && predicted->work ? std::move(predicted) : nullptr;
     parts_.reset();
     if (predicted_)
-        parts_ = predicted_->work->parts;
+        parts_ = StepBar::of(predicted_->work->account);
     else if (showsRun() && store_.result())
-        parts_ = stepPartsOf(*store_.result());
+        parts_ = StepBar::measuredIn(*store_.result());
     const auto offer = [this](std::vector<RunRemedy> remedies) {
         remedy_ = remedies.empty() ? std::nullopt : std::optional(std::move(remedies.front()));
         remedyButton_->setEnabled(true);

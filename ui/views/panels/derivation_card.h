@@ -5,12 +5,12 @@
 #include <optional>
 #include <vector>
 
-#include "engine/preview/derivation.h"
 #include "engine/results/run_remedy.h"
 #include "ui/kit/side_job.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
 #include "ui/run/store/shown_run.h"
+#include "ui/views/panels/derivation_picture.h"
 
 class QPushButton;
 
@@ -33,7 +33,7 @@ class DerivationCard final : public Themed<QWidget> {
     bool isPredicting() const { return predictor_.pending() || adviser_.pending(); }
     /// It has the step's time once that is known.
     QString title() const;
-    const std::optional<StepParts>& parts() const { return parts_; }
+    const std::optional<StepBar>& parts() const { return parts_; }
     const std::vector<DerivationLine>& lines() const { return lines_; }
 
   Q_SIGNALS:
@@ -70,7 +70,7 @@ class DerivationCard final : public Themed<QWidget> {
     QPushButton* remedyButton_;
     std::optional<int> site_;
     std::shared_ptr<const Predicted> predicted_;
-    std::optional<StepParts> parts_;
+    std::optional<StepBar> parts_;
     std::vector<DerivationLine> lines_;
     std::optional<RunRemedy> remedy_;
     bool isOfSelection_ = false, isOutdated_ = false;

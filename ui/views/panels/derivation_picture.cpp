@@ -1,8 +1,10 @@
 #include "ui/views/panels/derivation_picture.h"
 
 #include <QRegularExpression>
+#include <array>
 #include <numeric>
 
+#include "engine/results/step_parts.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
@@ -40,43 +42,47 @@ double paintParagraph(QPainter* painter, const QRectF& area, double top, const Q
     return top + height;
 }
 
+constexpr double kVisiblePart = 0.005;
+
+void paintPartGround(QPainter& painter, const QRectF& box, const StepBar::Part& part, const Theme& style) {
+    if (part.paleness == 0) return paintPhaseGround(painter, box, part.look, style);
+    painter.fillRect(box, mixed(style.colourOf(part.look), style.panel, part.paleness));
+}
+
 // These two return the bottom of what they paint. Without a painter, they only measure.
 
-double paintParts(QPainter* painter, const QRectF& area, const StepParts& parts, const Theme& style) {
+double paintParts(QPainter* painter, const QRectF& area, const StepBar& step, const Theme& style) {
     const QRectF bar(area.left(), area.top(), area.width(), style.space(5));
     const auto piece = [&](double from, double seconds) {
-        return QRectF(bar.left() + bar.width() * from / parts.step, bar.top(),
-                      bar.width() * seconds / parts.step, bar.height());
+        return QRectF(bar.left() + bar.width() * from / step.step, bar.top(),
+                      bar.width() * seconds / step.step, bar.height());
     };
-    if (painter) {
-        paintPhaseGround(*painter, bar, Phase::Wait, style);
-        painter->fillRect(piece(parts.compute, parts.communication - parts.hidden()), style.communication);
-        painter->fillRect(piece(0, parts.compute), style.forward);
+    std::vector<std::pair<const StepBar::Part*, QString>> entries;
+    for (double from = 0; const StepBar::Part& part : step.parts) {
+        const bool overlaps = part.look == Phase::Synchronise && step.overlapped > kVisiblePart * step.step;
+        const double exposed = part.seconds - (part.look == Phase::Synchronise ? step.overlapped : 0);
+        if (painter) paintPartGround(*painter, piece(from, exposed), part, style);
         // Communication that overlap hides runs below the compute.
-        painter->fillRect(
-            piece(parts.compute - parts.hidden(), parts.hidden()).adjusted(0, bar.height() / 2, 0, 0),
-            style.communication);
+        if (painter && overlaps)
+            paintPartGround(
+                *painter, piece(from - step.overlapped, step.overlapped).adjusted(0, bar.height() / 2, 0, 0),
+                part, style);
+        from += exposed;
+        QString text = part.name + u' ' + durationText(part.seconds);
+        if (overlaps) text += tr(", %1 of it overlapped").arg(durationText(step.overlapped));
+        if (part.seconds > kVisiblePart * step.step) entries.emplace_back(&part, text);
     }
-    const double visible = 0.005 * parts.step;
-    QString communication = tr("Communication %1").arg(durationText(parts.communication));
-    if (parts.hidden() > visible)
-        communication += tr(", %1 of it overlapped").arg(durationText(parts.hidden()));
-    std::vector<std::pair<Phase, QString>> entries{
-        {Phase::Forward, tr("Compute %1").arg(durationText(parts.compute))}};
-    if (parts.communication > 0) entries.emplace_back(Phase::Synchronise, communication);
-    if (parts.waiting() > visible)
-        entries.emplace_back(Phase::Wait, tr("Waiting %1").arg(durationText(parts.waiting())));
     const QFontMetricsF metrics(captionFont(style));
     const double swatch = 0.7 * metrics.height(), indent = swatch + style.space(1);
     QPointF at(area.left(), bar.bottom() + style.space(1));
     double bottom = at.y();
-    for (const auto& [phase, text] : entries) {
+    for (const auto& [part, text] : entries) {
         const double width = indent + metrics.horizontalAdvance(text) + 2;
         if (at.x() > area.left() && at.x() + width > area.right()) at = {area.left(), bottom};
         if (painter)
-            paintPhaseGround(*painter,
-                             QRectF(at.x(), at.y() + (metrics.height() - swatch) / 2, swatch, swatch), phase,
-                             style);
+            paintPartGround(*painter,
+                            QRectF(at.x(), at.y() + (metrics.height() - swatch) / 2, swatch, swatch), *part,
+                            style);
         const QRectF room(at.x() + indent, at.y(), std::min(width, area.right() - at.x()) - indent, 1);
         bottom = paintParagraph(painter, room, at.y(), text, captionFont(style), style.text);
         at.rx() += width + style.space(3);
@@ -111,6 +117,35 @@ QRectF paintHead(QPainter* painter, QRectF area, const DerivationPicture& pictur
 
 }  // namespace
 
+StepBar StepBar::of(const StepAccount& account) {
+    using enum Phase;
+    const std::array<Part, namesOf(StepResource{}).size()> looks{{{tr("Compute"), 0, Forward},
+                                                                  {tr("Optimiser"), 0, Update},
+                                                                  {tr("Pass overhead"), 0, Forward, 0.5},
+                                                                  {tr("Compression"), 0, Update, 0.5},
+                                                                  {tr("Server update"), 0, Update},
+                                                                  {tr("Bandwidth"), 0, Synchronise},
+                                                                  {tr("Latency"), 0, Synchronise, 0.35},
+                                                                  {tr("Slow start"), 0, Synchronise, 0.6},
+                                                                  {tr("TCP window"), 0, Synchronise, 0.75},
+                                                                  {tr("Bubble"), 0, Wait},
+                                                                  {tr("Waiting"), 0, Wait}}};
+    StepBar bar{secondsIn(account)};
+    for (const AccountEntry& entry : summedByKind(account))
+        bar.parts.emplace_back(looks.at(static_cast<std::size_t>(entry.kind))).seconds = entry.seconds;
+    return bar;
+}
+
+std::optional<StepBar> StepBar::measuredIn(const Report& report) {
+    const std::optional<StepParts> parts = stepPartsOf(report);
+    if (!parts) return std::nullopt;
+    return StepBar{parts->step,
+                   {{tr("Compute"), parts->compute, Phase::Forward},
+                    {tr("Communication"), parts->communication, Phase::Synchronise},
+                    {tr("Waiting"), parts->waiting(), Phase::Wait}},
+                   parts->hidden()};
+}
+
 bool DerivationPicture::fits(const QRectF& area, const Theme& theme) const {
     const QRectF rest = paintHead(nullptr, area, *this, theme);
     return paintLines(nullptr, rest, *this, {.arithmetic = TextStyle::Heading}, theme) <= area.bottom();
@@ -143,7 +178,7 @@ std::vector<std::int64_t> clientAmountsIn(const RunStore& store) {
     return amounts;
 }
 
-QString measuredStepTitle(const RunSpec* spec, const std::optional<StepParts>& parts) {
+QString measuredStepTitle(const RunSpec* spec, const std::optional<StepBar>& parts) {
     const bool hasRounds = spec && clientsOf(*spec);
     if (!parts) return hasRounds ? tr("The time of a round") : tr("The time of a step");
     return (hasRounds ? tr("Why a round takes %1") : tr("Why a step takes %1"))

@@ -4,16 +4,33 @@
 #include <optional>
 #include <vector>
 
-#include "engine/preview/derivation.h"
+#include "engine/account/derivation.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/run_store.h"
 
 namespace rondo::ui {
 
+/// The parts of a step as a bar with its legend.
+struct StepBar {
+    struct Part {
+        QString name;
+        double seconds = 0;
+        Phase look = Phase::Wait;
+        double paleness = 0;  ///< tells parts with the same look apart
+    };
+    double step = 0;
+    std::vector<Part> parts = {};
+    double overlapped = 0;  ///< measured communication beside the compute
+
+    static StepBar of(const StepAccount& account);
+    /// Empty if the run has no steps.
+    static std::optional<StepBar> measuredIn(const Report& report);
+};
+
 /// The derivation of a step, as the Lab's card and a lesson's page draw it.
 struct DerivationPicture {
     QString title;
-    std::optional<StepParts> parts;
+    std::optional<StepBar> parts;
     std::vector<DerivationLine> lines;
     QString hint;
 
@@ -29,6 +46,6 @@ bool followsItsSettings(const RunStore& store);
 /// them.
 std::vector<std::int64_t> clientAmountsIn(const RunStore& store);
 /// "Why a step takes 408 ms", for parts that were measured.
-QString measuredStepTitle(const RunSpec* spec, const std::optional<StepParts>& parts);
+QString measuredStepTitle(const RunSpec* spec, const std::optional<StepBar>& parts);
 
 }  // namespace rondo::ui

@@ -5,6 +5,7 @@
 #include <QLabel>
 #include <algorithm>
 
+#include "engine/data/schema_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/widgets.h"
@@ -190,6 +191,10 @@ void ResultsPanel::makePage() {
             warning->setTextFormat(Qt::PlainText);  // it quotes a file
             warning->setProperty("problem", true);
         }
+        if (const std::string ignored = store_.result() ? ignoredTextColumns(store_.result()->data) : "";
+            !ignored.empty())
+            addSentence(tr("Ignored columns: %1.").arg(QString::fromStdString(ignored)), TextStyle::Caption)
+                ->setTextFormat(Qt::PlainText);
         auto* tables = new QHBoxLayout;
         tables->setSpacing(theme().space(8));
         const auto each = (shown_.size() - 1) / static_cast<std::size_t>(tables_) + 1;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/preview/step_preview.h"
+#include "engine/results/step_trace.h"
 #include "engine/spec/origin_traits.h"
 
 namespace rondo::ui {

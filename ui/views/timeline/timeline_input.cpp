@@ -122,6 +122,10 @@ void TimelineView::clickAt(QPoint point) {
         std::erase(addedLinks_, *link);
         return layoutLanes();
     }
+    if (scene_.trackAt(point.y()) && !scene_.predicted) {
+        Q_EMIT bandwidthPlotWanted();
+        return;
+    }
     const LaneRow* row = scene_.rowAt(point.y());
     const LaneSpan* span = spanAtPoint(scene_, point);
     if (span) return select({row->rank, row->lane, *span});

@@ -88,6 +88,30 @@ QString missingMessagesText(const RunStore& store, NetworkLink link) {
     return tr("Only the messages to workers 0–%1 are recorded.").arg(*ranks - 1);
 }
 
+/// "out 57 Mbit/s" at the playhead, or only the direction if that is not in view.
+QString rateAtPlayheadText(const TimelineScene& scene, const QString& direction,
+                           std::span<const double> rates) {
+    const std::optional<double> instant =
+        scene.predicted || scene.exported ? std::nullopt : scene.focus.instant();
+    const double column = instant ? std::floor(scene.xOf(*instant) - scene.lanes().left()) : -1;
+    if (column < 0 || column >= static_cast<double>(rates.size())) return direction;
+    const double rate = rates[static_cast<std::size_t>(column)];
+    return (direction + u' ' + (rate < 1 ? tr("idle") : bandwidthText(rate))).trimmed();
+}
+
+/// Names the height of the bars, below the right end of the upper edge.
+void paintTrackScale(QPainter& painter, const QRect& box, const QString& text, const Theme& theme) {
+    const QFontMetrics metrics(captionFont(theme));
+    QRect label(0, box.top() + 1, metrics.horizontalAdvance(text) + theme.space(2), metrics.ascent() + 1);
+    label.moveRight(box.right());
+    QColor veil = theme.panel;
+    veil.setAlphaF(0.7F);  // the bars show through
+    painter.fillRect(label, veil);
+    painter.setFont(captionFont(theme));
+    painter.setPen(theme.text);
+    drawCachedText(painter, label.adjusted(0, -2, 0, 2), Qt::AlignCenter, text);
+}
+
 void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink link, const QRect& box,
                     const QRect& dirty) {
     const Theme& theme = scene.theme;
@@ -110,21 +134,23 @@ void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink l
         painter.setPen(QPen(theme.mutedText, 1, Qt::DashLine));
         if (outward) painter.drawLine(box.left(), box.top(), box.right(), box.top());
         if (inward && isDuplex(link)) painter.drawLine(box.left(), axis + reach, box.right(), axis + reach);
+        if (const double full = outward.value_or(peak); full > 0)
+            paintTrackScale(painter, box,
+                            outward ? bandwidthText(full) : tr("peak %1").arg(bandwidthText(full)), theme);
     }
     if (dirty.left() >= box.left()) return;
 
     const int left = theme.space(2), line = QFontMetrics(captionFont(theme)).height();
     const QRect upper(left, box.center().y() - line + 1, box.left() - left - theme.space(1), line),
         lower = upper.translated(0, line);
-    QString capacity = capacityText(capacities, link);
-    if (capacity.isEmpty() && peak > 0) capacity = tr("peak %1").arg(bandwidthText(peak));
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
-    drawCachedText(painter, lower, Qt::AlignLeft | Qt::AlignVCenter, capacity);
-    if (isDuplex(link)) {
-        drawCachedText(painter, upper, Qt::AlignRight | Qt::AlignVCenter, tr("out"));
-        drawCachedText(painter, lower, Qt::AlignRight | Qt::AlignVCenter, tr("in"));
-    }
+    drawCachedText(painter, lower, Qt::AlignLeft | Qt::AlignVCenter, capacityText(capacities, link));
+    drawCachedText(painter, upper, Qt::AlignRight | Qt::AlignVCenter,
+                   rateAtPlayheadText(scene, isDuplex(link) ? tr("out") : QString(), out));
+    if (isDuplex(link))
+        drawCachedText(painter, lower, Qt::AlignRight | Qt::AlignVCenter,
+                       rateAtPlayheadText(scene, tr("in"), in));
     painter.setFont(linkNameFont(theme));
     painter.setPen(limitsRun(scene, link) ? theme.faultText : theme.text);
     drawCachedText(painter, upper, Qt::AlignLeft | Qt::AlignVCenter, linkName(link, *scene.network));
@@ -134,13 +160,14 @@ void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink l
 
 int linkNamesWidth(const TimelineScene& scene) {
     const QFontMetrics plain(captionFont(scene.theme)), strong(linkNameFont(scene.theme));
+    const QString rate = scene.predicted || scene.exported ? QString() : tr(" 44.4 Mbit/s");
     int widest = 0;
     for (const NetworkLink link : scene.tracks) {
         const QString capacity = capacityText(scene.network->capacities(), link);
-        widest = std::max(
-            {widest,
-             strong.horizontalAdvance(linkName(link, *scene.network)) + plain.horizontalAdvance(tr("out")),
-             plain.horizontalAdvance((capacity.isEmpty() ? tr("peak 44.4 Mbit/s") : capacity) + tr("in"))});
+        widest = std::max({widest,
+                           strong.horizontalAdvance(linkName(link, *scene.network)) +
+                               plain.horizontalAdvance(tr("out") + rate),
+                           plain.horizontalAdvance(capacity + tr("in") + rate)});
     }
     return widest + scene.theme.space(5);
 }
@@ -172,7 +199,8 @@ QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x) {
                         : bandwidthText(rate);
     };
     return linkName(link, store) + u'\n' +
-           (isDuplex(link) ? tr("Out: %1\nIn: %2").arg(rateText(true), rateText(false)) : rateText(true));
+           (isDuplex(link) ? tr("Out: %1\nIn: %2").arg(rateText(true), rateText(false)) : rateText(true)) +
+           (scene.predicted ? QString() : tr("\nClick to plot the busiest link over the whole run."));
 }
 
 }  // namespace rondo::ui

@@ -295,6 +295,7 @@ void TimelineView::onCursor() {
         scene_.lanesChanged = true;
         update();
     }
+    update(0, scene_.links().top(), scene_.gutter, scene_.links().height());  // the rates at the playhead
     if (shownCursor_) updateLine(*shownCursor_);
     shownCursor_ = focus_.instant();
     if (shownCursor_) updateLine(*shownCursor_);

@@ -102,6 +102,8 @@ class TimelineView final : public Themed<QWidget> {
     void shownChanged();
     void orderEdited(const rondo::PipelineSchedule& order);
     void schedulesWanted();
+    /// The user has clicked the traffic of a run's link.
+    void bandwidthPlotWanted();
     /// The context menu of the selected rank was asked for.
     void menuWanted(const QPoint& globalPlace);
 

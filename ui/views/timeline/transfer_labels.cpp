@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/federated/federated.h"
-#include "engine/preview/preview_amounts.h"
+#include "engine/estimate/preview_amounts.h"
 #include "ui/kit/large_words.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"

@@ -222,10 +222,9 @@ bool DiagramScene::standsOut(LinkId link) const {
 
 bool DiagramScene::isBottleneck(LinkId link) const {
     const bool ownLink = link.from == link.to;
-    // A server with a mostly idle link is limited by its optimiser step instead. Pushes and pulls may take
-    // turns, so a link that is never idle can have half the utilisation.
+    // A server with a mostly idle link is limited by its optimiser step instead.
     if (bottleneck.kind == BottleneckKind::Server)
-        return ownLink && load.utilisation({.index = link.from}).value_or(0) >= bottleneck.fraction / 4;
+        return ownLink && load.utilisation({.index = link.from}).value_or(0) >= bottleneck.fraction / 2;
     if (bottleneck.kind != BottleneckKind::Link && bottleneck.kind != BottleneckKind::Latency) return false;
     if (!bottleneck.rank) {
         if (!isLimitedByUplinks()) return !ownLink;

@@ -84,9 +84,7 @@ QString describeLink(const DiagramScene& scene, const DiagramLink& link) {
     }
     if (const auto utilisation = utilisationOf(scene, link)) {
         const QString name = linkName(scene.events().capacities().behind(link.link), scene.events());
-        lines << markedIfPredicted(
-            scene,
-            tr("%1: %2 utilisation in its busier direction").arg(name, shortPercentText(*utilisation)));
+        lines << markedIfPredicted(scene, tr("%1: %2 utilisation").arg(name, shortPercentText(*utilisation)));
     }
     LinkCounter sent;
     const auto count = [&](LinkId id, qint64 bytes, qint64 messages) {

@@ -240,8 +240,7 @@ QString MapDiagram::describeSite(const MapSite& site) const {
         lines
             << tr("Connections: %1 out, %2 in").arg(countText(port->second.out), countText(port->second.in));
     if (const auto busy = model().uplinkUtilisation(site))
-        lines << (scene_.hasRun() ? tr("%1 utilisation in its busier direction")
-                                  : tr("%1 utilisation in its busier direction (predicted)"))
+        lines << (scene_.hasRun() ? tr("%1 utilisation") : tr("%1 utilisation (predicted)"))
                      .arg(shortPercentText(*busy));
     if (site.medium) lines << tr("Shared medium of %1").arg(bandwidthText(*site.medium));
     if (site.aggregates) lines << tr("An aggregator averages its clients");

@@ -1,5 +1,6 @@
 // The edits of a lecture, judged by the saved file: by Qt's Markdown, by `rondo-cli lesson check`, and by its
 // bytes.
+#include <QDirIterator>
 #include <QProcess>
 #include <QRandomGenerator>
 #include <QTemporaryDir>
@@ -7,6 +8,7 @@
 #include <QTextDocument>
 #include <boost/json/serialize.hpp>
 
+#include "engine/events/recording.h"
 #include "engine/lessons/lecture/lecture.h"
 #include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/lesson_check.h"
@@ -47,6 +49,13 @@ QByteArray bytesOf(const QString& name) {
 void writeBytes(const QString& name, const QByteArray& bytes) {
     QFile file(name);
     QVERIFY(file.open(QIODevice::WriteOnly) && file.write(bytes) == bytes.size());
+}
+
+QByteArray encodedEventsIn(const QString& recording) {
+    std::vector<std::byte> bytes;
+    for (const Event& event : valueOrThrow(readRecording(recording.toStdString())).events)
+        encode(event, bytes);
+    return QByteArrayView(bytes).toByteArray();
 }
 
 QString shownText(const LessonPage& page) {
@@ -284,6 +293,15 @@ class TestLectureFile final : public QObject {
         QCOMPARE(valueOrThrow(lecture.addPage({{run}, "topology", {}, question})),
                  std::vector<std::string>());
         QCOMPARE(QDir(QFileInfo(file()).path()).entryList({"*.csv"}), QStringList());
+        for (QDirIterator files(QFileInfo(file()).path(), QDir::Files, QDirIterator::Subdirectories);
+             files.hasNext();) {
+            const QString name = files.next();
+            QByteArray bytes = bytesOf(name);
+            if (name.endsWith(".rondo")) bytes = encodedEventsIn(name);
+            QVERIFY2(!bytes.contains(recordings_.path().toUtf8()), qPrintable(name));
+        }
+        QVERIFY(runSpecFrom(experimentOf(saved().runs.at(0), kPresets)->settings()).ok());
+        QVERIFY(experimentOf(saved().runs.at(0), kPresets)->run().data().shapeKnown);
         QVERIFY(QFile::remove(table));
         const QString moved = folder_->filePath("elsewhere");
         QVERIFY(QDir().rename(QFileInfo(file()).path(), moved));

@@ -1,9 +1,11 @@
 // The traffic of links, below the timeline's lanes.
+#include <QSignalSpy>
 #include <QTest>
 
 #include "engine/results/simulated_class.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_timeline_links {
@@ -58,13 +60,28 @@ class TestTimelineLinks : public QObject {
         ShownClass shown;
         QCOMPARE(shown.view.tracks(), (Tracks{{.index = 2}}));
         const QString busy = shown.view.tipAt(shown.inTrack(0.2, 0.5));
-        QVERIFY2(busy.startsWith("Worker 2's link") && busy.endsWith("Out: 5 Mbit/s of 5 Mbit/s\nIn: idle"),
+        QVERIFY2(busy.startsWith("Worker 2's link") && busy.contains("Out: 5 Mbit/s of 5 Mbit/s\nIn: idle\n"),
                  qPrintable(busy));
-        QVERIFY(shown.view.tipAt(shown.inTrack(0.5, 0.5)).endsWith("Out: idle\nIn: idle"));
+        QVERIFY(shown.view.tipAt(shown.inTrack(0.5, 0.5)).contains("Out: idle\nIn: idle\n"));
         const QImage image = shown.view.grab().toImage();
         const QRgb idle = image.pixel(shown.inTrack(0.5, 0.2));
         QVERIFY(image.pixel(shown.inTrack(0.2, 0.2)) != idle);
         QCOMPARE(image.pixel(shown.inTrack(0.2, 0.8)), idle);
+    }
+
+    void track_namesItsRatesAtThePlayhead_andAClickAsksForThePlot() {
+        ShownClass shown;
+        const auto outAt = [&](double seconds) {
+            shown.focus.setCursor(seconds);
+            for (const test::PaintedText& painted : test::TextRecorder::record(shown.view))
+                if (painted.text.startsWith("out")) return painted.text.simplified();
+            return QString();
+        };
+        QCOMPARE(outAt(0.02), "out 5 Mbit/s");
+        QCOMPARE(outAt(0.07), "out idle");
+        const QSignalSpy wanted(&shown.view, &TimelineView::bandwidthPlotWanted);
+        QTest::mouseClick(&shown.view, Qt::LeftButton, {}, shown.inTrack(0.2, 0.5));
+        QCOMPARE(wanted.count(), 1);
     }
 
     void track_leavesADeadWorker() {

@@ -303,9 +303,9 @@ class TestStrategyDiagrams final : public QObject {
         spec.cluster.link.gbitPerS = 0.0001;
         preview(spec);
         QTRY_VERIFY(view_->utilisation({0, 6}));
-        // A step takes 2NS/(Kβ), of which each direction of a worker's link takes S/β.
+        // A step takes 2NS/(Kβ), of which a worker's link takes S/β for its push, and again for its pull.
         QVERIFY2(text().contains(
-                     QRegularExpression("per worker.*17% ", QRegularExpression::DotMatchesEverythingOption)),
+                     QRegularExpression("per worker.*33% ", QRegularExpression::DotMatchesEverythingOption)),
                  qPrintable(text()));
     }
 

@@ -207,7 +207,7 @@ class tst_topology_view : public QObject {
                      qPrintable(view.bannerText()));
         QCOMPARE(*view.pointOf(1), before);
         QVERIFY(view.accessibleDescription().contains(view.bannerText()));
-        QVERIFY(std::abs(*view.utilisation({1, 4}) - 0.5) < 0.05);  // it pushes, and then it pulls
+        QVERIFY(std::abs(*view.utilisation({1, 4}) - 1) < 0.05);  // it pushes, and then it pulls
         QVERIFY(*view.utilisation({4, 4}) < 0.1);
     }
 

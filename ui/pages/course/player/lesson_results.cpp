@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/base/atomic_file.h"
+#include "engine/lessons/lecture/lecture_paths.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/page_recording.h"
 #include "engine/lessons/stored_run.h"
@@ -98,8 +99,9 @@ QString LessonResults::putIntoLecture(Run& run) {
     if (QFile::exists(run.placeInLecture))
         QFile::rename(run.placeInLecture,
                       QString::fromStdString(newFileName(run.placeInLecture.toStdString(), ".damaged")));
-    QFile made(run.recording);
-    if (!made.copy(run.placeInLecture)) return run.placeInLecture + QStringLiteral(": ") + made.errorString();
+    const Problems problems =
+        copyWithoutAbsolutePaths(run.recording.toStdString(), run.placeInLecture.toStdString());
+    if (!problems.empty()) return QString::fromStdString(textOf(problems));
     run.recording = run.placeInLecture;
     return {};
 }

@@ -14,8 +14,8 @@ std::optional<DerivationPicture> derivedPicture(const ResolvedRun& run, const Pr
                                                 const std::vector<std::int64_t>& amounts) {
     const std::optional<StepWork> work = predictedWork(run, prediction, amounts);
     if (!work) return std::nullopt;
-    return DerivationPicture{QString::fromStdString(derivationTitle(run.spec(), work->parts.step)),
-                             work->parts,
+    return DerivationPicture{QString::fromStdString(derivationTitle(run.spec(), work->step)),
+                             StepBar::of(work->account),
                              deriveStep(run, prediction, *work),
                              {}};
 }
@@ -29,7 +29,7 @@ DerivationPicture derivationOfRun(const StageRun& run) {
     if (hasModelledTimes(store.spec()) && followsItsSettings(store) && store.resolved().data().shapeKnown)
         if (auto derived = derivedPicture(store.resolved(), store.prediction(), clientAmountsIn(store)))
             return *std::move(derived);
-    const std::optional<StepParts> parts = stepPartsOf(*store.result());
+    const std::optional<StepBar> parts = StepBar::measuredIn(*store.result());
     return {measuredStepTitle(&store.spec(), parts), parts, {}, tr("These parts were measured.")};
 }
 

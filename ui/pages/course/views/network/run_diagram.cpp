@@ -34,7 +34,7 @@ RunInterval intervalToReplay(const RunStore& store) {
 
 /// The stage marks only one worker that holds up the others, or a server whose link is saturated.
 Bottleneck bottleneckToMark(const DiagramScene& scene) {
-    constexpr double kSaturatedLink = 0.6;  // pushes and pulls overlap only in part
+    constexpr double kSaturatedLink = 0.8;
     if (!scene.run().faults().empty()) return {};
     const double busy = scene.load.utilisation({.index = scene.workers()}).value_or(0);
     if (traitsOf(scene.spec()).layout == RankLayout::Servers && busy >= kSaturatedLink)

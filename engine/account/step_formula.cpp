@@ -1,4 +1,4 @@
-#include "engine/results/step_formula.h"
+#include "engine/account/step_formula.h"
 
 #include <algorithm>
 #include <cmath>
@@ -28,15 +28,13 @@ std::string timeOfTerm(double seconds) {
     return formatText("{:.{}f}\u00a0{}", value, value < 9.995 ? 2 : 1, unit.name);
 }
 
-/// "Step = symbols = numbers = total", with a term for what the symbols leave of `stepSeconds`.
-std::string equationOf(std::string symbols, std::string numbers, double sum, double stepSeconds,
-                       const char* excess) {
+/// "Step = symbols = total", with a term for what the symbols leave of `stepSeconds`. Only the account
+/// divides a step into times.
+std::string equationOf(std::string symbols, double sum, double stepSeconds, const char* excess) {
     constexpr double kNegligible = 0.005;
-    if (const double rest = stepSeconds - sum; std::abs(rest) > kNegligible * stepSeconds) {
+    if (const double rest = stepSeconds - sum; std::abs(rest) > kNegligible * stepSeconds)
         symbols += rest < 0 ? std::string(" − overlap") : std::string(" + ") + excess;
-        numbers += (rest < 0 ? " − " : " + ") + timeOfTerm(std::abs(rest));
-    }
-    return "Step = " + symbols + " = " + numbers + " = " + timeOfTerm(stepSeconds);
+    return "Step = " + symbols + " = " + quantityText(stepSeconds, Quantity::Time);
 }
 
 std::string networkValues(const ResolvedRun& run, const Prediction& prediction, const std::string& formula) {
@@ -79,10 +77,8 @@ std::optional<StepFormula> dataParallelFormula(const ResolvedRun& run, const Pre
     const std::string term = communicationTerm(spec);
     const std::string compute = chargesCompression(spec) ? "compute and compression" : "compute";
     const std::string symbols = compute + " + " + (term.empty() ? "all-reduce" : term);
-    const std::string numbers = timeOfTerm(*p.computeSeconds) + " + " + timeOfTerm(*p.collectiveSeconds);
     const double sum = *p.computeSeconds + *p.collectiveSeconds;
-    return StepFormula{equationOf(symbols, numbers, sum, *p.stepSeconds, "waiting"),
-                       networkValues(run, p, term)};
+    return StepFormula{equationOf(symbols, sum, *p.stepSeconds, "waiting"), networkValues(run, p, term)};
 }
 
 std::optional<StepFormula> pipelineFormula(const ResolvedRun& run, const Prediction& prediction) {
@@ -101,11 +97,9 @@ std::optional<StepFormula> pipelineFormula(const ResolvedRun& run, const Predict
               (shape->recompute ? timeOfTerm(times.backwardInput + times.forward) + " with recomputation"
                                 : timeOfTerm(times.backwardInput)) +
               ", weight gradient W = " + timeOfTerm(times.backwardWeight);
-    std::string equation = equationOf(cost->formula, timeOfTerm(cost->value), cost->value,
-                                      *prediction.stepSeconds, "imbalance and transfers");
-    if (const std::string total = " = " + timeOfTerm(cost->value); equation.ends_with(total + total))
-        equation.resize(equation.size() - total.size());
-    return StepFormula{std::move(equation), std::move(values)};
+    return StepFormula{
+        equationOf(cost->formula, cost->value, *prediction.stepSeconds, "imbalance and transfers"),
+        std::move(values)};
 }
 
 bool mayHaveStepFormula(const RunSpec& spec) {

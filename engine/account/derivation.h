@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/preview/step_work.h"
+#include "engine/account/step_work.h"
 
 namespace rondo {
 
@@ -32,9 +32,9 @@ struct DerivationSubject {
     bool operator==(const DerivationSubject&) const = default;
 };
 
-/// Derives a time from the run's own numbers. The lines in seconds add up to at most the step, and to at
-/// least four fifths of it; the symbolic form comes last and repeats the whole. Empty if the subject has no
-/// part in the step. `work` is that of predictedWork().
+/// Derives the largest pieces of the account, or a subject's time, from the run's own numbers. The lines in
+/// seconds add up to at most the step, and to at least four fifths of it; the symbolic form comes last and
+/// repeats the whole. Empty if the subject has no part in the step. `work` is that of predictedWork().
 std::vector<DerivationLine> deriveStep(const ResolvedRun& run, const Prediction& prediction,
                                        const StepWork& work, const DerivationSubject& subject = {});
 

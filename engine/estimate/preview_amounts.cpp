@@ -1,4 +1,4 @@
-#include "engine/preview/preview_amounts.h"
+#include "engine/estimate/preview_amounts.h"
 
 #include <memory>
 #include <mutex>

@@ -3,16 +3,15 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <utility>
+#include <vector>
 
+#include "engine/account/step_pieces.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/step_parts.h"
-#include "engine/results/step_trace.h"
 
 namespace rondo {
 
-/// What the ranks do in one predicted step. Where steps differ, it is their mean. The ranks of a federated
-/// run are the clients of a typical round, its server and its aggregators.
+/// What the ranks do in one predicted step, and what the step's time goes to. Where steps differ, it is their
+/// mean. The workers and connections of a federated run are those of a typical round.
 struct StepWork {
     struct Worker {
         double samples = 0;
@@ -22,16 +21,19 @@ struct StepWork {
 
         double seconds() const { return passSeconds + otherSeconds; }
     };
-    StepParts parts;
+    double step = 0;
     std::map<int, Worker> workers = {};
-    std::map<std::pair<int, int>, PairTraffic> connections = {};
-    /// The messages that each wait for the previous one, along the chain with the most latency.
-    double chainMessages = 0, chainLatency = 0;
+    std::map<RankPair, PairTraffic> connections = {};
+    std::vector<StepPiece> pieces = {};  ///< they add up to `step`; the largest first
+    StepAccount account = {};            ///< an entry for each piece
 };
 
 /// `amounts` are as for predict(), which has made `prediction`. Empty for serving, if the prediction has no
 /// times, and if the step cannot be simulated.
 std::optional<StepWork> predictedWork(const ResolvedRun& run, const Prediction& prediction,
                                       std::span<const std::int64_t> amounts = {});
+/// The same for a step whose `seconds` are known.
+std::optional<StepWork> workOfStepWith(double seconds, const ResolvedRun& run,
+                                       std::span<const std::int64_t> amounts);
 
 }  // namespace rondo
