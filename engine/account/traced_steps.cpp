@@ -71,8 +71,9 @@ StepResource resourceOfSpan(const Span& span, bool isOfServer) {
 
 PathTrace pathIn(StepTrace& trace, const RunSpec& spec) {
     const std::int64_t workers = watchedRanks(spec);
-    std::vector<double> flops;
-    for (int rank = 0; rank < workers + serversOf(spec); ++rank) flops.push_back(flopsOfRank(spec, rank));
+    std::vector<double> flops(static_cast<std::size_t>(workers + serversOf(spec)));
+    for (std::size_t rank = 0; rank < flops.size(); ++rank)
+        flops[rank] = flopsOfRank(spec, static_cast<int>(rank));
     PathTrace path{.rings = std::move(trace.rings)};
     for (const Event& event : trace.events) {
         // A large model's messages cross the links of its plan, and their time is in its spans.

@@ -445,7 +445,7 @@ class TrainingDiagnosis {
         // Workers' waits for a core overlap in ways that only roughly add up.
         constexpr double kMostOfStep = 0.75;
         if (delay.kind == BottleneckKind::Cpu && fraction > kMostOfStep) return "This takes most of the time";
-        const std::string takes =
+        std::string takes =
             (delay.kind == BottleneckKind::Bubble ? "It takes " : "This takes ") + percentOfTime(fraction);
         // The cost of a straggler or of shared cores is itself time spent in computation.
         if (!shares_.compute || delay.kind == BottleneckKind::Cpu || isSpentComputing(delay.kind))

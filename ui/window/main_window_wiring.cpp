@@ -306,7 +306,7 @@ void MainWindow::connectPanels() {
     connect(&panels_->get<TimelineView>(), &TimelineView::bandwidthPlotWanted, this, [this] {
         const QString plot = QStringLiteral("bandwidth");
         auto& curves = panels_->get<CurvePlot>();
-        curves.isVisible() ? curves.showSection(plot) : static_cast<void>(panels_->feature(plot));
+        curves.isVisible() ? curves.showSection(plot) : panels_->feature(plot);
     });
     const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
     inspector_ = new Inspector({store_, focus_, controller_, document_}, panels_->get<TopologyView>(),

@@ -107,7 +107,8 @@ void followModel(ColumnSchema& column, const ColumnSchema& saved, CommonValues c
         return std::ranges::contains(saved.categories, name);
     };
     const bool fits = saved.poolsRareValues || std::ranges::all_of(common.names, isKnown);
-    keepCategories(column, fits ? saved.categories : std::move(common.names));
+    if (fits) common.names = saved.categories;
+    keepCategories(column, std::move(common.names));
     column.poolsRareValues = column.poolsRareValues || saved.poolsRareValues;
 }
 

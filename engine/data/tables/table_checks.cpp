@@ -13,6 +13,7 @@
 #include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
 #include "engine/data/schema_text.h"
+#include "engine/data/tables/column_guess.h"
 #include "engine/data/tables/column_names.h"
 #include "engine/data/tables/rare_values.h"
 
@@ -195,11 +196,12 @@ void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers&
                 copies.push_back(column.title());
             continue;
         }
-        for (std::size_t k = 0; k < some.size(); ++k)
-            pairs[k].first = rows.isMissing(i, some[k]) ? -std::numeric_limits<double>::infinity()
-                             : namesSubjects            ? cells.key(some[k])
-                             : cells.hasWords()         ? rows.category(i, some[k])
-                                                        : cells.number(some[k]);
+        const auto valueIn = [&](std::uint32_t row) -> double {
+            if (rows.isMissing(i, row)) return -std::numeric_limits<double>::infinity();
+            if (namesSubjects) return cells.key(row);
+            return cells.hasWords() ? rows.category(i, row) : cells.number(row);
+        };
+        for (std::size_t k = 0; k < some.size(); ++k) pairs[k].first = valueIn(some[k]);
         const LookupFit fit(pairs);
         const bool separates = !cells.hasWords() && fit.errors == 0 && fit.runs == baseline.runs;
         if (5 * fit.values <= some.size() && 20 * fit.errors <= baseline.errors)
