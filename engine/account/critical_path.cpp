@@ -61,6 +61,7 @@ std::vector<TransferParts> partsOfTransfers(const PathTrace& trace, const RunSpe
         CongestionWindow::Parts sending;
         const double held = secondsOf(window.send(begin, bytes, parts.path, &sending)) - secondsOf(begin);
         window.keepBusyUntil(parts.left);
+        if (clientsOf(spec)) window.endRoundTrip();
         if (!parts.isShared || kSharedFactor * held < parts.bandwidth) continue;
         const double onPath = parts.bandwidth;
         parts.bandwidth = std::min(sending.atBandwidth, onPath);

@@ -94,7 +94,10 @@ class StepDeriver {
             takesTurns && back.seconds() >= kNotableFraction * step_ &&
             link->seconds() + back.seconds() <= 1.01 * secondsIn(work_.account, StepResource::Bandwidth) &&
             fits(link->seconds() + back.seconds());
-        addLink(*link, countsBoth ? &back : nullptr, link->seconds() + (countsBoth ? back.seconds() : 0));
+        if (countsBoth)
+            addLink(*link, &back, link->seconds() + back.seconds());
+        else
+            addLink(*link, nullptr, link->seconds());
         addRest("It has spare capacity for the rest of the " + stepNoun());
         return finish();
     }

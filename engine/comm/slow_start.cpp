@@ -1,6 +1,7 @@
 #include "engine/comm/slow_start.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/spec/link_sharing.h"
 
@@ -32,11 +33,13 @@ Picoseconds CongestionWindow::send(Picoseconds ready, double messageBytes, const
     const Picoseconds begin = std::max(ready, lastSent);
     const double roundTrip = 2 * path.latency, idle = secondsOf(begin - lastSent);
     const auto halvings = static_cast<int>(std::min(idle / timeoutOn(path), kMaxHalvings));
-    auto window = static_cast<double>(std::max(kInitialBytes, std::min(bytes, kMaxBytes) >> halvings));
-    double left = messageBytes, slowStart = 0;
-    while (left > window && window < std::min(path.bytesPerSecond * roundTrip, kLargest)) {
-        slowStart += roundTrip;
-        left -= window;
+    bool continuesRound = begin < acknowledged && allowed >= kInitialBytes;
+    auto window = static_cast<double>(
+        continuesRound ? allowed : std::max(kInitialBytes, std::min(bytes, kMaxBytes) >> halvings));
+    double left = messageBytes, slowStart = 0, used = continuesRound ? static_cast<double>(inFlight) : 0;
+    while (used + left > window && window < std::min(path.bytesPerSecond * roundTrip, kLargest)) {
+        slowStart += std::exchange(continuesRound, false) ? secondsOf(acknowledged - begin) : roundTrip;
+        left -= std::max(0.0, window - std::exchange(used, 0));
         window = std::min(2 * window, kLargest);
     }
     Parts sending{.atBandwidth = left / path.bytesPerSecond};
@@ -48,8 +51,12 @@ Picoseconds CongestionWindow::send(Picoseconds ready, double messageBytes, const
         if (waiting > sending.atBandwidth) sending = {.atLargestWindow = waiting};
     }
     if (parts) *parts = sending;
+    used = std::min(used + left, window);
+    allowed = static_cast<std::int64_t>(window);
+    inFlight = static_cast<std::int64_t>(used);
+    if (!continuesRound) acknowledged = std::min(begin + picosecondsOf(slowStart + roundTrip), kLongestRun);
     // As in Linux, a window grows only if more than half of it is used.
-    if (left > window / 2) window += std::min(left, window);
+    if (used > window / 2) window += used;
     bytes = static_cast<std::int64_t>(std::min(window, kLargest));
     lastSent = std::min(begin + picosecondsOf(slowStart + sending.atBandwidth + sending.atLargestWindow),
                         kLongestRun);
@@ -61,7 +68,9 @@ void CongestionWindow::keepBusyUntil(Picoseconds end) {
 }
 
 bool CongestionWindow::isPossible() const {
-    return bytes >= kInitialBytes && lastSent.count() >= 0 && lastSent <= kLongestRun;
+    return bytes >= kInitialBytes && lastSent.count() >= 0 && lastSent <= kLongestRun && inFlight >= 0 &&
+           inFlight <= allowed && allowed <= kMaxBytes && acknowledged.count() >= 0 &&
+           acknowledged <= kLongestRun;
 }
 
 }  // namespace rondo

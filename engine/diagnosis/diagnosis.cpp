@@ -430,9 +430,10 @@ class TrainingDiagnosis {
     std::string effectOf(const Delay& delay, double fraction) const {
         const bool hasWords = followsAccount() && !delay.part.empty();
         const auto waiting = hasWords && input_.isPredicted ? std::nullopt : waitingOfOthers(delay);
-        if (hasWords)
-            return (waiting ? waitingSentence(*waiting) : delay.part) + (delay.saving.empty() ? "" : ". ") +
-                   delay.saving;
+        if (hasWords) {
+            const std::string part = waiting ? waitingSentence(*waiting) : delay.part;
+            return delay.saving.empty() ? part : part + ". " + delay.saving;
+        }
         if (delay.kind == BottleneckKind::Bubble && followsAccount())
             return bubbleText(prediction_.account, spec_);
         const bool isSaving =

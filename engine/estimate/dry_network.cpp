@@ -114,6 +114,13 @@ ClusterSpec withSitesInEffect(ClusterSpec cluster) {
     return cluster;
 }
 
+/// In a ring whose links are all long, two messages follow each other within a round trip. True if they use
+/// at most half of the window, which then neither delays them nor grows.
+bool isAmpleFor(double bytes, const CongestionWindow& window, const LinkTerms& path) {
+    return 4 * bytes <= static_cast<double>(window.bytes) &&
+           (window.bytes < CongestionWindow::kMaxBytes || !CongestionWindow::limits(path));
+}
+
 /// The N−1 steps of a ring in linear time: t'[i] = (N−1)·S/β + the maximum over k < N of t[i−k] + kα.
 void advanceOverEqualLinks(std::vector<double>& clocks, double sending, double latency) {
     constexpr double kNoRank = -std::numeric_limits<double>::infinity();
@@ -161,12 +168,13 @@ void DryNetwork::addCost(std::int64_t cost) {
 
 std::vector<DryNetwork::LongLink> DryNetwork::longLinksOf(std::span<const Rank> members, double bytes) {
     std::vector<LongLink> found;
-    if (!ringsStartSlowly_ || bytes <= CongestionWindow::kInitialBytes) return found;
+    if (!ringsStartSlowly_) return found;
     for (std::size_t i = 0; i < members.size(); ++i) {
         const Rank from = members[i], to = members[(i + 1) % members.size()];
         if (const LinkTerms path = links_.between(from.value, to.value); startsSlowly(path.latency))
             found.push_back({i, path, &windows_[{from, to}]});
     }
+    if (found.size() == members.size() && isAmpleFor(bytes, {}, found[0].path)) found.clear();
     return found;
 }
 
@@ -194,10 +202,10 @@ void DryNetwork::advance(std::vector<double>& clocks, std::span<const Rank> memb
     const double *const send = sending.data(), *const arrive = arriving.data();
     std::vector<LongLink> growing = longLinks;
     for (std::size_t step = 1; step < n; ++step) {
-        // Once a window has room for the ring's messages, it delays no later one.
         std::erase_if(growing, [&](const LongLink& link) {
             const std::size_t i = link.member;
-            const bool hasRoom = step > 1 && link.window->hasRoomFor(bytes, link.path);
+            const bool hasRoom =
+                step > 1 && longLinks.size() == n && isAmpleFor(bytes, *link.window, link.path);
             const double held =
                 hasRoom ? 0
                         : secondsOf(link.window->send(picosecondsOf(clock[i]), bytes, link.path)) - clock[i];

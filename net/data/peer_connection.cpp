@@ -80,7 +80,7 @@ void PeerConnection::headerCame(bool messageIsOver) {
     if (!header) return bad("a bad header: " + header.error());
     if (header->kind != FrameHeader::Kind::Data) return bad("a frame that isn't data");
     if (header->carries > static_cast<std::uint8_t>(Carries::PartialSums) &&
-        header->carries < kMessagePostponed)
+        header->carries < kMessagesArrived)
         return bad("a message of unknown payload type " + std::to_string(header->carries));
     if (header->generation != options_.generation)
         return bad("a message of generation " + std::to_string(header->generation) + ", expected " +

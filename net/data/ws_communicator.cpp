@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <cstring>
+#include <limits>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -140,6 +141,10 @@ void WsCommunicator::takeModelled(std::optional<Nanoseconds> alsoAt) {
         return true;
     });
     modelled_->release(now, [&](ReceivedMessage message) {
+        Peer& sender = peer(Rank{message.header.from});
+        const Nanoseconds begin(message.header.begin);
+        if (begin > sender.arrivingUntil) sender.arrivingFrom = begin;
+        sender.arrivingUntil = message.at;
         message.turn = ++turn_;
         inbox_.put(std::move(message));
     });
@@ -276,6 +281,7 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
         lost = departure.lost;
         if (!lost) transfers_.sent(departure.begin, freed, to);
         if (lost) peer(to).why = kLinkCut;
+        if (shared && !mustWaitForLink(to, departure.begin)) reportArrivals(to);
     }
     PendingSend& message = newSend();
     message.freed = freed;
@@ -320,12 +326,25 @@ void WsCommunicator::announceDelays() {
         if (end <= message->freed + kRounding) continue;
         message->freed = end;
         if (peer(message->to).gone) continue;
-        PendingSend& note = postNote(message->to, kMessagePostponed, message->number, end);
-        if (note.state == PendingSend::State::Done || note.state == PendingSend::State::Failed)
-            freeSends_.push_back(&note);
-        else
-            note.abandoned = true;
+        forgetWhenSent(postNote(message->to, kMessagePostponed, message->number, end));
     }
+}
+
+void WsCommunicator::reportArrivals(Rank to) {
+    using std::chrono::microseconds;
+    constexpr microseconds kMinDuration{200}, kMaxDuration{std::numeric_limits<std::uint32_t>::max()};
+    const Nanoseconds begin = std::exchange(peer(to).arrivingFrom, {}),
+                      end = std::exchange(peer(to).arrivingUntil, {});
+    const auto duration = std::min(std::chrono::ceil<microseconds>(end - begin), kMaxDuration);
+    if (duration < kMinDuration || peer(to).gone) return;
+    forgetWhenSent(postNote(to, kMessagesArrived, static_cast<std::uint32_t>(duration.count()), end));
+}
+
+void WsCommunicator::forgetWhenSent(PendingSend& note) {
+    if (note.state == PendingSend::State::Done || note.state == PendingSend::State::Failed)
+        freeSends_.push_back(&note);
+    else
+        note.abandoned = true;
 }
 
 PendingSend& WsCommunicator::postNote(Rank to, std::uint8_t carries, std::uint32_t tag, Nanoseconds time) {

@@ -86,6 +86,8 @@ class WsCommunicator final : public Communicator,
         bool settled = false;  ///< it is gone, and the sends to it have been marked as done or failed
         std::string why;
         std::uint32_t sharedSends = 0;  ///< data messages sent to it with fair sharing
+        /// When its latest messages were on their way, if it has not been told yet.
+        Nanoseconds arrivingFrom{0}, arrivingUntil{0};
     };
 
     /// The message that a call receives in pieces or in place, during that call.
@@ -139,6 +141,10 @@ class WsCommunicator final : public Communicator,
     PendingSend& postNote(Rank to, std::uint8_t carries, std::uint32_t tag = 0, Nanoseconds time = {});
     /// With fair sharing, tells the receivers of messages that newer ones have slowed down.
     void announceDelays();
+    /// Only the receiver knows how long its own NIC has delayed a message. It says so with its reply, because
+    /// the sender is sure to read that.
+    void reportArrivals(Rank to);
+    void forgetWhenSent(PendingSend& note);
     /// True once the shaped links have carried its last byte. It takes over delays by other processes.
     bool hasLeft(PendingSend& message) const;
     void awaitSpareBandwidth();

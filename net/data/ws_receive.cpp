@@ -35,6 +35,12 @@ void WsCommunicator::arrived(PeerConnection& by, ReceivedMessage message) {
         if (modelled_) modelled_->postpone(Rank{header.from}, header.tag, Nanoseconds(header.begin));
         return by.madeRoom(message.weight());
     }
+    if (const FrameHeader& header = message.header; header.carries == kMessagesArrived) {
+        // It was read from another machine's clock.
+        const Nanoseconds end = std::clamp(Nanoseconds(header.begin), Nanoseconds{0}, message.at);
+        transfers_.sent(end - std::chrono::microseconds(header.tag), end, Rank{header.from});
+        return by.madeRoom(message.weight());
+    }
     if (modelsLinks() && !message.header.control && !message.consumed) {
         const std::int64_t weight = message.weight();
         if (!modelled_->add(std::move(message))) by.madeRoom(weight);

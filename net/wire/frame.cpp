@@ -75,7 +75,7 @@ Result<FrameHeader> decodeFrameHeader(std::span<const std::byte> bytes) {
     if (kind < 1 || kind > 4) return Problem{"frame.kind", std::to_string(kind) + ", expected 1 to 4"};
     if (flags > 7) return Problem{"frame.flags", std::to_string(flags) + ", expected 0 to 7"};
     if (reserved != 0) return Problem{"frame.reserved", std::to_string(reserved) + ", expected 0"};
-    if (header.carries > kMostCarries && header.carries < kMessagePostponed)
+    if (header.carries > kMostCarries && header.carries < kMessagesArrived)
         return Problem{"frame.carries",
                        std::to_string(header.carries) + ", expected 0 to " + std::to_string(kMostCarries)};
     for (const std::int32_t rank : {header.from, header.to})

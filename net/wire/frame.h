@@ -14,6 +14,9 @@ inline constexpr std::uint8_t kRankHasEnded = 255;
 /// A value of `carries` on fairly shaped links: the sender's NIC is shared, so that its data message number
 /// `tag` on this connection leaves completely only at `begin`.
 inline constexpr std::uint8_t kMessagePostponed = 254;
+/// A value of `carries` on fairly shaped links: the latest data messages of the rank `to` were on their way
+/// to `from` for `tag` microseconds, until `begin`.
+inline constexpr std::uint8_t kMessagesArrived = 253;
 
 /// The header of the protocol's binary messages (net/PROTOCOL.md): 48 bytes, little-endian.
 struct FrameHeader {

@@ -3,6 +3,7 @@
 
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/control/fault_plan.h"
+#include "engine/comm/transfer_log.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "net/data/shaper.h"
 #include "tests/support/conformance/communicator_conformance.h"
@@ -86,6 +87,11 @@ static std::unique_ptr<WorldUnderTest> makeWorld(const QString& name, int size) 
 }
 
 /// A slowed link is still a network like the others.
+struct Watch final : DeliveryObserver {
+    std::vector<Delivery> all;
+    void delivered(const Delivery& delivery) override { all.push_back(delivery); }
+};
+
 class TestShaper : public CommunicatorConformance {
     Q_OBJECT
   public:
@@ -234,6 +240,34 @@ class TestShaper : public CommunicatorConformance {
         QVERIFY(std::ranges::max(at) - at[0] >= 299 * kMs);
     }
 
+    void fairIncast_isTransferForEachSender_untilItsMessageHasArrived() {
+        ClusterSpec spec = cluster(0, 0.08);  // 100 kB take 10 ms
+        spec.link.sharing = LinkSharing::Fair;
+        const auto world = makeWsWorld(4, [&](net::WorldPlan& plan) {
+            plan.shaped = spec;
+            plan.now = sinceTheStart;
+        });
+        Watch server;
+        world->network(0).observe(Lane::Compute, &server);
+        std::array<std::vector<ExchangePart>, 4> parts;
+        onEveryRank(4, [&](int rank) {
+            Communicator& comm = world->network(rank).communicator(Lane::Compute);
+            const std::vector<float> values(25'000);
+            if (rank == 0) {
+                for (int from = 1; from < 4; ++from) comm.receive(Rank{from}, 1, [](ReceivedBytes) {});
+                for (int to = 1; to < 4; ++to) send(comm, Rank{to}, parcelOf(values, 2));
+                return;
+            }
+            TransferLog& log = dynamic_cast<LogsTransfers&>(comm).openTransferLog(sinceTheStart());
+            sendReceive(comm, Rank{0}, parcelOf(values, 1), Rank{0}, 2, [](ReceivedBytes) {});
+            parts.at(static_cast<std::size_t>(rank)).assign_range(log.close(sinceTheStart()));
+        });
+        QCOMPARE(server.all.size(), 3u);
+        for (const Delivery& push : server.all)
+            for (const ExchangePart& part : parts.at(push.from.index()))
+                QVERIFY(part.transfer || part.end <= push.begin || part.begin >= push.end);
+    }
+
     // Faults of links, planned or injected.
 
     void undamagedLinks_areLeftAlone() {
@@ -304,10 +338,7 @@ class TestShaper : public CommunicatorConformance {
         FaultPlan plan({cut(0, 400)});
         const auto world = makeWsWorld(2, [](net::WorldPlan& made) { made.now = sinceTheStart; });
         world->network(1).feel(plan);
-        struct Watch final : DeliveryObserver {
-            std::vector<Delivery> all;
-            void delivered(const Delivery& delivery) override { all.push_back(delivery); }
-        } watch[2];
+        Watch watch[2];
         for (int rank : {0, 1}) world->network(rank).observe(Lane::Compute, &watch[rank]);
         onEveryRank(2, [&](int rank) {
             const std::vector<float> values(100, static_cast<float>(rank));

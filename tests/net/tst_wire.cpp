@@ -95,7 +95,7 @@ class TestWire : public QObject {
         QTest::newRow("kind=5") << 0 << 5 << "frame.kind: 5";
         QTest::newRow("flags=8") << 1 << 8 << "frame.flags: 8";
         QTest::newRow("carries=4") << 2 << 4 << "frame.carries: 4";
-        QTest::newRow("carries=253") << 2 << 253 << "frame.carries: 253";
+        QTest::newRow("carries=252") << 2 << 252 << "frame.carries: 252";
         QTest::newRow("reserved=1") << 3 << 1 << "frame.reserved: 1";
         QTest::newRow("from=-2^31") << 11 << 0x80 << "rank -2147483648";
         QTest::newRow("to=-2^31") << 15 << 0x80 << "rank -2147483648";

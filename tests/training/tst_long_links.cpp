@@ -62,6 +62,23 @@ class TestLongLinks final : public QObject {
         }
     }
 
+    /// Likewise. A chunk of the larger model needs one more round trip, but the chunks behind it need it
+    /// anyway.
+    void ringAfterAPause_takesAsLongAsOnRealTcp() {
+        RunSpec spec = withPauses(farSites(AllReduceAlgorithm{.overlap = false}, 25));
+        compareClosely(stepSecondsOf(spec) - 1, 0.37, 0.1, "two workers");
+        spec.workers = 8;
+        spec.stop = {.steps = 4};
+        spec.cluster.times.forwardMs = 2000;
+        spec.cluster.link.gbitPerS = 0.3;
+        spec.cluster.sites = {{"east", {0, 1, 2, 3}, 0.3, 20'000}, {"west", {4, 5, 6, 7}, 0.3, 20'000}};
+        spec.model = MlpModel{{250}};
+        const double seconds = stepSecondsOf(spec) - 2;
+        compareClosely(seconds, 0.57, 0.1, "eight workers");
+        spec.model = MlpModel{{262}};
+        compareClosely(stepSecondsOf(spec) - 2, seconds, 0.05, "slightly larger chunks");
+    }
+
     void connection_carriesAtMostFourMebibytesPerRoundTrip() {
         const LinkTerms path{.latency = 0.05, .bytesPerSecond = 1e9};
         constexpr double kLargest = 4 << 20;
@@ -90,7 +107,7 @@ class TestLongLinks final : public QObject {
             spec.cluster.sites = {{"east", {}, 1, 20'000}, {"west", {}, 1, 20'000}};
             for (std::int64_t worker = 0; worker < workers; ++worker)
                 spec.cluster.sites[worker < 32 ? 0 : 1].workers.push_back(worker);
-            compareClosely(predict(spec).seconds.value_or(0), train(spec).report.seconds, 0.1,
+            compareClosely(predict(spec).seconds.value_or(0), train(spec).report.seconds, 0.02,
                            "the prediction");
         }
     }

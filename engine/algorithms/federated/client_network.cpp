@@ -178,6 +178,7 @@ class ClientNetwork::Round final : private SharedLinks::Sender {
             CongestionWindow& window = windowOf(windows_, message.owner, upload);
             sent = std::max(sent, window.send(begin, message.bytes, route.terms));
             window.keepBusyUntil(scheduler_.now());
+            window.endRoundTrip();
         }
         scheduler_.sleepUntil(sent, 0);
     }

@@ -26,6 +26,8 @@ constexpr double kMaxRoundBytes = 24e6;
 /// Above 2 Gbit/s, a CPU is as likely to be the limit as a link.
 constexpr double kMaxMeasurableRate = 250e6;
 constexpr std::size_t kMinChunk = 2048, kMaxChunk = 256 << 10;
+/// It fits into TCP's first window. Chunks that waited for slow start would look like a full link's queue.
+constexpr double kMaxFirstWindow = 6 * kMinChunk;
 
 /// A single remaining worker joins the last group.
 int probeGroupOf(int rank, int workers) {
@@ -48,7 +50,10 @@ struct ProbeNote {
 class ProbeSender {
   public:
     ProbeSender(double now, double seconds, double roundTrip)
-        : begin_(now), end_(now + seconds), roundTrip_(roundTrip), window_(4 * kMinChunk + 1e6 * roundTrip) {}
+        : begin_(now),
+          end_(now + seconds),
+          roundTrip_(roundTrip),
+          window_(std::min(4 * kMinChunk + 1e6 * roundTrip, kMaxFirstWindow)) {}
 
     /// The size of the next chunk, or 0 if none may leave now.
     std::size_t takeChunk(double now, bool mayContinue) {

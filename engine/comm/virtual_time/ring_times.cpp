@@ -13,7 +13,8 @@ std::vector<RingEnd> ringTimes(std::span<const Picoseconds> entered, std::span<c
     // Twice in a row, so that the messages of any step are a contiguous range.
     std::vector<Picoseconds> twice(holds.begin(), holds.end());
     twice.insert(twice.end(), holds.begin(), holds.end());
-    const auto largest = static_cast<double>(std::ranges::max(connections.bytes));
+    const bool isLimited = CongestionWindow::limits(connections.path);
+    const Picoseconds roundTrip = picosecondsOf(2 * connections.path.latency);
     const Picoseconds timeout = picosecondsOf(CongestionWindow::timeoutOn(connections.path));
     std::vector<RingEnd> ends(n);
     for (std::size_t step = 0; step + 1 < n; ++step) {
@@ -22,9 +23,12 @@ std::vector<RingEnd> ringTimes(std::span<const Picoseconds> entered, std::span<c
         for (std::size_t i = 0; i < connections.windows.size(); ++i) {
             CongestionWindow& window = connections.windows[i];
             const Picoseconds idle = clock[i] - window.lastSent;
-            if (idle.count() < 0 || idle >= timeout || !window.hasRoomFor(largest, connections.path))
-                window.send(clock[i], static_cast<double>(connections.bytes[(n - step + i) % n]),
-                            connections.path);
+            const std::size_t chunk = i < step ? n - step + i : i - step;
+            const auto bytes = static_cast<std::int64_t>(connections.bytes[chunk]);
+            if (idle.count() < 0 || idle >= timeout ||
+                (isLimited && window.bytes >= CongestionWindow::kMaxBytes) ||
+                !window.sendAtOnce(clock[i], bytes, roundTrip))
+                window.send(clock[i], static_cast<double>(bytes), connections.path);
             window.lastSent = std::max(window.lastSent, clock[i] + hold[i]);
             deliveries[i] = window.lastSent + latency;
         }

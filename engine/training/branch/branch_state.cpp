@@ -127,8 +127,7 @@ void delayClock(Checkpoint& checkpoint, Picoseconds delay) {
     });
     for (RankState& state : checkpoint.states.own)
         for (auto& [name, count] : state.counts)
-            if (name == kSendFree || name == kReceiveFree || name == kServerGoesOn ||
-                name.starts_with(kWindowSent))
+            if (name == kSendFree || name == kReceiveFree || name == kServerGoesOn || isTimeOfWindow(name))
                 count = std::max<std::int64_t>(0, count + delay.count());
 }
 

@@ -76,8 +76,9 @@ class FederatedFields {
         (*this)(client, round, outcome, broken, begin, received, trained, returned, joules, download,
                 training, upload, plannedJoules);
     }
+    /// A client's round trip has always ended.
     void fields(In<Io, CongestionWindow>& window) {
-        auto& [bytes, lastSent] = window;
+        auto& [bytes, lastSent, allowed, inFlight, acknowledged] = window;
         (*this)(bytes, lastSent);
     }
     /// The sites' period is part of SitesState, and the windows have an entry of their own.

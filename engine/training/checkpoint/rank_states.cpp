@@ -19,6 +19,21 @@ bool sameBits(std::int64_t a, std::int64_t b) {
     return a == b;
 }
 
+constexpr std::string_view kWindowSent = "own.window_sent_ps.",
+                           kWindowAcknowledged = "own.window_acknowledged_ps.";
+
+/// Calls `visit` with the beginning of each entry's name, and its value.
+void forEachEntryOf(CongestionWindow& window, auto visit) {
+    std::int64_t sent = window.lastSent.count(), acknowledged = window.acknowledged.count();
+    visit("own.window_bytes.", window.bytes);
+    visit(kWindowSent, sent);
+    visit("own.window_allowed_bytes.", window.allowed);
+    visit("own.window_in_flight_bytes.", window.inFlight);
+    visit(kWindowAcknowledged, acknowledged);
+    window.lastSent = Picoseconds{sent};
+    window.acknowledged = Picoseconds{acknowledged};
+}
+
 }  // namespace
 
 RankStatesBuilder::RankStatesBuilder(int workers, int servers) {
@@ -83,26 +98,27 @@ RankState RankStates::of(Rank rank) const {
 void addCard(RankState& state, const CardTimes& card) {
     state.counts.emplace_back(kSendFree, card.send.count());
     state.counts.emplace_back(kReceiveFree, card.receive.count());
-    for (const auto& [connection, window] : card.windows) {
-        state.counts.emplace_back(std::string(kWindowBytes) + std::to_string(connection), window.bytes);
-        state.counts.emplace_back(std::string(kWindowSent) + std::to_string(connection),
-                                  window.lastSent.count());
-    }
+    for (auto [connection, window] : card.windows)
+        forEachEntryOf(window, [&](std::string_view prefix, std::int64_t value) {
+            state.counts.emplace_back(std::string(prefix) + std::to_string(connection), value);
+        });
+}
+
+bool isTimeOfWindow(std::string_view name) {
+    return name.starts_with(kWindowSent) || name.starts_with(kWindowAcknowledged);
 }
 
 CongestionWindows windowsIn(const RankState& state) {
     CongestionWindows windows;
     for (const auto& [name, count] : state.counts) {
-        const bool isSize = name.starts_with(kWindowBytes);
-        if (!isSize && !name.starts_with(kWindowSent)) continue;
+        if (!name.starts_with("own.window_")) continue;
         std::int64_t connection = 0;
         const auto read =
             std::from_chars(name.data() + name.rfind('.') + 1, name.data() + name.size(), connection);
         CongestionWindow& window = windows[connection];
-        if (isSize)
-            window.bytes = count;
-        else
-            window.lastSent = Picoseconds{count};
+        forEachEntryOf(window, [&](std::string_view prefix, std::int64_t& value) {
+            if (name.starts_with(prefix)) value = count;
+        });
         if (read.ec != std::errc() || !window.isPossible())
             throw BadInput(Problem{name, std::to_string(count) + " is impossible for a congestion window"});
     }

@@ -50,8 +50,9 @@ RankStates together(std::vector<RankState> states, int workers);
 inline constexpr const char *kSendFree = "own.card.send_ps", *kReceiveFree = "own.card.receive_ps",
                             *kServerGoesOn = "own.goes_on_ps";
 
-/// The congestion window of connection 6 is "own.window_bytes.6" and "own.window_sent_ps.6".
-inline constexpr std::string_view kWindowBytes = "own.window_bytes.", kWindowSent = "own.window_sent_ps.";
+/// True for the entries of a congestion window that are times, such as "own.window_sent_ps.6" of
+/// connection 6.
+bool isTimeOfWindow(std::string_view name);
 
 void addCard(RankState& state, const CardTimes& card);
 /// The windows that addCard() has added. Throws BadInput for an impossible one.

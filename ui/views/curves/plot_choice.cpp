@@ -107,6 +107,8 @@ std::vector<CurveQuantity> PlotChoice::plots(const Runs& runs, std::size_t count
         all[place] = *wanted;
         byImportance.push_back(*wanted);
     }
+    // Whoever asks for the bandwidth watches it beside the loss.
+    if (isUsual && std::ranges::contains(byImportance, Link)) byImportance.push_back(TestLoss);
     if (isUsual && runs.isAboutSpeed) byImportance.insert(byImportance.end(), {StepTime, Bubble, TestLoss});
     if (isUsual)
         byImportance.insert(byImportance.end(),

@@ -121,7 +121,7 @@ class tst_curve_plot : public QObject {
         plot.resize({348, 310});
         QCOMPARE(plot.quantities(), QList({TestLoss, Accuracy}));
         plot.view.showSection("bandwidth");
-        QCOMPARE(plot.quantities(), QList({Accuracy, Link}));
+        QCOMPARE(plot.quantities(), QList({TestLoss, Link}));
         plot.store.clear();
         QVERIFY(plot.scene().current.empty());
     }
