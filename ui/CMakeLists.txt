@@ -20,8 +20,9 @@ set_target_properties(rondo_ui PROPERTIES AUTORCC ON UNITY_BUILD_BATCH_SIZE 80)
 target_compile_options(rondo_ui PRIVATE ${RONDO_COLD_CODE})
 find_library(QRENCODE_LIBRARY qrencode REQUIRED)
 find_library(GIF_LIBRARY gif REQUIRED)
+find_library(POPPLER_LIBRARY poppler-qt6 REQUIRED)
 target_link_libraries(rondo_ui PUBLIC rondo_engine Qt6::Widgets Qt6::Svg QCustomPlotQt6::QCustomPlotQt6
-    PRIVATE ${GIF_LIBRARY} ${QRENCODE_LIBRARY})
+    PRIVATE ${GIF_LIBRARY} ${POPPLER_LIBRARY} ${QRENCODE_LIBRARY})
 # LibTorch and Qt's lower-case macros can't share a file; nothing here includes Torch, and no file relies on the macros.
 target_compile_definitions(rondo_ui PUBLIC QT_NO_KEYWORDS)
 # What nearly every source includes, and no more: templates of unused headers would be instantiated in each.

@@ -8,6 +8,23 @@
 
 namespace rondo {
 
+namespace {
+
+bool hasBlocksOrOutcomes(const LessonPage& page) {
+    return page.view || page.code || page.question || page.task || !page.outcomes.empty() ||
+           !page.takeaways.empty() || !page.papers.empty();
+}
+
+}  // namespace
+
+bool LessonPage::isSlide() const {
+    return pictures.size() == 1 && pictures.front().slide > 0 && text.empty() && !hasBlocksOrOutcomes(*this);
+}
+
+bool LessonPage::isWordsOnly() const {
+    return pictures.empty() && !hasBlocksOrOutcomes(*this);
+}
+
 const LessonRun* Lesson::run(std::string_view wanted) const {
     const auto found = std::ranges::find(runs, wanted, &LessonRun::name);
     return found == runs.end() ? nullptr : &*found;

@@ -8,6 +8,7 @@
 #include "engine/base/ids.h"
 #include "engine/base/result.h"
 #include "engine/lessons/claim.h"
+#include "engine/lessons/lesson_picture.h"
 #include "engine/lessons/lesson_question.h"
 #include "engine/lessons/lesson_view.h"
 
@@ -74,6 +75,12 @@ struct LessonPage {
     std::vector<std::string> takeaways;
     std::vector<std::string> papers;
     std::vector<Claim> claims;
+    std::vector<LessonPicture> pictures = {};  ///< `text` lacks those that have a line to themselves
+
+    /// True if it has a page of a PDF and nothing else, so that this fills the screen.
+    bool isSlide() const;
+    /// True if it has nothing besides its title and text.
+    bool isWordsOnly() const;
 };
 
 struct Lesson {
@@ -83,6 +90,7 @@ struct Lesson {
     int minutes = 0;
     std::vector<LessonRun> runs;
     std::vector<LessonPage> pages;
+    std::string folder = {};  ///< of its file, as an absolute path; readLesson() sets it
 
     /// True if engine/stored has converted its pages. They have no limits and quote no results, and their
     /// expressions are checked only when they are used. Its stored answers may come from edited settings.

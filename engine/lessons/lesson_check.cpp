@@ -119,6 +119,9 @@ Problems checkStage(const Lesson& lesson, const std::string& file, const std::st
                     if (!glossary.find(term))
                         problems.add(text.line, "the glossary has no entry for \"" + term + "\"");
         checkPictureOf(lesson, page, presets, problems);
+        for (const LessonPicture& picture : page.pictures)
+            if (const auto found = findPicture(lesson.folder, picture); !found)
+                problems.add(picture.line, found.error());
     }
     return problems.in(file);
 }

@@ -132,6 +132,8 @@ class LessonReader {
 
     void readText() {
         if (takes("Show: ", setups_.back().show)) return;
+        page().pictures.append_range(picturesIn(now_, line_));
+        if (isPictureLine(now_)) return;
         if (std::string value; takes("Outcome: ", value))
             page().outcomes = typedTexts(value);
         else if (takes("Paper: ", value))
@@ -200,7 +202,8 @@ class LessonReader {
 
     void finish(LessonPage& one) {
         while (one.text.ends_with('\n')) one.text.pop_back();
-        if (!lesson_.isLecture() && one.text.empty() && !one.question && !one.task && one.takeaways.empty())
+        if (!lesson_.isLecture() && one.text.empty() && one.pictures.empty() && !one.question && !one.task &&
+            one.takeaways.empty())
             problems_.add(one.line, "this page is empty; add text, a question or a task");
         if (one.view && one.code) problems_.add(one.line, "a page can show a view or code, but not both");
         if (one.controls.size() > kMaxControls)

@@ -203,6 +203,7 @@ Result<Lesson> readLessonText(std::string_view text, const std::string& file, co
     const auto besideLesson = [&](const std::string& path) {
         return (std::filesystem::absolute(file).parent_path() / path).lexically_normal().string();
     };
+    lesson.value().folder = besideLesson(".");
     LineProblems problems;
     std::set<std::string> paths;
     for (LessonRun& run : lesson.value().runs) {

@@ -2,7 +2,10 @@
 // away.
 #include <QComboBox>
 #include <QDirIterator>
+#include <QDropEvent>
 #include <QLineEdit>
+#include <QMimeData>
+#include <QProcess>
 #include <QSlider>
 
 #include "engine/lessons/view_kinds.h"
@@ -10,13 +13,17 @@
 #include "tests/support/window/keep_picture.h"
 #include "tests/support/window/lesson_student.h"
 #include "tests/support/window/on_screen.h"
+#include "tests/support/window/slide_deck.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/html/lesson_page.h"
 #include "ui/html/lesson_slides.h"
 #include "ui/pages/course/editor/question_dialog.h"
 #include "ui/pages/course/editor/typed_field.h"
+#include "ui/pages/course/lesson_column.h"
 #include "ui/run/form/setup_form.h"
+#include "ui/views/curves/curve_canvas.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/timeline/scrubber.h"
 
@@ -164,6 +171,97 @@ class TestLecture final : public QObject {
         QVERIFY(
             paintedOnStage().contains(QRegularExpression(R"(The \{\{small\}\} one.*3 workers.*4 workers)")));
         keepPicture(*window_, "lecture-chart");
+    }
+
+    void aPage_hasTheQuantityAndTheAxisOfTheCurves() {
+        QVERIFY(runRing(2));
+        window_->panels().feature("curves");
+        auto& curves = window_->panels().get<CurvePlot>();
+        for (const Along along : {Along::Bytes, Along::Epochs, Along::Seconds}) {
+            window_->showPlace(Place::Lab);
+            curves.setAlong(along);
+            QVERIFY(add() && showPage(static_cast<int>(lesson().pages.size()) - 1));
+            const QMap<Along, QString> names{
+                {Along::Bytes, "bytes sent"}, {Along::Epochs, "Epoch"}, {Along::Seconds, "Simulated time"}};
+            QVERIFY2(paintedOnStage().contains(names[along]) && paintedOnStage().contains("Test accuracy"),
+                     qPrintable(paintedOnStage()));
+            QVERIFY(!screen().stage().view()->isBlank());
+        }
+        for (const CurveQuantity quantity : curves.canvas().offeredPlots()) {
+            window_->showPlace(Place::Lab);
+            curves.canvas().reveal(quantity);
+            QVERIFY(add() && showPage(static_cast<int>(lesson().pages.size()) - 1));
+            QCOMPARE(player().page().view->option("y"), infoOf(quantity).column);
+            QVERIFY2(!screen().stage().view()->isBlank(), infoOf(quantity).column);
+            keepPicture(*window_, QString("lecture-curve-%1").arg(infoOf(quantity).name));
+        }
+        QVERIFY(showPage(1) && clickOn(screen(), "Open in Lab") && waitForRun());
+        QTRY_COMPARE(curves.along(), Along::Bytes);
+    }
+
+    void aTimeline_staysOne_besideTickedRuns() {
+        QVERIFY(runRing(2) && runRing(3) && runRing(4));
+        window_->panels().feature("timeline");
+        window_->panels().show({"compare"});
+        for (const KeptRuns::Entry& entry : std::vector(window_->kept().entries())) {
+            window_->kept().setShown(entry.id, false);
+            window_->kept().setShown(entry.id, true);
+        }
+        QVERIFY(add());
+        QCOMPARE(lesson().pages.back().view->kind, "timeline");
+    }
+
+    void droppedSlides_landInTheGapUnderTheMouse_andFillTheScreen() {
+        QVERIFY(runRing(2) && add() && showPage(1));
+        QMimeData content;
+        content.setUrls({QUrl::fromLocalFile(writeSlideDeck(folder_->path("deck.pdf"), {"One", "Two"}))});
+        const QPoint gap = screen().findChildren<QWidget*>("pageTile").at(1)->mapTo(&screen(), QPoint(20, 0));
+        QDragEnterEvent enter(gap, Qt::CopyAction, &content, Qt::LeftButton, {});
+        QDropEvent drop(gap, Qt::CopyAction, &content, Qt::LeftButton, {});
+        QVERIFY(QApplication::sendEvent(&screen(), &enter) && enter.isAccepted());
+        QApplication::sendEvent(&screen(), &drop);
+        QTRY_COMPARE(lesson().pages.size(), 4);
+        QVERIFY(lesson().pages[1].title == "One" && lesson().pages[2].isSlide() && lesson().pages[3].view);
+        QVERIFY(showPage(1));
+        press(Qt::Key_F5, Qt::ShiftModifier);
+        const auto* slide = screen().findChild<QWidget*>("pagePictures");
+        QVERIFY(slide->width() >= screen().width() - 2 && slide->height() >= screen().height() - 2);
+        QTest::mouseClick(&screen().stage(), Qt::LeftButton);
+        QCOMPARE(player().progress().page, 2);
+        press(Qt::Key_Return);
+        QVERIFY(player().progress().page == 3 && screen().column().isVisible());
+    }
+
+    void longText_isPrintedWhole_data() {
+        QTest::addColumn<int>("words");
+        QTest::addColumn<QString>("between");
+        QTest::addColumn<QString>("view");
+        QTest::newRow("smaller type") << 17 << "\n\n" << "";
+        QTest::newRow("one paragraph") << 1500 << " " << "";
+        QTest::newRow("a list beside code") << 90 << "\n- " << "```code c\nx\n```\n";
+    }
+    void longText_isPrintedWhole() {
+        QFETCH(int, words);
+        QFETCH(QString, between);
+        QFETCH(QString, view);
+        QStringList all;
+        for (int word = 0; word < words; ++word) all << QString("w%1").arg(word);
+        const QString text = "# Long\nFormat: 3\n## Rules\n" + all.join(between) + '\n' + view + "## End\n";
+        LessonRecorder recorder(
+            {{folder_->path("no-engine")}, sourcePath("resources"), folder_->path("scratch"), [] {}},
+            valueOrThrow(
+                readLessonText(text.toStdString(), file().toStdString(), sourcePath("resources/runs"))));
+        QProcess reader;
+        reader.start("pdftotext",
+                     {"-raw", folder_->write("long.pdf", lessonSlides(recorder, {}).toStdString()), "-"});
+        QVERIFY(reader.waitForFinished(-1));
+        const QString printed = QString::fromUtf8(reader.readAll());
+        QStringList found;
+        for (const auto& word : QRegularExpression(R"(w\d+)").globalMatch(printed)) found << word.captured();
+        // Within a paragraph, Qt also writes the line above a sheet, where it is clipped.
+        if (between == " ") found.removeDuplicates();
+        QCOMPARE(found, all);
+        QCOMPARE(printed.count('\f') > 2, words > 20);
     }
 
     void thePlayhead_isThePagesMoment() {

@@ -9,11 +9,12 @@ import subprocess
 import unittest
 
 from journey import BUILD, Journey
+from PIL import Image, ImageDraw, ImageFont
 
 MAX_GESTURES = 60
 VOTE = "Does the order of a ring matter?"
-TITLES = ["Parameter server with 8 workers", "A ring instead", f"Vote: {VOTE}", "Ring all-reduce: Alternating sites",
-          "Ring all-reduce: Each site visited once", "GPipe vs. 1F1B", "FedAvg: IID data vs. Non-IID data"]
+TITLES = ["Is a server or a ring faster?", "A ring instead", f"Vote: {VOTE}", "In which order should a ring visit three sites?",
+          "Ring all-reduce: Each site visited once", "Does 1F1B shrink the pipeline bubble?", "How much does non-IID data hurt FedAvg?"]
 
 
 class Lecture(Journey):
@@ -69,7 +70,7 @@ class Lecture(Journey):
         self.click("Show the page")
 
     def edit_pages(self):
-        last, before = self.find(TITLES[5], "pageTile"), self.find("FedAvg.*", "pageTile")
+        last, before = self.find(re.escape(TITLES[5]), "pageTile"), self.find(re.escape(TITLES[6]), "pageTile")
         _, x, y = self.point(before)
         self.send(*self.point(last), "mousedown", 1, "mousemove", x, y, "mousemove", x, y - 20, "mouseup", 1)
         self.until(lambda: [tile["text"] for tile in self.tiles()][-2:] == TITLES[-2:], "the new order")
@@ -89,7 +90,7 @@ class Lecture(Journey):
         self.click("Add", "QuestionDialog")
         self.await_titles(TITLES)
         self.screenshot("review-vote")
-        self.click(TITLES[3], "pageTile")
+        self.click(re.escape(TITLES[3]), "pageTile")
         self.find("The control “Order” is hidden.*")
         self.click(TITLES[4], "pageTile")
         self.screenshot("lecture-editor")
@@ -97,7 +98,7 @@ class Lecture(Journey):
     def present(self):
         """Returns what each slide says, with the narration under its title."""
         self.send("key", "F5")
-        self.find(TITLES[0], "pageTitle")
+        self.find(re.escape(TITLES[0]), "pageTitle")
         self.assertEqual(self.widgets(path="TopBar|pageTile"), [])
         slides, last = {}, None
 
@@ -147,7 +148,7 @@ class Lecture(Journey):
         slides = self.present()
         self.assertEqual(list(slides), [title.removesuffix(f": {VOTE}") for title in TITLES])
         self.assertIn("Push", " ".join(slides[TITLES[0]]))
-        self.assertRegex(" ".join(slides["GPipe vs. 1F1B"]), "GPipe · .*1F1B · ")
+        self.assertRegex(" ".join(slides[TITLES[5]]), "GPipe · .*1F1B · ")
         self.assertEqual([title for title, said in slides.items() if "Answer: Yes" in said[0]], [TITLES[4]])
 
         self.click("Export…")
@@ -160,6 +161,69 @@ class Lecture(Journey):
         self.assertTrue((self.home / "week-6.html").exists())
         self.assertEqual(self.recordings(), [])
         self.assertEqual({file: file.read_bytes() for file in folder.rglob("*.*")}, files)
+
+    def write_deck(self, name, count):
+        """Each slide has a colour of its own, and no text that a program could read."""
+        slides = [Image.new("RGB", (800, 450), (20 * number, 90, 200)) for number in range(1, count + 1)]
+        for number, slide in enumerate(slides, 1):
+            ImageDraw.Draw(slide).text((40, 40), f"My slide {number}", font=ImageFont.truetype("DejaVuSans.ttf", 48))
+        slides[0].save(self.folder / name, save_all=True, append_images=slides[1:])
+        return self.folder / name
+
+    def test_own_slides_with_a_run_between_them(self):
+        self.start()
+        self.click("New lecture", "Hero")
+        self.choose_file("Name the lecture", self.home / "Week 6")
+        self.click(".*", "typedText$")
+        self.send("type", "Today:\r- **rings**\r- servers")
+        self.click("Add a picture…")
+        Image.new("RGB", (300, 400), "orange").save(self.folder / "room.jpg")
+        self.choose_file("Add a picture", self.folder / "room.jpg")
+        self.find("Remove picture")
+        self.screenshot("review-picture")
+        self.click("Add slides…")
+        self.choose_file("Add slides", self.write_deck("deck.pdf", 3))
+        self.await_titles(["Week 6", "Slide 1", "Slide 2", "Slide 3"])
+        self.open_example("server or ring", TITLES[0])
+        self.add(5)
+        self.click("Show the page")
+        self.click("Change the view")
+        self.click("Timeline", "QAction")
+        self.click(re.escape(TITLES[0]), "pageTile")
+        self.send("key", "ctrl+Up")
+        self.click("Slide 1", "pageTile")
+        self.click("Replace the slides…")
+        self.choose_file("Replace the slides", self.write_deck("deck.pdf", 10))
+        titles = ["Week 6", "Slide 1", "Slide 2", TITLES[0], *(f"Slide {number}" for number in range(3, 11))]
+        self.await_titles(titles)
+        self.screenshot("review-slides")
+        self.rondo.terminate()
+        self.rondo.wait()
+        self.probe.unlink()
+
+        folder = self.folder / "stick"
+        shutil.copytree(self.home / "Week 6", folder)
+        for gone in self.folder / "deck.pdf", self.folder / "room.jpg":
+            gone.unlink()
+        shutil.rmtree(self.home)
+        self.home.mkdir()
+        self.start()
+        self.send("key", "ctrl+o")
+        self.choose_file("Open settings", folder / "Week 6.md")
+        self.await_titles(titles)
+        self.send("key", "F5")
+        self.find("Week 6", "pageTitle")
+        self.send("key", "Next")
+        self.assertGreater(self.find(path="pagePictures")["box"][2], 1360)
+        self.screenshot("review-own-slide")
+        self.send("key", "Escape")
+        self.click("Export…")
+        self.choose_file("Choose a folder", self.home)
+        self.find("Exported .*", "messageBar")
+        subprocess.run(["pdftoppm", "-r", "10", self.home / "week-6.pdf", self.folder / "sheet"], check=True)
+        sheets = [Image.open(file) for file in sorted(self.folder.glob("sheet-*"))]
+        reds = [round(sheet.getpixel((sheet.width - 5, sheet.height - 5))[0] / 20) for sheet in sheets]
+        self.assertEqual([red for red, title in zip(reds, titles, strict=True) if title.startswith("Slide")], list(range(1, 11)))
 
 
 if __name__ == "__main__":

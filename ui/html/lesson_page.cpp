@@ -10,6 +10,7 @@
 #include "ui/html/packed_page.h"
 #include "ui/html/text_nodes.h"
 #include "ui/pages/course/formula_picture.h"
+#include "ui/pages/course/pictures/picture_file.h"
 #include "ui/pages/course/views/stage_view.h"
 #include "ui/pages/course/word_picture.h"
 #include "ui/pages/course/worksheet_pictures.h"
@@ -54,6 +55,16 @@ QJsonValue glossaryImage(const QImage& image, const std::string& description) {
     image.save(&png, "PNG");
     return QJsonObject{{"source", "data:image/png;base64," + QString::fromLatin1(png.data().toBase64())},
                        {"description", QString::fromStdString(description)}};
+}
+
+/// Text and drawings are smaller as PNG, and photographs as JPEG.
+QString imageAddress(const QImage& image) {
+    constexpr int kJpegQuality = 85;
+    QBuffer png, jpeg;
+    image.save(&png, "PNG");
+    const bool takesJpeg = image.save(&jpeg, "JPEG", kJpegQuality) && jpeg.size() < png.size();
+    return (takesJpeg ? "data:image/jpeg;base64," : "data:image/png;base64,") +
+           QString::fromLatin1((takesJpeg ? jpeg : png).data().toBase64());
 }
 
 QJsonObject glossaryEntryData(const GlossaryEntry& entry) {
@@ -127,7 +138,8 @@ class LessonPageWriter {
         if (hasView && page.question && page.question->kind == Question::Kind::Curve)
             earlierCurves_[page.question->name] = curvesInView(*page.question);
         recorder_.completePage();
-        data["contradictions"] = QJsonArray::fromStringList(player_.obstacles() + player_.contradictions());
+        const QStringList warnings = addPictureFiles(data) + player_.obstacles() + player_.contradictions();
+        data["contradictions"] = QJsonArray::fromStringList(warnings);
         if (!hasView) return data;
         data["picture"] = still();
         data["caption"] = wide_->scene().caption;
@@ -196,6 +208,26 @@ class LessonPageWriter {
         if (page.task && page.task->kind == LessonTask::Kind::Fault)
             data["taskNote"] = tr("The recording already has this fault.");
         return data;
+    }
+
+    /// Returns a sentence for each picture that cannot be shown.
+    QStringList addPictureFiles(QJsonObject& data) const {
+        constexpr QSize kWebPicture(1600, 1200);
+        QStringList problems;
+        QJsonArray images;
+        for (const LessonPicture& picture : player_.page().pictures) {
+            const PictureFile file(player_.lesson(), picture);
+            const PictureFile::Drawn drawn = file.draw(kWebPicture);
+            const QString description = file.description().isEmpty() ? drawn.text : file.description();
+            if (drawn.image.isNull())
+                problems << drawn.problem;
+            else
+                images.append(
+                    QJsonObject{{"source", imageAddress(drawn.image)}, {"description", description}});
+        }
+        if (!images.isEmpty()) data["images"] = images;
+        if (!images.isEmpty() && player_.page().isSlide()) data["isSlide"] = true;
+        return problems;
     }
 
     void makeViews() {

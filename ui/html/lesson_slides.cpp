@@ -1,8 +1,10 @@
 #include "ui/html/lesson_slides.h"
 
 #include <QCoreApplication>
+#include <QPagedPaintDevice>
 
 #include "ui/html/lesson_page.h"
+#include "ui/pages/course/lesson_column.h"
 #include "ui/pages/course/lesson_screen.h"
 #include "ui/pages/lab/view_picture.h"
 
@@ -25,6 +27,10 @@ QByteArray lessonSlides(LessonRecorder& recorder, const Glossary& glossary) {
             screen.stage().view()->hide();
         QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
         screen.render(&painter);
+        while (screen.column().turnSheet(true)) {
+            static_cast<QPagedPaintDevice*>(painter.device())->newPage();
+            screen.render(&painter);
+        }
         recorder.completePage();
     };
     return pdfOf(kSlide, kSlideMillimetres, QString::fromStdString(player.lesson().title),

@@ -24,11 +24,13 @@ QJsonArray withInlineNodes(QJsonArray parent, const QTextBlock& block, QSet<QStr
         };
         wrap(format.fontFixedPitch() || format.hasProperty(QTextFormat::FontFamilies), "code");
         wrap(format.fontWeight() > QFont::Normal, "strong");
-        wrap(format.fontItalic() || format.fontUnderline(), "em");
+        wrap(format.fontItalic() || (format.fontUnderline() && !format.isAnchor()), "em");
         wrap(format.fontStrikeOut(), "s");
         if (const QString term = linkedTerm(format.anchorHref()); terms && !term.isEmpty()) {
             terms->insert(term);
             node = QJsonArray{"term", term, node};
+        } else if (terms && isWebLink(format.anchorHref())) {
+            node = QJsonArray{"link", format.anchorHref(), node};
         }
         parent.append(node);
     }
@@ -100,7 +102,7 @@ QByteArray nodesHtml(const QJsonArray& nodes) {
         const QByteArray tag = children.takeAt(0).toString().toLatin1();
         if (node.isString())
             html += htmlText(node.toString());
-        else if (tag == "term")
+        else if (tag == "term" || tag == "link")
             html += nodesHtml(QJsonArray() << children.last());
         else
             html += '<' + tag + '>' + nodesHtml(children) + "</" + tag + '>';

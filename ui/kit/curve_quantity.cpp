@@ -109,11 +109,15 @@ std::optional<CurveQuantity> quantityNamed(const QString& name) {
     return index < 0 ? std::nullopt : std::optional(static_cast<CurveQuantity>(index));
 }
 
-CurveQuantity quantityOf(Metric metric) {
+std::optional<CurveQuantity> quantityWithColumn(std::string_view column) {
     for (std::size_t i = 0; i < kQuantities; ++i)
-        if (const auto quantity = static_cast<CurveQuantity>(i);
-            std::string_view(infoOf(quantity).column) == infoOf(metric).column)
+        if (const auto quantity = static_cast<CurveQuantity>(i); infoOf(quantity).column == column)
             return quantity;
+    return std::nullopt;
+}
+
+CurveQuantity quantityOf(Metric metric) {
+    if (const auto quantity = quantityWithColumn(infoOf(metric).column)) return *quantity;
     throw std::logic_error("this metric has no curve");
 }
 

@@ -3,6 +3,7 @@
 #include <QStringList>
 #include <bitset>
 #include <optional>
+#include <string_view>
 
 namespace rondo {
 enum class Metric;
@@ -53,6 +54,7 @@ struct QuantityInfo {
 };
 const QuantityInfo& infoOf(CurveQuantity quantity);
 std::optional<CurveQuantity> quantityNamed(const QString& name);
+std::optional<CurveQuantity> quantityWithColumn(std::string_view column);
 /// The curve of a test score, or of another metric that has one under its key.
 CurveQuantity quantityOf(Metric metric);
 /// The names of all plots.

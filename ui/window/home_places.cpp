@@ -36,6 +36,7 @@ QWidget* HomePlaces::makeHome() {
         new HomePage(resources_, [this](const LessonEntry& lesson) { return lessons_.progressOf(lesson); });
     connect(home_, &HomePage::firstRunWanted, this, &HomePlaces::firstRunWanted);
     connect(home_, &HomePage::newExperimentWanted, this, &HomePlaces::newExperimentWanted);
+    connect(home_, &HomePage::newLectureWanted, this, &HomePlaces::newLectureWanted);
     connect(home_, &HomePage::presetChosen, this, &HomePlaces::presetChosen);
     connect(home_, &HomePage::lessonChosen, this, &HomePlaces::lessonChosen);
     connect(home_, &HomePage::recentChosen, this, &HomePlaces::fileChosen);

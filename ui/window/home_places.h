@@ -27,6 +27,7 @@ class HomePlaces final : public QObject {
   Q_SIGNALS:
     void firstRunWanted(const rondo::ui::Preset& preset);
     void newExperimentWanted();
+    void newLectureWanted();
     void presetChosen(const rondo::ui::Preset& preset);
     void exerciseChosen(const QString& name);
     void lessonChosen(const QString& file);

@@ -3,10 +3,14 @@
 #include <QFileInfo>
 #include <algorithm>
 
+#include "ui/pages/course/views/chart/chart_history.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/run/form/question_page.h"
 #include "ui/tr.h"
+#include "ui/views/comparison/answer_view.h"
 #include "ui/views/comparison/side_by_side.h"
+#include "ui/views/curves/curve_canvas.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/lab_modes.h"
@@ -40,8 +44,36 @@ std::string largeViewOf(const LabSubjectParts& lab) {
     return isMap ? "map" : large->name;
 }
 
+void plotCurves(PageSubject& subject, std::string_view y, Along along, const RunSpec& spec) {
+    subject.picture = "curves";
+    subject.options = {{.key = "y", .value = std::string(y)}, {.key = "x", .value = keyOfAlong(along, spec)}};
+}
+
+/// The large view as a page names it, with its quantity and its axis.
+PageSubject subjectOfView(const std::string& view, const LabSubjectParts& lab) {
+    PageSubject subject{.runs = {}, .picture = view, .question = lab.kept.question()};
+    if (subject.question.text == lab.document.example().question.text)
+        subject.hint = lab.document.example().hint.toStdString();
+    const CurvePlot& curves = lab.panels.get<CurvePlot>();
+    const RunSpec& spec = curves.canvas().shownSpec();
+    if (view == "curves" && !serves(spec)) {
+        const QuantityInfo& plot = infoOf(curves.canvas().mainPlot(subject.question.measure));
+        plotCurves(subject, plot.column, curves.along(), spec);
+        if (plot.unit == CurveUnit::Loss && curves.isLogarithmic())
+            subject.options.push_back({.key = "scale", .value = "log"});
+    } else if (const AnswerView& answer = lab.panels.get<AnswerView>();
+               view == "answer" && answer.showsCurves()) {
+        // It has one plot over the work and one over time.
+        const Along work = answer.countsRounds() ? Along::Steps : Along::Epochs;
+        plotCurves(subject, infoOf(quantityOf(answer.figure().curves.metric)).column,
+                   subject.question.isAboutSpeed() ? Along::Seconds : work, spec);
+    } else if (view == "answer" || view == "compare") {
+        subject.picture = "bars";
+    }
+    return subject;
+}
+
 Result<PageSubject> withPair(PageSubject subject, const SideBySide& pair, const KeptRuns& kept) {
-    subject.picture = "pair";
     for (const std::size_t index : {0, 1}) {
         RunColumn& column = pair.column(index);
         if (!column.run()) return labRefusal(tr("The two runs are still being read. Try again in a moment."));
@@ -76,13 +108,14 @@ PageSubject::Run runOfSettings(const RunSpec& spec, const ExampleAnswers& answer
 }  // namespace
 
 Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
-    PageSubject subject{.runs = {}, .picture = largeViewOf(lab), .question = lab.kept.question()};
+    const std::string view = largeViewOf(lab);
+    PageSubject subject = subjectOfView(view, lab);
     if (const SideBySide* pair = lab.modes.pair().shown())
         return withPair(std::move(subject), *pair, lab.kept);
     if (lab.modes.outside().isActive())
         return labRefusal(tr("A lecture cannot show a script or a trace. Export it as a web page instead."));
     const ExampleAnswers& answers = lab.modes.answers();
-    if (subject.picture == "answer" && lab.page.isCompact()) {
+    if (view == "answer" && lab.page.isCompact()) {
         for (const std::optional<RunSpec>& spec : lab.question.alternatives())
             if (spec && answers.resultOf(*spec)) subject.runs.push_back(runOfSettings(*spec, answers));
         if (!subject.runs.empty()) return subject;
@@ -90,9 +123,11 @@ Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
     if (const auto playhead = lab.focus.playhead(); playhead && playhead->mode == Playhead::Mode::Held)
         subject.moment = playhead->seconds;
     const auto isTickedByHand = [](const KeptRuns::Entry& one) { return one.shown && one.isKept; };
-    const bool showsTicks = subject.picture == "curves" || lab.panels.get<ComparisonPanel>().isVisible();
-    const bool compares = subject.picture == "answer" || subject.picture == "compare" ||
-                          (subject.picture == "curves" && !updatesPage) ||
+    // A timeline stays a timeline, which has room for two runs.
+    const bool tabShowsTicks =
+        lab.panels.get<ComparisonPanel>().isVisible() && (view == "topology" || lab.kept.tickedCount() == 2);
+    const bool showsTicks = view == "curves" || tabShowsTicks;
+    const bool compares = view == "answer" || view == "compare" || (view == "curves" && !updatesPage) ||
                           (showsTicks && std::ranges::any_of(lab.kept.entries(), isTickedByHand));
     if (compares && lab.kept.tickedCount() > 1) return withTickedRuns(std::move(subject), lab);
     if (!lab.panels.get<TopologyView>().showsRun()) {
@@ -104,6 +139,12 @@ Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
         return labRefusal(tr("This run was not recorded, so a page cannot keep it."));
     subject.runs.push_back(runInStore(lab.controller.store(), lab.controller.recordingFile(), lab.kept));
     return subject;
+}
+
+void showCurvesOf(const LessonView& view, CurvePlot& curves) {
+    curves.canvas().reveal(quantityWithColumn(view.option("y", "test_accuracy")).value());
+    curves.setAlong(alongOfKey(view.option("x", "step")));
+    curves.setLogarithmic(view.option("scale") == "log");
 }
 
 }  // namespace rondo::ui

@@ -4,6 +4,7 @@
 
 namespace rondo::ui {
 
+class CurvePlot;
 class Focus;
 class KeptRuns;
 class LabModes;
@@ -28,5 +29,8 @@ struct LabSubjectParts {
 /// demo's answer; the ticked runs; or else the one run. The Lab ticks the previous run by itself, so that
 /// counts only in the large chart, and in the large curves of a new page. Thread: GUI only.
 Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage);
+
+/// Gives the Lab's curves the quantity, the axis and the scale of a page's.
+void showCurvesOf(const LessonView& view, CurvePlot& curves);
 
 }  // namespace rondo::ui

@@ -8,6 +8,7 @@
 #include "engine/lessons/view_kinds.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/course/lesson_guide.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/window/lab_modes.h"
 #include "ui/window/settings_files.h"
@@ -47,7 +48,8 @@ LectureBuilder::LectureBuilder(const Parts& parts)
     refresh();
 }
 
-void LectureBuilder::fillMenu(QMenu& menu) const {
+void LectureBuilder::fillMenu(QMenu& menu) {
+    menu.addAction(tr("New lecture…"), this, &LectureBuilder::beginLecture);
     menu.addActions({add_, addToNew_, update_});
 }
 
@@ -115,7 +117,10 @@ bool LectureBuilder::openLecture(bool asksWhere) {
     }
     if (const QFileInfo chosen(file); !chosen.isFile()) {
         const QString title = isLessonFile(file) ? chosen.completeBaseName() : chosen.fileName();
-        file = chosen.dir().filePath(title + u'/' + title + QStringLiteral(".md"));
+        // The dialog may have been left inside of another lecture's folder.
+        QDir place = chosen.dir();
+        if (place.exists(place.dirName() + QStringLiteral(".md"))) place.cdUp();
+        file = place.filePath(title + u'/' + title + QStringLiteral(".md"));
         if (!QFileInfo::exists(file)) {
             editor.create(file, title);
             return true;
@@ -124,6 +129,16 @@ bool LectureBuilder::openLecture(bool asksWhere) {
     const QString problem = editor.open(file);
     if (!problem.isEmpty()) parts_.messages.show(Severity::Error, problem);
     return problem.isEmpty();
+}
+
+void LectureBuilder::beginLecture() {
+    if (!openLecture(true)) return;
+    LectureEditor& editor = parts_.lessons.editor();
+    if (!editor.lecture().lesson().pages.empty()) return parts_.lessons.open(editor.file());
+    const QString problem = editor.addTextPage(0, QFileInfo(editor.file()).completeBaseName());
+    if (!problem.isEmpty()) return parts_.messages.show(Severity::Error, problem);
+    // Queued, because the guide opens the lecture in the same way.
+    QMetaObject::invokeMethod(this, &LectureBuilder::lectureWanted, Qt::QueuedConnection);
 }
 
 void LectureBuilder::carryOut(Request what) {
@@ -177,6 +192,7 @@ void LectureBuilder::showViewOfPage() {
     const QString kind = QString::fromStdString(view->kind == "panel" ? view->option("name") : view->kind);
     const QHash<QString, QString> otherNames{{"topology", "network"}, {"updates", "updateVectors"}};
     parts_.lab.panels.feature(view->kind == "panel" ? kind : otherNames.value(kind, kind));
+    if (kind == u"curves") showCurvesOf(*view, parts_.lab.panels.get<CurvePlot>());
     if (kind == u"derivation") parts_.lab.page.showDerivation();
     if (const auto moment = momentOf(*view))
         parts_.lab.focus.setPlayhead(Playhead{*moment, Playhead::Mode::Held});

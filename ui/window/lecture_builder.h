@@ -29,10 +29,12 @@ class LectureBuilder final : public QObject {
         MessageBar& messages;
     };
     explicit LectureBuilder(const Parts& parts);
-    void fillMenu(QMenu& menu) const;
+    void fillMenu(QMenu& menu);
     /// The buttons for adding and updating a page, which are there while the Lab is shown.
     QWidget* makeButtons();
     void setLabShown(bool on);
+    /// Asks for its name, and begins it with a title page.
+    void beginLecture();
 
   Q_SIGNALS:
     void lectureWanted();

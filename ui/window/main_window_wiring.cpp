@@ -184,6 +184,7 @@ void MainWindow::connectLessons() {
             if (place() == Place::Course) followPlace();
         });
     connect(lessons, &LessonGuide::opened, this, [this] { showPlace(Place::Course); });
+    connect(home_, &HomePlaces::newLectureWanted, lecture_, &LectureBuilder::beginLecture);
     connect(lecture_, &LectureBuilder::lectureWanted, this, [this] { showPlace(Place::Course); });
     connect(lessons, &LessonGuide::presentationWanted, &presentation_->action(), &QAction::trigger);
     connect(lessons, &LessonGuide::presentationFinished, presentation_, &Presentation::end);

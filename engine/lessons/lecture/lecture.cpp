@@ -105,6 +105,9 @@ Problems Lecture::save(const std::string& text) {
     if (constexpr std::string_view kMark = "\xEF\xBB\xBF"; bytes_ && bytes_->starts_with(kMark))
         bytes.insert(0, kMark);
     if (bytes.size() > kMaxLessonBytes) return {{{}, "A lecture's file can have at most 1 MB of text."}};
+    std::error_code reportedBelow;
+    if (!bytes_)
+        std::filesystem::create_directories(std::filesystem::path(file_).parent_path(), reportedBelow);
     AtomicFile file(file_);
     file.write(std::as_bytes(std::span(bytes)));
     if (Problems problems = file.finish(); !problems.empty()) return problems;
@@ -180,6 +183,16 @@ Problems Lecture::setText(int page, const std::string& typed) {
     edit.source.pages.at(static_cast<std::size_t>(page)).setText(textSource(typed, pageAt(page).text));
     edit.changed = page;
     return commitWords(edit);
+}
+
+Problems Lecture::addTextPage(int index, const std::string& typedTitle) {
+    PageSource page(lineSource(typedTitle));
+    page.endWithEmptyLine();
+    Edit edit = beginEdit();
+    edit.source.useNewestFormat();
+    edit.source.pages.insert(edit.source.pages.begin() + index, std::move(page));
+    edit.changed = index;
+    return commit(edit);
 }
 
 Problems Lecture::movePage(int from, int to) {

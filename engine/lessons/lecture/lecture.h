@@ -23,9 +23,15 @@ struct QuestionDraft {
     int revealedOn = kNone;  ///< a page of the lecture before the edit
 };
 
+/// A PDF, with the title of each of its pages.
+struct SlideDeck {
+    std::string file;
+    std::vector<std::string> titles;
+};
+
 /// A lesson's file that the window edits. Each edit is saved at once, and only if `lesson check` would accept
 /// the result. Otherwise nothing changes, and the problem is a sentence for the lecturer. An edit rewrites
-/// only the lines that it concerns, and never deletes or replaces a run's files, so every earlier text()
+/// only the lines that it concerns, and never deletes or replaces another file, so every earlier text()
 /// stays valid.
 class Lecture {
   public:
@@ -48,10 +54,26 @@ class Lecture {
     Problems movePage(int from, int to);
     Problems removePage(int page);
 
+    /// A page with nothing but this title, which gets the index `page`.
+    Problems addTextPage(int page, const std::string& typedTitle);
+
+    // lecture_pictures.cpp. These copy the file into the lecture's folder.
+    Problems addPicture(int page, const std::string& file);
+    Problems removePictures(int page);
+    /// The first slide gets the index `page`.
+    Problems addSlides(int page, const SlideDeck& deck);
+    /// `old.file` is as the lecture names it. The slides get the order of `deck`, and every other page
+    /// stays behind the slide that it follows now (slide_matching.h).
+    Problems replaceSlides(const SlideDeck& old, const SlideDeck& deck);
+
     // lecture_runs.cpp. These return sentences that name what the page has left out.
     Result<std::vector<std::string>> addPage(PageSubject subject);
     /// Replaces the page's runs. A single run replaces only the last of several.
     Result<std::vector<std::string>> updatePage(int page, PageSubject subject);
+
+    /// The views that can show the page's runs; none if its view has notes or words from the file.
+    std::vector<ViewChoice> viewsFor(int page) const;
+    Result<std::vector<std::string>> setView(int page, const ViewChoice& view);
 
     // lecture_questions.cpp
     /// The new page gets the index `page`.

@@ -64,6 +64,10 @@ void setPicture(PageSource& page, const PagePicture& picture) {
     for (const std::string& control : picture.controls) page.addBlock(control);
 }
 
+bool hasWordsFromFile(const LessonView& view) {
+    return !view.notes.empty() || !view.title.empty() || !view.caption.empty();
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
@@ -74,8 +78,13 @@ Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
     const auto picture = pictureFor(subject, *runs, presets_);
     if (!picture) return picture.problems();
 
-    PageSource page(lineSource(firstTitleOf(settingsOfDrafts(*runs))));
-    page.setText(textSource(firstTextOf(settingsOfDrafts(*runs))));
+    // Further pages of a demo name their alternative instead of repeating its question.
+    const std::string question = lineSource(subject.question.text);
+    const bool asks =
+        !question.empty() && !std::ranges::contains(lesson_.pages, question, &LessonPage::title);
+    PageSource page(asks ? question : lineSource(firstTitleOf(settingsOfDrafts(*runs))));
+    page.setText(
+        textSource(asks && !subject.hint.empty() ? subject.hint : firstTextOf(settingsOfDrafts(*runs))));
     for (const DraftRun& one : *runs)
         page.addBlock(fencedBlock("open " + one.run.name, files.linesOf(one.run)));
     setPicture(page, *picture);
@@ -123,11 +132,12 @@ Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subj
         page.setText(textSource(firstTextOf(settingsOfDrafts(runs))));
     page.setLines("view", {}, {"at:"}, {});
 
-    const bool isHandWritten = old.view && (!old.view->notes.empty() || !old.view->title.empty() ||
-                                            !old.view->caption.empty() || old.view->runs != names);
+    const bool isHandWritten = old.view && (hasWordsFromFile(*old.view) || old.view->runs != names);
     const auto picture = pictureFor(subject, runs, presets_);
+    const bool isSameView = old.view && picture && picture->kind == old.view->kind &&
+                            picture->x == old.view->option("x") && picture->y == old.view->option("y");
     const bool keepsView = isHandWritten || (old.view && runs.size() == before.size() &&
-                                             (replacesLast || !picture || picture->kind == old.view->kind));
+                                             (replacesLast || !picture || isSameView));
     if (!keepsView && !picture) return picture.problems();
     if (!keepsView) page.setBlock("view", {}, picture->view);
     if (keepsView && subject.moment &&
@@ -151,6 +161,42 @@ Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subj
     }
     if (!problems.empty()) return problems;
     files.keep();
+    return leftOut;
+}
+
+std::vector<ViewChoice> Lecture::viewsFor(int page) const {
+    const std::optional<LessonView>& view = pageAt(page).view;
+    if (!view || hasWordsFromFile(*view)) return {};
+    std::vector<Experiment> runs;
+    for (const std::string& name : view->runs) {
+        if (lesson_.run(name)->isCluster) return {};
+        runs.push_back(*experimentOf(*lesson_.run(name), presets_));
+    }
+    return viewChoicesFor(*view, runs);
+}
+
+Result<std::vector<std::string>> Lecture::setView(int index, const ViewChoice& view) {
+    const LessonPage& old = pageAt(index);
+    std::vector<DraftRun> runs;
+    for (const std::string& name : old.view.value().runs)
+        runs.push_back(draftRunOf(*lesson_.run(name), presets_));
+    const PageSubject subject{
+        .runs = {}, .picture = view.picture, .moment = momentOf(*old.view), .options = view.options};
+    const auto picture = pictureFor(subject, runs, presets_);
+    if (!picture) return picture.problems();
+    const bool hasControls = old.controls.size() + old.withheldControls.size() > 0;
+    Edit edit = beginEdit();
+    edit.changed = index;
+    PageSource& page = edit.source.pages[static_cast<std::size_t>(index)];
+    page.setBlock("view", {}, picture->view);
+    std::vector<std::string> leftOut = picture->leftOut;
+    Problems problems = commit(edit);
+    if (!problems.empty() && hasControls) {
+        page.removeBlocks("control");
+        leftOut.emplace_back("The page's controls were left out, because this view cannot follow them.");
+        problems = commit(edit);
+    }
+    if (!problems.empty()) return problems;
     return leftOut;
 }
 

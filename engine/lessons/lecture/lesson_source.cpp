@@ -62,6 +62,16 @@ void PageSource::setOutcomes(const std::vector<std::string>& questions) {
         parts_.insert(parts_.begin() + 1, {Part::Kind::Key, "Outcome: " + listed(questions) + '\n'});
 }
 
+void PageSource::addPicture(std::string line) {
+    const auto last = std::ranges::find_last_if(
+        parts_, [](const Part& part) { return isPictureLine(firstLineAsRead(part.lines)); });
+    parts_.insert((last.empty() ? parts_.begin() : last.begin()) + 1, {Part::Kind::Key, std::move(line)});
+}
+
+void PageSource::removePictures() {
+    std::erase_if(parts_, [](const Part& part) { return isPictureLine(firstLineAsRead(part.lines)); });
+}
+
 std::vector<PageSource::Part>::iterator PageSource::findBlock(std::string_view kind, std::string_view name) {
     return std::ranges::find_if(parts_, [&](const Part& part) {
         if (part.kind != Part::Kind::Block) return false;
@@ -116,8 +126,8 @@ LessonSource LessonSource::of(std::string_view text) {
             inBlock = !read.starts_with("```");
         } else {
             inBlock = read.starts_with("```");
-            const bool isKey =
-                read.starts_with("Outcome: ") || read.starts_with("Paper: ") || read.starts_with("Show: ");
+            const bool isKey = read.starts_with("Outcome: ") || read.starts_with("Paper: ") ||
+                               read.starts_with("Show: ") || isPictureLine(read);
             const Kind outsideBlock = isKey ? Kind::Key : Kind::Text;
             source.pages.back().parts_.push_back({inBlock ? Kind::Block : outsideBlock, std::move(line)});
         }

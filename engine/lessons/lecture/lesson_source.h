@@ -14,6 +14,9 @@ class PageSource {
     void setTitle(std::string_view source);
     void setText(std::string_view source);
     void setOutcomes(const std::vector<std::string>& questions);
+    /// These two concern only pictures that have a line to themselves.
+    void addPicture(std::string line);
+    void removePictures();
 
     /// Replaces the first block of this kind and name, or else appends `lines` as a new one. Without a name,
     /// any block of the kind matches. `lines` have their fences.

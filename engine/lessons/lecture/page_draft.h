@@ -19,11 +19,22 @@ struct PageSubject {
         std::string label = {};      ///< empty unless the user has named the run
     };
     std::vector<Run> runs;
-    /// The name of the Lab's large panel; "map" or "derivation"; or "pair" for two runs side by side.
+    /// The name of the Lab's large panel, or else "map", "derivation" or "bars".
     std::string picture;
     std::optional<double> moment = {};  ///< in seconds, if the user has placed the playhead
     ExampleQuestion question = {};      ///< has the pinned controls and the measures
+    std::vector<LessonView::Option> options = {};  ///< of the view, such as the quantity and axis of curves
+    std::string hint = {};                         ///< of the question
 };
+
+/// A view that the lecturer can choose for a page.
+struct ViewChoice {
+    std::string label, picture;  ///< `picture` is as in PageSubject
+    std::vector<LessonView::Option> options = {};
+    bool isCurrent = false;
+};
+/// The views that can show these runs. Curves keep the quantity of `current`.
+std::vector<ViewChoice> viewChoicesFor(const LessonView& current, std::span<const Experiment> runs);
 
 /// A run of a new page, with the name and the files that it has in the lecture.
 struct DraftRun {
@@ -39,7 +50,7 @@ std::string firstTitleOf(std::span<const Experiment> runs);
 std::string firstTextOf(std::span<const Experiment> runs);
 
 struct PagePicture {
-    std::string kind;
+    std::string kind, x, y;             ///< the last two are of curves
     std::string view;                   ///< its block
     std::vector<std::string> controls;  ///< their blocks
     std::vector<std::string> leftOut;   ///< sentences that name what the Lab shows and the page does not

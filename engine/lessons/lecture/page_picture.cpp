@@ -36,13 +36,14 @@ class PictureDrafter {
                            "A page can compare up to " + counted(viewKindNamed("bars")->maxRuns, "run") +
                                ". Tick fewer runs, and add the page again."};
         LessonView view = *chosen;
-        PagePicture picture{.kind = view.kind};
-        if (chosen != views.begin() && runs_.size() <= 2 && !isComparison())
+        PagePicture picture{.kind = view.kind, .x = view.option("x"), .y = view.option("y")};
+        if (chosen != views.begin() && runs_.size() <= 2)
             picture.leftOut.emplace_back(
                 "A page cannot have this view of these runs, so it has another one.");
         std::vector<PageMeasure> measures = measuresFor(view);
         addControls(picture, view, measures);
         addResult(view, measures);
+        addEndOfAxis(view);
         if (subject_.moment && std::ranges::contains(viewKindNamed(view.kind)->keys, "at", &ViewKey::name))
             view.options.push_back({.key = "at", .value = plainNumber(*subject_.moment)});
         else if (subject_.moment)
@@ -52,33 +53,19 @@ class PictureDrafter {
     }
 
   private:
-    bool isComparison() const {
-        return subject_.picture == "pair" || subject_.picture == "answer" || subject_.picture == "compare";
-    }
-
     /// Runs that have no question are about learning if they differ little in speed.
     bool isAboutLearning() const {
-        const std::vector<Metric>& measure = subject_.question.measure;
-        if (!measure.empty())
-            return infoOf(measure.front()).key == curveKey() || measure.front() == mainScoreOf(first_);
-        if (subject_.picture == "curves" || clientsOf(first_)) return true;
+        if (clientsOf(first_)) return true;
         const auto stepOf = [](const DraftRun& run) {
             return measureOf(Metric::StepSeconds, reportsOfDraft(run.metrics)).value_or(PageMeasure()).value;
         };
         const auto [fastest, slowest] = std::ranges::minmax(runs_ | std::views::transform(stepOf));
         return runs_.size() > 1 && slowest < 1.05 * fastest && !stagesOf(first_);
     }
-    std::string curveKey() const {
-        for (const Metric metric : {Metric::TrainLoss, Metric::TestLoss, Metric::BackdoorAccuracy})
-            if (subject_.question.measures(metric)) return infoOf(metric).key;
-        return mainScoreOf(first_) == Metric::TestAccuracy ? "test_accuracy" : "test_loss";
-    }
 
-    LessonView viewOf(const std::string& kind) const {
-        LessonView view{.kind = kind};
+    LessonView viewOf(const std::string& kind, std::vector<LessonView::Option> options = {}) const {
+        LessonView view{.kind = kind, .options = std::move(options)};
         for (const DraftRun& run : runs_) view.runs.push_back(run.run.name);
-        if (kind == "curves") view.options.push_back({.key = "y", .value = curveKey()});
-        if (kind == "panel") view.options.push_back({.key = "name", .value = subject_.picture});
         if (kind != "timeline" || !stagesOf(first_) || !traitsOf(first_).flushes) return view;
         view.options.push_back({.key = "steps", .value = "1"});
         if (meshOf(first_).pipeline == first_.workers)
@@ -86,30 +73,25 @@ class PictureDrafter {
         return view;
     }
 
-    /// The best one first.
+    /// The Lab's own view comes first. The others stand in if it cannot show these runs.
     std::vector<LessonView> candidates() const {
         static const std::map<std::string, std::string> kinds{
-            {"topology", "topology"},     {"map", "map"},         {"derivation", "derivation"},
-            {"timeline", "timeline"},     {"curves", "curves"},   {"memory", "memory"},
-            {"updateVectors", "updates"}, {"clients", "clients"}, {"consensus", "consensus"}};
-        // These panels need the trained model or the form, and a page has neither.
+            {"topology", "topology"},     {"map", "map"},
+            {"derivation", "derivation"}, {"timeline", "timeline"},
+            {"curves", "curves"},         {"memory", "memory"},
+            {"updateVectors", "updates"}, {"clients", "clients"},
+            {"consensus", "consensus"},   {"bars", "bars"}};
+        // These panels need the trained model, the form or other runs, and a page has none of them.
         static constexpr std::string_view kLivePanels[]{"predictions", "curious", "schedules", "sweep",
-                                                        "class"};
-        const bool hasSites = std::ranges::any_of(
-            runs_, [](const DraftRun& run) { return !run.settings.run().spec().cluster.sites.empty(); });
-        const bool charts = runs_.size() > 2 || subject_.picture == "answer";
+                                                        "class",       "curves",  "compare"};
         std::vector<LessonView> views;
-        if (const auto own = kinds.find(subject_.picture);
-            own != kinds.end() && (!charts || own->second == "curves" || own->second == "memory"))
-            views.push_back(viewOf(own->second));
-        if (!isComparison() && !std::ranges::contains(kLivePanels, subject_.picture) &&
-            std::ranges::contains(kPanelNames, subject_.picture) && subject_.picture != "curves")
-            views.push_back(viewOf("panel"));
-        if (isAboutLearning()) views.push_back(viewOf("curves"));
-        if (charts) views.push_back(viewOf("bars"));
-        if (stagesOf(first_)) views.push_back(viewOf("timeline"));
-        if (hasSites) views.push_back(viewOf("map"));
+        if (const auto own = kinds.find(subject_.picture); own != kinds.end())
+            views.push_back(viewOf(own->second, subject_.options));
+        if (!std::ranges::contains(kLivePanels, subject_.picture) &&
+            std::ranges::contains(kPanelNames, subject_.picture))
+            views.push_back(viewOf("panel", {{.key = "name", .value = subject_.picture}}));
         views.push_back(viewOf("topology"));
+        views.push_back(viewOf("bars"));
         return views;
     }
 
@@ -142,7 +124,10 @@ class PictureDrafter {
     }
 
     std::vector<PageMeasure> measuresFor(const LessonView& view) const {
-        if (view.kind == "curves") return available({*metricWithKey(curveKey())});
+        if (view.kind == "curves") {
+            const auto metric = metricWithKey(view.option("y", "test_accuracy"));
+            return metric ? available({*metric}) : std::vector<PageMeasure>();
+        }
         if (view.kind == "derivation") return available({Metric::StepSeconds});
         if (view.kind == "memory") return available({Metric::PeakMemory});
         std::vector<PageMeasure> measures = available(subject_.question.measure);
@@ -207,6 +192,14 @@ class PictureDrafter {
             view.headline = view.headline.substr(view.headline.find("{{"));  // the axis names it
     }
 
+    /// Curves over time or bytes end at different places, so each says where.
+    void addEndOfAxis(LessonView& view) const {
+        const std::string x = view.option("x");
+        if (view.headline.empty() || (x != "seconds" && x != "payload_bytes")) return;
+        for (const PageMeasure& end : available({x == "seconds" ? Metric::Seconds : Metric::Traffic}))
+            view.headline += " after " + end.quoted().substr(end.quoted().find("{{"));
+    }
+
     static std::string blockOf(const LessonView& view) {
         std::string lines = "runs: " + listed(view.runs) + '\n';
         if (!view.headline.empty()) lines += "headline: " + view.headline + '\n';
@@ -223,6 +216,39 @@ class PictureDrafter {
 };
 
 }  // namespace
+
+std::vector<ViewChoice> viewChoicesFor(const LessonView& current, std::span<const Experiment> runs) {
+    const RunSpec& first = runs.front().run().spec();
+    std::vector<ViewChoice> choices{{"Network", "topology"}};
+    if (!first.cluster.sites.empty()) choices.push_back({"Map", "map"});
+    choices.append_range(std::vector<ViewChoice>{{"Timeline", "timeline"},
+                                                 {"Where the time goes", "derivation"},
+                                                 {"Memory", "memory"},
+                                                 {"Clients' data", "clients"}});
+    if (runs.size() > 1) choices.push_back({"Bars", "bars"});
+    const std::string score = mainScoreOf(first) == Metric::TestAccuracy ? "test_accuracy" : "test_r2";
+    const std::string step = clientsOf(first) ? "round" : "step";
+    using Axis = std::pair<std::string, std::string>;
+    for (const auto& [name, x] : {Axis(step, step), Axis("time", "seconds"), Axis("epoch", "epoch"),
+                                  Axis("bytes", "payload_bytes")}) {
+        ViewChoice& curves = choices.emplace_back("Curves by " + name, "curves");
+        curves.options = {{.key = "y", .value = score}};
+        if (current.kind == "curves") curves.options = current.options;
+        std::erase_if(curves.options, [](const LessonView::Option& option) { return option.key == "x"; });
+        curves.options.push_back({.key = "x", .value = x});
+        curves.isCurrent = current.kind == "curves" && current.option("x", step) == x;
+    }
+    std::erase_if(choices, [&](const ViewChoice& choice) {
+        const ViewKind& kind = *viewKindNamed(choice.picture);
+        const LessonView view{.kind = choice.picture, .options = choice.options};
+        return runs.size() > kind.maxRuns || std::ranges::any_of(runs, [&](const Experiment& run) {
+                   return kind.whyEmpty && !kind.whyEmpty(view, run.run()).empty();
+               });
+    });
+    for (ViewChoice& choice : choices)
+        if (choice.picture != "curves") choice.isCurrent = choice.picture == current.kind;
+    return choices;
+}
 
 Result<PagePicture> pictureFor(const PageSubject& subject, std::span<const DraftRun> runs,
                                const std::string& presets) {

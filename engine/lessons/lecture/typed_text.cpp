@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <optional>
 #include <ranges>
 #include <set>
 #include <vector>
 
 #include "engine/lessons/lesson_blocks.h"
+#include "engine/lessons/lesson_picture.h"
 #include "engine/lessons/trimmed.h"
 
 namespace rondo {
@@ -42,15 +44,79 @@ std::size_t escapedAtStart(std::string_view text, Syntax syntax) {
     return escapes ? 1 : 0;
 }
 
+bool isWordLetter(char letter) {
+    const auto byte = static_cast<unsigned char>(letter);
+    return std::isalnum(byte) != 0;
+}
+
+/// The web address at the start of `text`, without the punctuation behind it; empty if there is none.
+std::string_view addressAtStart(std::string_view text) {
+    if (!text.starts_with("https://") && !text.starts_with("http://")) return {};
+    std::string_view address = text.substr(0, text.find_first_of(" \t<>\\`{}[]\"*"));
+    const auto endsSentence = [&] {
+        return std::string_view(".,;:!?_").contains(address.back()) ||
+               (address.back() == ')' && std::ranges::count(address, ')') > std::ranges::count(address, '('));
+    };
+    while (endsSentence()) address.remove_suffix(1);
+    return address.ends_with("//") ? std::string_view() : address;
+}
+
+/// Typed Markdown that keeps its meaning, around words that are escaped.
+struct TypedMarkup {
+    std::string_view opening, words, closing;
+    std::size_t size() const { return opening.size() + words.size() + closing.size(); }
+};
+
+/// Emphasis needs whole words, so that N*S*2 and max_batch_size stay as they are.
+std::optional<TypedMarkup> markupAtStart(std::string_view typed, char previous) {
+    if (const std::size_t size = linkLengthAtStart(typed); size > 0 && previous != '!' && previous != '[') {
+        const std::size_t middle = typed.substr(0, size).rfind("](");
+        const std::string_view target = typed.substr(middle + 2, size - middle - 3);
+        if (middle > 1 && !typed.substr(1, middle - 1).contains('[') && !target.empty() &&
+            addressAtStart(target) == target)
+            return TypedMarkup{"[", typed.substr(1, middle - 1), typed.substr(middle, size - middle)};
+    }
+    if (isWordLetter(previous) || previous == '*' || previous == '_') return std::nullopt;
+    constexpr std::size_t kMaxEmphasisBytes = 1000;
+    typed = typed.substr(0, kMaxEmphasisBytes);
+    for (const std::string_view mark : {"***", "**", "*", "_"}) {
+        if (!typed.starts_with(mark)) continue;
+        const std::string_view rest = typed.substr(mark.size());
+        const std::string_view words = rest.substr(0, rest.find(mark));
+        if (words.empty() || words.size() == rest.size()) return std::nullopt;
+        const std::string_view after = rest.substr(words.size() + mark.size());
+        const auto isSign = [](char letter) { return letter == ' ' || letter == '*' || letter == '_'; };
+        const bool endsWord =
+            after.empty() || (!isWordLetter(after.front()) && after.front() != '*' && after.front() != '_');
+        if (isSign(words.front()) || isSign(words.back()) || !endsWord) return std::nullopt;
+        return TypedMarkup{mark, words, mark};
+    }
+    return std::nullopt;
+}
+
+/// Emphasis or a link around words that have been escaped.
+bool isTypedMarkup(std::string_view span) {
+    const bool isVerbatim = span.starts_with("{{") || span.starts_with("[[") || span.starts_with('`');
+    return !isVerbatim && span.find_first_of("\\<") != std::string_view::npos;
+}
+
 /// Removes the backslashes, and adds the spans that have a meaning to `live`.
 std::string unescaped(std::string_view source, Syntax syntax, LiveSpans& live) {
     std::string typed;
     while (!source.empty()) {
         std::size_t size = escapedAtStart(source, syntax);
-        if (size > 0)
+        const std::string_view span = spanAtStart(source, syntax);
+        const std::string_view address = source.starts_with('<') ? addressAtStart(source.substr(1)) : "";
+        if (size > 0) {
             source.remove_prefix(1);
-        else if (const std::string_view span = spanAtStart(source, syntax); !span.empty())
+        } else if (syntax == Syntax::Markdown && !address.empty() &&
+                   source.substr(1 + address.size()).starts_with('>')) {
+            typed += address;
+            source.remove_prefix(address.size() + 2);
+            continue;
+        } else if (!span.empty() && !isTypedMarkup(span)) {
             size = live.emplace(span).first->size();
+        }
         size = std::max<std::size_t>(size, 1);
         typed += source.substr(0, size);
         source.remove_prefix(size);
@@ -61,10 +127,24 @@ std::string unescaped(std::string_view source, Syntax syntax, LiveSpans& live) {
 std::string escaped(std::string_view typed, Syntax syntax, const LiveSpans& live) {
     constexpr std::string_view kMarkdownSigns = "\\`*_{}[]<>#|~&";
     std::string source;
-    while (!typed.empty()) {
+    for (const std::string_view whole = typed; !typed.empty();) {
         std::size_t size = 1;
-        if (const std::string_view span = spanAtStart(typed, syntax); live.contains(span)) {
+        const char previous = typed.size() == whole.size() ? ' ' : whole[whole.size() - typed.size() - 1];
+        const auto markup = syntax == Syntax::Markdown ? markupAtStart(typed, previous) : std::nullopt;
+        const std::string_view address = syntax == Syntax::Markdown ? addressAtStart(typed) : "";
+        if (const std::string_view span = spanAtStart(typed, syntax);
+            live.contains(span) && !(markup && markup->size() > span.size())) {
             size = span.size();
+        } else if (markup) {
+            source.append(markup->opening)
+                .append(escaped(markup->words, syntax, live))
+                .append(markup->closing);
+            typed.remove_prefix(markup->size());
+            continue;
+        } else if (!address.empty()) {
+            source.append("<").append(address).append(">");
+            typed.remove_prefix(address.size());
+            continue;
         } else if (syntax == Syntax::Markdown) {
             if (kMarkdownSigns.contains(typed.front())) source += '\\';
         } else if (typed.starts_with("{{") || typed.starts_with("[[")) {
@@ -122,6 +202,10 @@ std::string joinedLines(const Paragraph& lines) {
     return {lines.front().begin(), lines.back().end()};
 }
 
+bool isIndented(std::string_view line) {
+    return line.starts_with("  ") || line.starts_with('\t');
+}
+
 /// Markdown reflows a paragraph, except after a backslash and before an item of a list or table.
 std::string paragraphAsTyped(const Paragraph& source, LiveSpans& live) {
     std::string typed;
@@ -129,8 +213,8 @@ std::string paragraphAsTyped(const Paragraph& source, LiveSpans& live) {
     for (const std::string_view whole : source) {
         std::string_view line = trimmed(whole);
         const std::string_view mark = listMarkOf(line);
-        if (!mark.empty()) live.emplace("list");
         if (!typed.empty()) typed += breaks || !mark.empty() || line.starts_with('|') ? '\n' : ' ';
+        if (!typed.empty() && !mark.empty() && isIndented(whole)) typed += "  ";
         const std::size_t backslashes = line.size() - (line.find_last_not_of('\\') + 1);
         breaks = backslashes % 2 == 1 && whole.data() != source.back().data();
         if (breaks) line.remove_suffix(1);
@@ -139,14 +223,39 @@ std::string paragraphAsTyped(const Paragraph& source, LiveSpans& live) {
     return typed;
 }
 
-std::string paragraphSource(const Paragraph& typed, const LiveSpans& live) {
+/// Follows the lines of a text. A number begins an item only if the list would show that number, so "2024. A
+/// good year" is a sentence.
+class TypedList {
+  public:
+    /// The mark of the item that this line begins, with its indentation; empty for any other line.
+    std::string markOf(std::string_view line, bool isNested) {
+        const std::string mark(listMarkOf(line));
+        const bool isBullet = mark.size() == 2;
+        if (isBullet && isNested && isOpen_) return "    " + mark;
+        const bool counts = mark == "1. " || mark == std::to_string(number_ + 1) + ". ";
+        number_ = counts ? number_ + 1 : 0;
+        isOpen_ = isBullet || counts;
+        return isOpen_ ? mark : std::string();
+    }
+
+  private:
+    bool isOpen_ = false;
+    int number_ = 0;
+};
+
+std::string paragraphSource(const Paragraph& typed, const LiveSpans& live, TypedList& list) {
     std::string source;
+    bool followsItem = false;
     for (const std::string_view whole : typed) {
         const std::string line = asOneLine(whole);
         if (line.empty()) continue;
-        const std::string mark(live.contains("list") ? listMarkOf(line) : "");
-        if (!source.empty()) source += mark.empty() ? "\\\n" : "\n";
-        source += mark + withOrdinaryStart(escaped(line.substr(mark.size()), Syntax::Markdown, live));
+        const std::string mark = list.markOf(line, isIndented(whole) && !source.empty());
+        const std::string_view breakBefore = followsItem ? "\n\n" : "\\\n";
+        if (!source.empty()) source += mark.empty() ? breakBefore : "\n";
+        const std::string_view words =
+            std::string_view(line).substr(mark.empty() ? 0 : listMarkOf(line).size());
+        source += mark + withOrdinaryStart(escaped(trimmed(words), Syntax::Markdown, live));
+        followsItem = !mark.empty();
     }
     return source;
 }
@@ -170,9 +279,11 @@ std::string textSource(std::string_view typed, std::string_view before) {
     for (const Paragraph& paragraph : paragraphsOf(before))
         unchanged.emplace(paragraphAsTyped(paragraph, live), joinedLines(paragraph));
     std::string source;
+    TypedList list;
     for (const Paragraph& paragraph : paragraphsOf(typed)) {
-        const auto kept = unchanged.find(joinedLines(paragraph));
-        const std::string next = kept == unchanged.end() ? paragraphSource(paragraph, live) : kept->second;
+        std::string next = paragraphSource(paragraph, live, list);
+        if (const auto kept = unchanged.find(joinedLines(paragraph)); kept != unchanged.end())
+            next = kept->second;
         source += (source.empty() || next.empty() ? "" : "\n\n") + next;
     }
     return source;

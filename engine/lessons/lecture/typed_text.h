@@ -12,7 +12,8 @@ namespace rondo {
 std::string lineSource(std::string_view typed, std::string_view before = {});
 std::string lineAsTyped(std::string_view source);
 
-/// The same for the Markdown of a page. A paragraph that was not changed keeps its bytes.
+/// The same for the Markdown of a page, where typed lists, bold, italics and links to the web keep their
+/// meaning too. A paragraph that was not changed keeps its bytes.
 std::string textSource(std::string_view typed, std::string_view before = {});
 std::string textAsTyped(std::string_view source);
 

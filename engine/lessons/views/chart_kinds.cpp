@@ -5,7 +5,7 @@
 //           quantity [LABEL]: time  theory [LABEL]: EXPR     reference LABEL: EXPR    axis: TEXT
 //           colour [LABEL]: good    highlight: RUN, RUN      scale [LABEL]: log
 //           note @run bar [LABEL]
-//   curves  y: test_accuracy        x: step|round|seconds|payload_bytes               level LABEL: EXPR
+//   curves  y: test_accuracy        x: step|round|epoch|seconds|payload_bytes         level LABEL: EXPR
 //           scale: log              x_scale: log             y_min:, y_max:           colour RUN: fault
 //           note @run end, reach Y, at X, gap OTHER_RUN
 //   points  x LABEL: EXPR           y LABEL: EXPR (several)  x_quantity:, quantity:   axis: TEXT
@@ -22,6 +22,15 @@
 namespace rondo {
 
 namespace {
+
+// The plots of the Lab, by the names of their columns.
+constexpr std::string_view kLearningCurves[]{
+    "test_accuracy",     "train_loss",         "test_loss",     "test_r2",
+    "test_rmse",         "macro_f1",           "auc",           "epsilon",
+    "backdoor_accuracy", "consensus_distance", "learning_rate", "worst_client_accuracy"};
+constexpr std::string_view kSpeedCurves[]{"step_seconds",   "step_bytes", "busiest_link_bit_per_s",
+                                          "efficiency",     "bubble",     "mean_staleness",
+                                          "steps_completed"};
 
 bool hasChartSeries(const LessonView& view, std::string_view key, const std::string& label) {
     return std::ranges::any_of(view.options,
@@ -59,8 +68,9 @@ std::string whyNoChartSeries(const LessonView& view, std::string_view key, const
 std::string whyNoChartCurve(const LessonView& view, const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     if (serves(spec)) return "a serving run has no training curves";
-    if (spec.weights.modelled) return "a shape-only model has no loss or accuracy";
     const std::string y = view.option("y");
+    if (spec.weights.modelled && !std::ranges::contains(kSpeedCurves, y))
+        return "a shape-only model has no loss or accuracy";
     if (y == "consensus_distance" && traitsOf(spec).replicasAgree)
         return "all replicas have the same weights";
     if (y == "epsilon" && !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy))
@@ -89,8 +99,9 @@ std::string whyNoCurveTarget(const LessonView& view, const LessonNote& note, con
     const StopSpec& stop = run.spec().stop;
     const std::string x = view.option("x", "step");
     const auto last = x == "round" || clientsOf(run.spec()) ? stop.rounds : stop.steps;
+    const bool countsSteps = x == "step" || x == "round";
     const bool late = x == "seconds" ? stop.seconds && value > *stop.seconds
-                                     : x != "payload_bytes" && last && value > static_cast<double>(*last);
+                                     : countsSteps && last && value > static_cast<double>(*last);
     return late ? "the run stops before " + argument : "";
 }
 
@@ -105,6 +116,8 @@ std::vector<ViewKind> chartKinds() {
         .words = {"compute", "backward", "transfer", "waiting", "accent", "fault", "good", "muted"}};
     const ViewKey quantity{"quantity", Type::Quantity}, axis{"axis", Type::Text};
     const ViewKey theory{"theory", Type::Expression}, level{"level", Type::Expression};
+    ViewKey curve{.name = "y", .words = {std::from_range, kLearningCurves}};
+    curve.words.append_range(kSpeedCurves);
     const auto badOptions = [](const LessonView& view, const ResolvedRun&) {
         return whyBadChartOptions(view);
     };
@@ -132,10 +145,8 @@ std::vector<ViewKind> chartKinds() {
              .shows = ViewKind::Shows::Both},
             {.name = "curves",
              .maxRuns = 6,
-             .keys = {{.name = "y",
-                       .words = {"test_accuracy", "train_loss", "test_loss", "consensus_distance", "epsilon",
-                                 "backdoor_accuracy"}},
-                      {.name = "x", .words = {"step", "round", "seconds", "payload_bytes"}},
+             .keys = {curve,
+                      {.name = "x", .words = {"step", "round", "epoch", "seconds", "payload_bytes"}},
                       level,
                       scale,
                       xScale,

@@ -9,7 +9,7 @@
  * @typedef {{title: string, text: TextNode[], takeaways: TextNode[][], papers: TextNode[][], outcomes: number[], runs: boolean,
  *     contradictions: string[], onWorksheet: boolean, question?: LessonQuestion, task?: string, taskNote?: string, explain?: string,
  *     code?: Code, before?: PictureData, picture?: PictureData, caption?: string, replaySeconds?: number, controls?: Control[],
- *     positions?: (PictureData|string)[]}} Page
+ *     positions?: (PictureData|string)[], images?: TermImage[], isSlide?: boolean}} Page
  * @typedef {{source: string, description: string}} TermImage
  * @typedef {{name: string, text: TextNode[], picture: ?TermImage, formula: ?TermImage, paper: TextNode[]}} Term
  * @typedef {{title: string, number: number, pages: Page[], terms: Record<string, Term>, next?: {title: string, link: string},

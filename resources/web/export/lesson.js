@@ -97,6 +97,7 @@ class LessonScreen {
         const asks = work.some((one) => one.matches(".editor"));
         const rest = [...(stage ? [stage] : []), element("div", "work", ...work)];
         part("main").className = `${stage ? "" : "single"} ${asks ? "asking" : ""}`;
+        part("main").classList.toggle("slide", Boolean(page?.isSlide) && story.length === 1);
         fill(part("main"), [element("div", "story", heading, ...story), ...(asks ? rest.reverse() : rest),
             element("div", "actions", back, ...actions)]);
     }
@@ -143,6 +144,9 @@ class LessonScreen {
         if (question && answer) work.push(outcomeCard(question, answer, false));
         if (question && !answer && question.kind === "curve") stage = element("div", "card", this.editorOf(question));
         else if (question && !answer) work.push(this.editorOf(question));
+        const images = (page.images || []).map(({ source, description }) => Object.assign(element("img", ""), { src: source, alt: description }));
+        if (images.length && stage) story.push(element("div", "images", ...images));
+        else if (images.length) stage = element("div", "card paper images", ...images);
         if (page.task && !question) work.push(element("p", revealed ? "ask done" : "ask", page.task));
         if (page.taskNote) work.push(element("p", "muted", page.taskNote));
         if (page.explain !== undefined) work.push(this.explanationField(page));

@@ -45,6 +45,8 @@ function formatted(node, linkTerm = (_, words) => words) {
     if (typeof node === "string") return node;
     const [tag, ...children] = node;
     if (tag === "term") return linkTerm(children[0], formatted(children[1]));
+    if (tag === "link")
+        return Object.assign(element("a", "", formatted(children[1])), { href: children[0], target: "_blank", rel: "noopener noreferrer" });
     if (tag !== "colour") return element(tag, "", ...children.map((child) => formatted(child, linkTerm)));
     const token = element("span", "", children[1]);
     token.style.color = children[0];

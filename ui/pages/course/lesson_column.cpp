@@ -4,6 +4,7 @@
 #include <QMenu>
 #include <QPlainTextEdit>
 #include <QScrollArea>
+#include <QScrollBar>
 #include <algorithm>
 
 #include "engine/base/plain_number.h"
@@ -14,6 +15,7 @@
 #include "ui/pages/course/editor/typed_field.h"
 #include "ui/pages/course/lesson_text.h"
 #include "ui/pages/course/outcome_card.h"
+#include "ui/pages/course/pictures/picture_row.h"
 #include "ui/pages/course/question_edit.h"
 #include "ui/pages/course/trial_controls.h"
 
@@ -48,6 +50,11 @@ void LessonColumn::rebuild(const Content& content) {
     const int padding = theme().space(theme().sparse ? 3 : 4);
     card_->setContentsMargins(padding, padding, padding, theme().space(theme().sparse ? 2 : 3));
     card_->setSpacing(theme().space(2));
+    sheetTops_.clear();
+    scroll_->setWidgetResizable(true);
+    scroll_->setVerticalScrollBarPolicy(Qt::ScrollBarAsNeeded);
+    scroll_->setVisible(!content.onlyButtons);
+    if (content.onlyButtons) card_->setContentsMargins(padding, theme().space(1), padding, theme().space(1));
     // The old content may be in the middle of the click that led here.
     if (QWidget* old = scroll_->takeWidget()) old->deleteLater();
     auto* body = new QWidget;
@@ -57,10 +64,17 @@ void LessonColumn::rebuild(const Content& content) {
     body_->setContentsMargins(0, 0, 0, 0);
     scroll_->setWidget(body);
     body->hide();
+    if (content.onlyButtons) return;
 
     const LessonPage& page = player_.page();
     const bool edits = content.mode == LessonMode::Editing;
     edits ? addTypedWords(*content.editor) : addWords();
+    if (content.pictures) {
+        auto* pictures = new PictureRow(player_.lesson(), page, body);
+        pictures->setFixedHeight(theme().space(40));
+        body_->addWidget(pictures);
+    }
+    if (edits) addPictureButtons(*content.editor);
     for (const LessonOutcome& outcome : player_.outcomes())
         body_->addWidget(new OutcomeCard(outcome, {content.curves, content.compact}, theme(), body));
     if (const QStringList warnings = player_.obstacles() + player_.contradictions(); !warnings.isEmpty())
@@ -109,6 +123,45 @@ void LessonColumn::addTypedWords(LectureEditor& editor) {
     }
 }
 
+void LessonColumn::addPictureButtons(LectureEditor& editor) {
+    const int page = player_.progress().page;
+    auto* row = new QHBoxLayout;
+    body_->addLayout(row);
+    const auto add = [&](const QString& text) {
+        QPushButton* button = styledButton(text, ButtonStyle::Link);
+        row->addWidget(button);
+        return button;
+    };
+    if (const std::vector<ViewChoice> views = editor.lecture().viewsFor(page); views.size() > 1) {
+        QPushButton* button = add(tr("Change the view"));
+        auto* menu = new QMenu(button);
+        for (const ViewChoice& view : views) {
+            QAction* action =
+                menu->addAction(QString::fromStdString(view.label), this, [this, &editor, page, view] {
+                    QStringList sentences;
+                    if (const QString why = editor.setView(page, view, sentences); !why.isEmpty())
+                        sentences << why;
+                    if (!sentences.isEmpty()) Q_EMIT remarked(sentences.join(u' '));
+                });
+            action->setCheckable(view.isCurrent);
+            action->setChecked(view.isCurrent);
+            action->setEnabled(!view.isCurrent);
+        }
+        connect(button, &QPushButton::clicked, menu,
+                [button, menu] { menu->popup(button->mapToGlobal(button->rect().bottomLeft())); });
+    }
+    if (player_.page().pictures.empty()) {
+        connect(add(tr("Add a picture…")), &QPushButton::clicked, this, &LessonColumn::pictureWanted);
+    } else {
+        const QString text =
+            player_.page().pictures.size() == 1 ? tr("Remove picture") : tr("Remove pictures");
+        connect(add(text), &QPushButton::clicked, this, [this, &editor, page] {
+            if (const QString why = editor.removePictures(page); !why.isEmpty()) Q_EMIT remarked(why);
+        });
+    }
+    row->addStretch();
+}
+
 /// The right answer is left to the dialog, since the window may be on a projector.
 void LessonColumn::addEditableQuestion() {
     const Question question = player_.question()->question;
@@ -143,6 +196,48 @@ int LessonColumn::overflow() {
     card_->activate();
     body_->invalidate();
     return std::max(0, body_->totalHeightForWidth(scroll_->width()) - scroll_->height());
+}
+
+/// A sheet ends between two lines of the text, or between two other parts.
+void LessonColumn::splitIntoSheets() {
+    const int room = std::max(1, scroll_->height()), all = room + overflow();
+    QWidget& body = *scroll_->widget();
+    scroll_->setVerticalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
+    scroll_->setWidgetResizable(false);
+    body.resize(scroll_->width(), all + room);  // so that the last sheet can begin at the top
+    body_->activate();
+    std::vector<QRect> parts;
+    for (const QWidget* part : body.findChildren<QWidget*>(Qt::FindDirectChildrenOnly)) {
+        const auto* text = qobject_cast<const LessonText*>(part);
+        if (!text) parts.push_back(part->geometry());
+        for (const QRect line : text ? text->lineBoxes() : std::vector<QRect>())
+            parts.push_back(line.translated(part->pos()));
+    }
+    std::ranges::sort(parts, std::greater(), &QRect::top);
+    sheetTops_ = {0};
+    while (sheetTops_.back() + room < all) {
+        int cut = sheetTops_.back() + room;
+        for (const QRect part : parts)
+            if (part.top() < cut && cut <= part.bottom() && part.top() > sheetTops_.back()) cut = part.top();
+        sheetTops_.push_back(cut);
+    }
+    sheetTops_.push_back(sheetTops_.back() + room);
+    sheet_ = 0;
+    showSheet();
+}
+
+void LessonColumn::showSheet() {
+    const int top = sheetTops_[sheet_];
+    // A line that touches the mask would be in a PDF's text twice.
+    scroll_->widget()->setMask(QRect(0, top, scroll_->width(), sheetTops_[sheet_ + 1] - top - 2));
+    scroll_->verticalScrollBar()->setValue(top);
+}
+
+bool LessonColumn::turnSheet(bool forwards) {
+    if (sheetTops_.empty() || (forwards ? sheet_ + 2 >= sheetTops_.size() : sheet_ == 0)) return false;
+    sheet_ = forwards ? sheet_ + 1 : sheet_ - 1;
+    showSheet();
+    return true;
 }
 
 void LessonColumn::showHint(const QString& text) {

@@ -32,6 +32,8 @@ class LessonColumn final : public Themed<QFrame> {
         QStringList examples;  ///< the questions of those that belong to this lesson
         LessonMode mode = LessonMode::Studying;
         LectureEditor* editor = nullptr;  ///< needed for editing
+        bool pictures = false;            ///< those that the stage has no room for
+        bool onlyButtons = false;
     };
     LessonColumn(LessonPlayer& player, const Glossary& glossary, QWidget* parent);
 
@@ -43,6 +45,10 @@ class LessonColumn final : public Themed<QFrame> {
     void setSpacing(int pixels);
     /// How many pixels of the content would be out of sight.
     int overflow();
+    /// Until the next rebuild(), shows content that is too long in several parts instead of scrolling.
+    void splitIntoSheets();
+    /// Shows the next or the previous part. False if there is none.
+    bool turnSheet(bool forwards);
     /// Null if the question is not answered here.
     QuestionEdit* question() const { return question_; }
     /// An empty text removes the hint.
@@ -52,6 +58,9 @@ class LessonColumn final : public Themed<QFrame> {
   Q_SIGNALS:
     void termChosen(const QString& term);
     void questionEditWanted();
+    void pictureWanted();
+    /// An edit was refused, or has left something out.
+    void remarked(const QString& sentences);
     void worksheetWanted();
     void answersWanted();
     void nextLessonWanted();
@@ -63,6 +72,8 @@ class LessonColumn final : public Themed<QFrame> {
     QVBoxLayout& addWell(bool warning = false);
     void addWords();
     void addTypedWords(LectureEditor& editor);
+    void addPictureButtons(LectureEditor& editor);
+    void showSheet();
     void addQuestion(bool compact);
     void addEditableQuestion();
     QVBoxLayout& addPoll(const Question& question);
@@ -80,6 +91,8 @@ class LessonColumn final : public Themed<QFrame> {
     QVBoxLayout* body_ = nullptr;
     QuestionEdit* question_ = nullptr;
     TrialControls* controls_ = nullptr;
+    std::vector<int> sheetTops_;  ///< ends with the bottom of the last sheet; empty if the content scrolls
+    std::size_t sheet_ = 0;
 };
 
 }  // namespace rondo::ui

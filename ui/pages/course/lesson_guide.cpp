@@ -121,7 +121,8 @@ bool LessonGuide::read(const QString& file, std::optional<bool> edits) {
 void LessonGuide::showEdited(int page) {
     const bool hadFocus = screen_ && screen_->isAncestorOf(parts_.window.focusWidget());
     edits_ = true;
-    play(editor_.lecture().lesson(), editor_.file(), page);
+    const Lesson& lesson = editor_.lecture().lesson();
+    play(lesson, editor_.file(), std::min(page, static_cast<int>(lesson.pages.size()) - 1));
     if (hadFocus) screen_->takeFocus();
 }
 

@@ -41,6 +41,8 @@ LessonScreen::LessonScreen(const Parts& parts, QWidget* parent)
         row->addWidget(strip_ = new PageStrip(player_, *editor_, this));
         connect(strip_, &PageStrip::refused, this, &LessonScreen::refused);
         connect(column_, &LessonColumn::questionEditWanted, strip_, &PageStrip::editQuestion);
+        connect(column_, &LessonColumn::pictureWanted, strip_, &PageStrip::askForPicture);
+        connect(column_, &LessonColumn::remarked, this, &LessonScreen::refused);
     }
     row->addWidget(column_);
     row->addWidget(stage_, 1);
@@ -100,11 +102,14 @@ void LessonScreen::showEvent(QShowEvent*) {
     takeFocus();
 }
 
-/// The strip takes room, and a short question has a whole slide to itself.
+/// The strip takes room, and a short question or text has a whole slide to itself.
 double LessonScreen::enlargement() const {
     constexpr std::size_t kMaxShortQuestion = 260, kMaxShortOptions = 4;
     const LessonPage& page = player_.page();
     if (mode_ == LessonMode::Editing) return 0.9;
+    if (mode_ != LessonMode::Studying && page.isWordsOnly() &&
+        page.title.size() + page.text.size() <= kMaxShortQuestion)
+        return 1.4;
     if (mode_ == LessonMode::Studying || !page.question || page.view || page.code || player_.question()->poll)
         return 1;
     std::size_t letters = page.text.size() + page.question->ask.size();
@@ -124,9 +129,6 @@ void LessonScreen::scale() {
         setStyleSheet(windowSheet(scaled));
         setTheme(*column_, scaled);
         setTheme(*stage_, scaled);
-        const int gap = scaled.sparse ? scaled.space(1) + 2 : scaled.space(2);
-        layout()->setContentsMargins(gap, gap, gap, gap);
-        layout()->setSpacing(gap);
         form_.clear();
     }
     if (std::exchange(fittedTo_, size()) != size()) form_.clear();
@@ -179,6 +181,7 @@ void LessonScreen::rebuild() {
     stage_->rebuild(theme(), mode_);
     stage_->setVisible(!stage_->isEmpty());
     refreshButtons();
+    arrangeCards();
     fitColumn();
     if (QuestionEdit* edit = question()) {
         if (!entered.empty()) edit->setValue(entered);
@@ -187,9 +190,42 @@ void LessonScreen::rebuild() {
     if (focused) takeFocus();
 }
 
+/// A student's last page needs the column, to hand in the work.
+bool LessonScreen::showsOnlySlide() const {
+    const bool isLast = page_ + 1 == std::ssize(player_.lesson().pages);
+    return player_.page().isSlide() && !(mode_ == LessonMode::Studying && isLast);
+}
+
+/// A slide takes the column's room. Only a student gets its buttons, below the slide.
+void LessonScreen::arrangeCards() {
+    const bool isSlide = showsOnlySlide(), studies = mode_ == LessonMode::Studying;
+    int gap = scaled_.sparse ? scaled_.space(1) + 2 : scaled_.space(2);
+    if (isSlide && !studies && mode_ != LessonMode::Editing) gap = 0;
+    layout()->setContentsMargins(gap, gap, gap, gap);
+    layout()->setSpacing(gap);
+    static_cast<QBoxLayout*>(layout())->setDirection(isSlide && studies ? QBoxLayout::BottomToTop
+                                                                        : QBoxLayout::LeftToRight);
+    column_->setVisible(!isSlide || studies);
+}
+
+void LessonScreen::setColumnType(int percent) {
+    if (std::exchange(columnTypePercent_, percent) == 100 && percent == 100) return;
+    Theme smaller = scaled_;
+    smaller.fontPixels = scaled_.fontPixels * percent / 100;
+    column_->setStyleSheet(percent == 100 ? QString() : windowSheet(smaller));
+    setTheme(*column_, smaller);
+}
+
 /// Content that is too long moves closer together and gets smaller cards. If that is not enough, its controls
-/// move under the picture, and then the column widens.
+/// move under the picture, and then the column widens. An audience cannot scroll, so it then gets smaller
+/// type, and at last further sheets.
 void LessonScreen::fitColumn() {
+    setColumnType(100);
+    if (showsOnlySlide()) {
+        column_->setMinimumWidth(0);
+        column_->setMaximumWidth(QWIDGETSIZE_MAX);
+        return column_->rebuild({.onlyButtons = true});
+    }
     const int usual = scaled_.space(stage_->isEmpty() ? 150 : scaled_.sparse ? 76 : 74);
     const auto fitsInto = [this](int pixels) {
         const int room = width() - (mode_ == LessonMode::Editing ? strip_->width() : 0);
@@ -209,7 +245,8 @@ void LessonScreen::fitColumn() {
         .nextLesson = nextLesson_,
         .examples = examples_,
         .mode = mode_,
-        .editor = editor_};
+        .editor = editor_,
+        .pictures = !player_.page().pictures.empty() && !stage_->showsFiles()};
     const auto fitsWithSomeCards = [&] {
         return std::ranges::any_of(std::array{false, true}, [&](bool compact) {
             content.compact = compact;
@@ -224,6 +261,13 @@ void LessonScreen::fitColumn() {
     }
     for (const int percent : {108, 116, 124})
         if (fitsInto(usual * percent / 100)) return;
+    if (mode_ == LessonMode::Studying || mode_ == LessonMode::Editing) return;
+    for (const int percent : {100, 88, 76}) {
+        setColumnType(percent);
+        column_->rebuild(content);
+        if (fitsInto(width())) return;
+    }
+    column_->splitIntoSheets();
 }
 
 void LessonScreen::refreshButtons() {
@@ -288,6 +332,7 @@ void LessonScreen::takeFocus() {
 }
 
 void LessonScreen::pressMain() {
+    if (column_->turnSheet(true)) return;
     const LessonStep step = player_.step();
     if (passesQuestion()) return player_.skip();
     if (step == LessonStep::Finish && mode_ != LessonMode::Studying) return Q_EMIT presentationFinished();
@@ -309,11 +354,12 @@ void LessonScreen::startRun() {
 }
 
 void LessonScreen::goBack() {
-    if (!stage_->narrate(false)) player_.goTo(page_ - 1);
+    if (!stage_->narrate(false) && !column_->turnSheet(false)) player_.goTo(page_ - 1);
 }
 
 void LessonScreen::goForward() {
     if (mode_ == LessonMode::Editing) return player_.goTo(page_ + 1);
+    if (column_->turnSheet(true)) return;
     const bool isDone = player_.step() == LessonStep::Next || player_.step() == LessonStep::Finish;
     if (isDone && stage_->narrate(true)) return;
     if (mode_ == LessonMode::Presenting && player_.step() == LessonStep::Finish) return;
@@ -340,6 +386,12 @@ bool LessonScreen::turnsPage(const QWidget& focused, const QKeyEvent& key) const
            qobject_cast<const QTextBrowser*>(&focused);
 }
 
+void LessonScreen::mousePressEvent(QMouseEvent* event) {
+    if (mode_ == LessonMode::Presenting && showsOnlySlide() && event->button() == Qt::LeftButton)
+        return pressMain();
+    QWidget::mousePressEvent(event);
+}
+
 bool LessonScreen::event(QEvent* event) {
     if (event->type() == QEvent::ShortcutOverride && eventFilter(this, event)) return true;
     return QWidget::event(event);
@@ -361,7 +413,7 @@ void LessonScreen::keyPressEvent(QKeyEvent* event) {
     if (event->key() != Qt::Key_Return && event->key() != Qt::Key_Enter) return QWidget::keyPressEvent(event);
     if (event->isAutoRepeat()) return;
     auto* focused = qobject_cast<QPushButton*>(focusWidget());
-    if (focused || main_->isVisible()) (focused ? focused : main_)->click();
+    if (focused || !main_->isHidden()) (focused ? focused : main_)->click();
 }
 
 }  // namespace rondo::ui

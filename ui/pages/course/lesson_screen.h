@@ -56,6 +56,7 @@ class LessonScreen final : public Themed<QWidget> {
     void resizeEvent(QResizeEvent* event) override;
     void showEvent(QShowEvent* event) override;
     void keyPressEvent(QKeyEvent* event) override;
+    void mousePressEvent(QMouseEvent* event) override;
     bool event(QEvent* event) override;
     bool eventFilter(QObject* watched, QEvent* event) override;
 
@@ -66,6 +67,9 @@ class LessonScreen final : public Themed<QWidget> {
     QString form() const;
     void present();
     void rebuild();
+    bool showsOnlySlide() const;
+    void arrangeCards();
+    void setColumnType(int percent);
     void fitColumn();
     void refreshButtons();
     bool passesQuestion() const;
@@ -86,7 +90,7 @@ class LessonScreen final : public Themed<QWidget> {
     LessonColumn* column_;
     LessonStage* stage_;
     QPushButton *back_ = nullptr, *lab_ = nullptr, *skip_ = nullptr, *stop_ = nullptr, *main_ = nullptr;
-    int page_ = kNone;
+    int page_ = kNone, columnTypePercent_ = 100;
     bool isRebuilding_ = false;
     bool warned_ = false;  ///< the forward key was pressed without a prediction
 };

@@ -12,6 +12,7 @@
 #include "ui/pages/course/curve_sketch.h"
 #include "ui/pages/course/outcome_card.h"
 #include "ui/pages/course/page_narration.h"
+#include "ui/pages/course/pictures/picture_row.h"
 #include "ui/pages/course/poll_chart.h"
 #include "ui/pages/course/question_edit.h"
 #include "ui/pages/course/trial_controls.h"
@@ -110,11 +111,13 @@ void LessonStage::rebuild(const Theme& unscaled, LessonMode mode) {
     narration_->reset(nullptr);
     const int padding = theme().space(theme().sparse ? 2 : 3);
     card_->setContentsMargins(padding, padding, padding, theme().space(2));
+    if (player_.page().isSlide()) card_->setContentsMargins({});
     card_->setSpacing(theme().space(1));
     bar_->setMinimumHeight(theme().space(theme().sparse ? 7 : 8));
     switch_->setFixedWidth(theme().space(36));
 
     question_ = nullptr;
+    showsFiles_ = false;
     sceneKey_.clear();
     discardFromStage(std::exchange(controls_, nullptr));
     if (picture_ != view_) discardFromStage(picture_);
@@ -149,6 +152,8 @@ QWidget* LessonStage::makePicture() {
         own->result.clear();  // a later page shows the outcome
         return makeOutcomeCurve(*own, theme(), this);
     }
+    showsFiles_ = !player_.page().pictures.empty();
+    if (showsFiles_) return new PictureRow(player_.lesson(), player_.page(), this);
     const std::vector<LessonOutcome> outcomes = player_.outcomes();
     const auto curve = std::ranges::find_if(outcomes, isCurve);
     return curve == outcomes.end() ? nullptr : makeOutcomeCurve(*curve, theme(), this);

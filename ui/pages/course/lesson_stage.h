@@ -48,7 +48,9 @@ class LessonStage final : public Themed<QFrame> {
     /// True if the page has nothing to show here.
     bool isEmpty() const { return !picture_ && !shownPoll(); }
     /// True if it shows the curves of a question or an outcome.
-    bool showsCurves() const { return picture_ && picture_ != view_ && !player_.page().code; }
+    bool showsCurves() const { return picture_ && picture_ != view_ && !player_.page().code && !showsFiles_; }
+    /// True if it shows the pictures that the page has as files.
+    bool showsFiles() const { return showsFiles_; }
     /// Null if the page has none.
     StageView* view() const { return view_; }
     /// Null if the question is not answered here.
@@ -78,6 +80,7 @@ class LessonStage final : public Themed<QFrame> {
     const ViewMaker makeView_;
     int page_ = kNone, respondents_ = kNone;
     LessonMode mode_ = LessonMode::Studying;
+    bool showsFiles_ = false;
     QString sceneKey_;  ///< of the scene in the view
     QVBoxLayout* card_;
     QStackedLayout* stack_;

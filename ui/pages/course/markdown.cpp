@@ -7,6 +7,7 @@
 #include <QTextEdit>
 #include <QTextList>
 #include <QTextTable>
+#include <ranges>
 #include <vector>
 
 namespace rondo::ui {
@@ -31,15 +32,27 @@ void continueNumberedLists(QTextDocument& page, const QString& text) {
             before->add(items[i]);
 }
 
+void removeImages(QTextDocument& page) {
+    QTextCursor cursor(&page);
+    for (QTextBlock block = page.lastBlock(); block.isValid(); block = block.previous())
+        for (const auto& part : block.textFormats() | std::views::reverse) {
+            if (!part.format.isImageFormat()) continue;
+            cursor.setPosition(block.position() + part.start);
+            cursor.setPosition(cursor.position() + part.length, QTextCursor::KeepAnchor);
+            cursor.removeSelectedText();
+        }
+}
+
 }  // namespace
 
-void showMarkdown(QTextEdit& view, const QString& text, const Theme& theme) {
+void showMarkdown(QTextEdit& view, const QString& text, const Theme& theme, MarkdownImages images) {
     constexpr int kLinePercent = 118;
     QTextDocument& page = *view.document();
     page.setLayoutEnabled(false);  // otherwise every change below lays out the page again
     page.setDefaultFont(bodyFont(theme));
     page.setDocumentMargin(0);
     page.setMarkdown(text, kMarkdownWithoutHtml);
+    if (images == MarkdownImages::Removed) removeImages(page);
     continueNumberedLists(page, text);
     QTextCursor cursor(&page);
     for (QTextBlock block = page.begin(); block.isValid(); block = block.next()) {

@@ -32,6 +32,7 @@ QHBoxLayout* Hero::makeActions() {
     };
     run_ = add(tr("Run a first example"), ButtonStyle::Primary, &Hero::firstRunWanted);
     add(tr("New experiment"), ButtonStyle::Secondary, &Hero::newExperimentWanted);
+    add(tr("New lecture"), ButtonStyle::Secondary, &Hero::newLectureWanted);
     add(tr("Plan a large run"), ButtonStyle::Secondary, &Hero::plannerWanted);
     add(tr("Schedule jobs"), ButtonStyle::Secondary, &Hero::jobsWanted);
     add(tr("Host or join a class"), ButtonStyle::Secondary, &Hero::classWanted);

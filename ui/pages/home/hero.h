@@ -22,6 +22,7 @@ class Hero final : public Themed<QFrame> {
   Q_SIGNALS:
     void firstRunWanted();
     void newExperimentWanted();
+    void newLectureWanted();
     void plannerWanted();
     void jobsWanted();
     void classWanted();

@@ -53,6 +53,7 @@ void HomePage::addHero(QVBoxLayout& column) {
     hero_->mainAction().setEnabled(first != presets_.end());
     connect(hero_, &Hero::firstRunWanted, this, [this, first] { Q_EMIT firstRunWanted(*first); });
     connect(hero_, &Hero::newExperimentWanted, this, &HomePage::newExperimentWanted);
+    connect(hero_, &Hero::newLectureWanted, this, &HomePage::newLectureWanted);
     connect(hero_, &Hero::plannerWanted, this, &HomePage::plannerWanted);
     connect(hero_, &Hero::jobsWanted, this, &HomePage::jobsWanted);
     connect(hero_, &Hero::classWanted, this, &HomePage::classWanted);

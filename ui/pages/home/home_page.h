@@ -40,6 +40,7 @@ class HomePage final : public Themed<QScrollArea> {
     /// The main action: open this example and start it.
     void firstRunWanted(const rondo::ui::Preset& preset);
     void newExperimentWanted();
+    void newLectureWanted();
     void plannerWanted();
     void jobsWanted();
     void classWanted();

@@ -80,6 +80,10 @@ bool AnswerView::showsCurves() const {
     return !figure().curves.rows.empty() && (choice_->current() == 0 || figure().series.empty());
 }
 
+bool AnswerView::countsRounds() const {
+    return curves_->countsRounds();
+}
+
 void AnswerView::present() {
     choice_->setVisible(!isCopy_ && !figure().curves.rows.empty() && !figure().series.empty());
     curves_->setVisible(showsCurves());

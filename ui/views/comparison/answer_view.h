@@ -30,6 +30,8 @@ class AnswerView final : public Themed<QWidget> {
     QSize pictureSize() const { return {54 * theme().fontPixels, 30 * theme().fontPixels}; }
     Sheet sheet() const;
     bool showsCurves() const;
+    /// True if its curves are over rounds instead of samples.
+    bool countsRounds() const;
 
   Q_SIGNALS:
     /// "Use this" was pressed in this row of the figure's curves.

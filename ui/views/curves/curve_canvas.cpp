@@ -127,6 +127,16 @@ void CurveCanvas::showAlone(CurveQuantity quantity) {
     invalidate(true);
 }
 
+CurveQuantity CurveCanvas::mainPlot(std::span<const Metric> preferred) const {
+    scene();
+    const std::vector<CurveQuantity> plots = choice_.plots(plottedRuns());
+    std::vector<std::optional<CurveQuantity>> wanted{choice_.latestWanted()};
+    for (const Metric metric : preferred) wanted.push_back(quantityWithColumn(infoOf(metric).column));
+    wanted.append_range(std::array{CurveQuantity::Accuracy, CurveQuantity::Auc, CurveQuantity::R2});
+    const auto found = std::ranges::find_first_of(wanted, plots);
+    return found == wanted.end() ? plots.front() : **found;
+}
+
 std::vector<CurveQuantity> CurveCanvas::offeredPlots() const {
     scene();
     return PlotChoice::offered(plottedRuns());

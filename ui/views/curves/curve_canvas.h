@@ -63,6 +63,9 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     void mirror(const CurveCanvas& shown);
     /// Shows one plot without the values in its title and without the cursor, as a figure for a paper.
     void showAlone(CurveQuantity quantity);
+    /// The plot that the user has asked for last, or else that of one of these metrics, or else the first
+    /// one.
+    CurveQuantity mainPlot(std::span<const Metric> preferred) const;
     /// The plots that these runs can have.
     std::vector<CurveQuantity> offeredPlots() const;
 

@@ -52,8 +52,7 @@ void CurvePlot::makeControls() {
     row->addWidget(log_);
     row->addWidget(smooth_);
     row->addStretch(1);
-    connect(axis_, &QComboBox::currentIndexChanged, this,
-            [this] { setAlong(static_cast<Along>(axis_->currentData().toInt())); });
+    connect(axis_, &QComboBox::currentIndexChanged, this, [this] { setAlong(along()); });
     for (QToolButton* toggle : {log_, smooth_})
         connect(toggle, &QToolButton::toggled, this, &CurvePlot::apply);
 }
@@ -158,6 +157,14 @@ void CurvePlot::setAlong(Along along) {
     apply();
 }
 
+Along CurvePlot::along() const {
+    return static_cast<Along>(axis_->currentData().toInt());
+}
+
+bool CurvePlot::isLogarithmic() const {
+    return log_->isChecked();
+}
+
 void CurvePlot::setLogarithmic(bool on) {
     log_->setChecked(on);
 }
@@ -171,7 +178,7 @@ void CurvePlot::mirror(const CurvePlot& shown) {
     controls_->hide();
     setLogarithmic(shown.log_->isChecked());
     setSmooth(shown.smooth_->isChecked());
-    setAlong(static_cast<Along>(shown.axis_->currentData().toInt()));
+    setAlong(shown.along());
     canvas_->mirror(*shown.canvas_);
     apply();
     layout()->activate();

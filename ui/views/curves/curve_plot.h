@@ -46,7 +46,9 @@ class CurvePlot final : public Themed<QWidget> {
     /// Until this is called or the user chooses, the axis shows steps, or time if the previous run took its
     /// steps at another speed.
     void setAlong(Along along);
+    Along along() const;
     void setLogarithmic(bool on);
+    bool isLogarithmic() const;
     void setSmooth(bool on);
 
     /// Shows what `shown` shows, for an exported image, where the axis has a title instead of a control.

@@ -78,6 +78,11 @@ void PlotChoice::replace(CurveQuantity shown, CurveQuantity wanted, const Runs& 
         if (all[place] == wanted && replacements_[place]) replacements_[place].reset();
         if (all[place] == shown) replacements_[place] = wanted;
     }
+    latestWanted_ = wanted;
+}
+
+std::optional<CurveQuantity> PlotChoice::latestWanted() const {
+    return std::ranges::contains(replacements_, latestWanted_) ? latestWanted_ : std::nullopt;
 }
 
 void PlotChoice::reveal(CurveQuantity wanted, const Runs& runs) {

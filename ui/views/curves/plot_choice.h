@@ -30,6 +30,8 @@ class PlotChoice {
     /// Makes sure that this quantity is plotted, also where few plots fit.
     void reveal(CurveQuantity wanted, const Runs& runs);
     void forgetReplacements() { replacements_ = {}; }
+    /// The quantity that the user has asked for last, unless that was forgotten.
+    std::optional<CurveQuantity> latestWanted() const;
 
     /// At least one and at most `count`, in reading order. The least important ones are left out.
     std::vector<CurveQuantity> plots(const Runs& runs, std::size_t count = kMaxPlots) const;
@@ -39,6 +41,7 @@ class PlotChoice {
   private:
     std::vector<CurveQuantity> plots_;
     std::array<std::optional<CurveQuantity>, kMaxPlots> replacements_;  ///< by place
+    std::optional<CurveQuantity> latestWanted_;
 };
 
 }  // namespace rondo::ui

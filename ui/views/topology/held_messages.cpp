@@ -95,4 +95,21 @@ std::vector<Message> arrivedBeside(std::span<const TravellingMessage> inFlight, 
     return arrived;
 }
 
+std::vector<HeldMessage> heldMessagesOf(const Diagram& diagram, const DiagramScene& scene,
+                                        std::span<const TravellingMessage> travelling) {
+    std::vector<HeldMessage> held;
+    const auto add = [&](const Message& message, double progress, const QColor& colour) {
+        QPolygonF trail = diagram.trailOf({message.from.value, message.to.value}, progress);
+        if (!trail.isEmpty())
+            held.push_back({std::move(trail), static_cast<double>(message.payloadBytes), progress, colour});
+    };
+    const bool areMany = travelling.size() > kMaxHeldMessages;
+    for (const TravellingMessage& one : travelling)
+        if (!areMany || held.empty()) add(one.message, one.progress, one.colour);
+    if (areMany || diagram.messages()) return held;
+    for (const Message& message : arrivedBeside(travelling, scene.run(), scene.moment()))
+        if (held.size() < 2 * kMaxHeldMessages) add(message, 1, {});
+    return held;
+}
+
 }  // namespace rondo::ui

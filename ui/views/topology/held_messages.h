@@ -30,4 +30,8 @@ void paintHeldMessages(QPainter& painter, LabelPlacer& labels, const Theme& them
 std::vector<Message> arrivedBeside(std::span<const TravellingMessage> inFlight, const RunStore& run,
                                    double seconds);
 
+/// Those in flight and those that have arrived beside them. Of too many messages, one stands for all.
+std::vector<HeldMessage> heldMessagesOf(const Diagram& diagram, const DiagramScene& scene,
+                                        std::span<const TravellingMessage> travelling);
+
 }  // namespace rondo::ui

@@ -5,6 +5,7 @@
 #include <QRandomGenerator>
 #include <QTemporaryDir>
 #include <QTest>
+#include <QTextBlock>
 #include <QTextDocument>
 #include <boost/json/serialize.hpp>
 
@@ -19,6 +20,7 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
+#include "ui/html/text_nodes.h"
 #include "ui/pages/course/markdown.h"
 #include "ui/run/settings/presets.h"
 
@@ -167,13 +169,53 @@ class TestLectureFile final : public QObject {
             QCOMPARE(lesson.pages.size(), 2);
             const LessonPage& page = lesson.pages.front();
             QVERIFY2(page.view && page.outcomes.empty() && page.papers.empty(), qPrintable(typed));
-            QCOMPARE(shownText(page).simplified(), typed.simplified());
+            // Only the marks of lists and emphasis may vanish.
+            static const QRegularExpression kMarks(R"([*_]|- |1\. )");
+            const auto compared = [&](QString text) {
+                return (typed.contains(kMarks) ? text.remove(kMarks).remove('-').remove("1.").remove(' ')
+                                               : text)
+                    .simplified();
+            };
+            QCOMPARE(compared(shownText(page)), compared(typed));
             QCOMPARE(shownText(page).trimmed().count('\n'),
                      std::max<qsizetype>(0, typed.split('\n', Qt::SkipEmptyParts).size() - 1));
+            QVERIFY2(page.pictures.empty(), qPrintable(typed));
             QCOMPARE(QString::fromStdString(quotedText(page.title, {})).simplified(), typed.simplified());
             QCOMPARE(QString::fromStdString(textAsTyped(page.text)).simplified(), typed.simplified());
             QCOMPARE(QString::fromStdString(lineAsTyped(page.title)).simplified(), typed.simplified());
         }
+    }
+
+    void typedListsEmphasisAndLinks_work_data() {
+        QTest::addColumn<QString>("typed");
+        QTest::addColumn<QString>("html");
+        const auto row = [](const char* typed, const char* html) { QTest::newRow(typed) << typed << html; };
+        row("A **bold <b>** and *thin {{x}}* _word_.",
+            "<p>A <strong>bold &lt;b&gt;</strong> and <em>thin {{x}}</em> <em>word</em>.</p>");
+        row("N*S*2, 2 * 3 * 4 and max_batch_size", "<p>N*S*2, 2 * 3 * 4 and max_batch_size</p>");
+        row("Two:\n- one\n  - inner\n- **two**\nThe end",
+            "<p>Two:</p><ul><li>one<ul><li>inner</li></ul></li><li><strong>two</strong></li></ul><p>The "
+            "end</p>");
+        row("1. first\n\n2. second", "<ol><li>first</li><li>second</li></ol>");
+        row("2024. A good year", "<p>2024. A good year</p>");
+        row("[The <paper>](https://a.org/x_(y)?a=1&b=2).",
+            "<p>The &lt;paper&gt;.</p>https://a.org/x_(y)?a=1&b=2");
+        row("(https://a.org/x_y_z)", "<p>(https://a.org/x_y_z)</p>https://a.org/x_y_z");
+        row("[a](javascript:b) ![c](d.png)", "<p>[a](javascript:b) ![c](d.png)</p>");
+    }
+    void typedListsEmphasisAndLinks_work() {
+        QFETCH(QString, typed);
+        QFETCH(QString, html);
+        std::string source;
+        for (qsizetype letters = 1; letters <= typed.size(); ++letters)  // each key is saved
+            source = textSource(typed.left(letters).toStdString(), source);
+        const QString markdown = QString::fromStdString(quotedMarkdown(source, {}));
+        QString shown = ui::nodesHtml(ui::markdownNodes(markdown));
+        QTextDocument document;
+        document.setMarkdown(markdown, ui::kMarkdownWithoutHtml);
+        for (const auto& part : document.firstBlock().textFormats()) shown += part.format.anchorHref();
+        QCOMPARE(shown, html);
+        QCOMPARE(QString::fromStdString(textAsTyped(source)).simplified(), typed.simplified());
     }
 
     void whatIsNotEdited_keepsItsBytes_data() {
@@ -200,7 +242,7 @@ class TestLectureFile final : public QObject {
         QCOMPARE(marksIn(page.text)->quotes.size(), 1);
         QCOMPARE(marksIn(page.text)->terms.size(), 1);
         QVERIFY(page.text.contains("**faster**") && page.text.ends_with("- two\n- three"));
-        QVERIFY(shownText(page).contains("{{new}} *and*"));
+        QVERIFY(shownText(page).contains("{{new}} and"));
         QVERIFY(lecture.addPage({{ring(2)}, "timeline"}));
         QCOMPARE(whyNotChecked(), "");
     }
@@ -284,6 +326,28 @@ class TestLectureFile final : public QObject {
         QCOMPARE(readPageRecording(saved().runs.front().recording)->spec.workers, 2);
     }
 
+    void everyOfferedView_canBeChosen() {
+        Lecture lecture = lectureOfRings({2});
+        const ExampleQuestion demo{"How many?", {{"workers", "Workers", {2, 3, 4}}}, {Metric::StepSeconds}};
+        for (const int workers : {3, 4})
+            QVERIFY(lecture.addPage(
+                {.runs = {ring(workers)}, .picture = "topology", .question = demo, .hint = "Look."}));
+        QVERIFY(lecture.addPage({{ring(2), ring(3), ring(4)}, "bars"}));
+        QCOMPARE(saved().pages[1].title + saved().pages[1].text, "How many?Look.");
+        QCOMPARE(saved().pages[2].title, "Ring all-reduce with 4 workers");
+        for (const int page : {1, 3}) {
+            const std::vector<ViewChoice> views = lecture.viewsFor(page);
+            QCOMPARE(std::ranges::contains(views, "Timeline", &ViewChoice::label), page == 1);
+            for (const ViewChoice& view : views) {
+                QVERIFY2(lecture.setView(page, view), view.label.c_str());
+                const auto now = lecture.viewsFor(page);
+                QCOMPARE(std::ranges::find(now, true, &ViewChoice::isCurrent)->label, view.label);
+            }
+            QCOMPARE(saved().pages[page].view->option("x"), "payload_bytes");
+        }
+        QCOMPARE(whyNotChecked(), "");
+    }
+
     void aRunOnOwnData_outlivesItsFiles() {
         const QString table = recordings_.filePath("plants.csv");
         QVERIFY(QFile::copy(test::sourcePath("tests/app/released/plants.csv"), table));
@@ -340,7 +404,7 @@ class TestLectureFile final : public QObject {
         };
         Lecture lecture = Lecture::create(file().toStdString(), "Week 6", kPresets);
         const auto leftOut = valueOrThrow(
-            lecture.addPage({{pipeline("gpipe", 8), pipeline("1f1b", 8)}, "pair", {}, example.question}));
+            lecture.addPage({{pipeline("gpipe", 8), pipeline("1f1b", 8)}, "timeline", {}, example.question}));
         QCOMPARE(leftOut.size(), 1);
         QCOMPARE(leftOut.front().c_str(),
                  "It leaves out the control “Schedule”, because its runs already differ in that.");

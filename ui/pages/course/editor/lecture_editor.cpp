@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/lessons/lecture/typed_text.h"
+#include "ui/pages/course/pictures/picture_file.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -10,6 +13,23 @@ Problems takeLeftOut(const Result<std::vector<std::string>>& result, QStringList
     if (!result) return result.problems();
     for (const std::string& sentence : *result) leftOut << QString::fromStdString(sentence);
     return {};
+}
+
+/// If the PDF is gone, the titles of the lecture's pages stand in for its own.
+SlideDeck deckInLecture(const Lesson& lesson, const LessonPicture& slide) {
+    if (const auto path = findPicture(lesson.folder, slide))
+        if (const auto deck = readSlideDeck(QString::fromStdString(*path));
+            deck && deck->titles.size() <= kMaxLessonPages)
+            return {slide.file, deck->titles};
+    SlideDeck deck{slide.file, {}};
+    for (const LessonPage& page : lesson.pages)
+        for (const LessonPicture& picture : page.pictures) {
+            const auto number = static_cast<std::size_t>(picture.slide);
+            if (picture.file != slide.file || number == 0 || number > kMaxLessonPages) continue;
+            deck.titles.resize(std::max(deck.titles.size(), number));
+            deck.titles[number - 1] = lineAsTyped(page.title);
+        }
+    return deck;
 }
 
 }  // namespace
@@ -69,6 +89,43 @@ QString LectureEditor::movePage(int from, int to) {
 QString LectureEditor::removePage(int page) {
     const int next = std::min(page, static_cast<int>(lecture_->lesson().pages.size()) - 2);
     return edit({tr("deleting the page")}, page, next, [&] { return lecture_->removePage(page); });
+}
+
+QString LectureEditor::addTextPage(int page, const QString& title) {
+    return edit({tr("adding the page")}, std::max(0, page - 1), page,
+                [&] { return lecture_->addTextPage(page, title.toStdString()); });
+}
+
+QString LectureEditor::addPicture(int page, const QString& file) {
+    if (QString why = whyNoPicture(file); !why.isEmpty()) return why;
+    return edit({tr("adding the picture")}, page, page,
+                [&] { return lecture_->addPicture(page, file.toStdString()); });
+}
+
+QString LectureEditor::removePictures(int page) {
+    return edit({tr("removing the picture")}, page, page, [&] { return lecture_->removePictures(page); });
+}
+
+QString LectureEditor::addSlides(int page, const QString& file) {
+    const auto deck = readSlideDeck(file);
+    if (!deck) return QString::fromStdString(deck.error());
+    return edit({tr("adding the slides")}, std::max(0, page - 1), page,
+                [&] { return lecture_->addSlides(page, *deck); });
+}
+
+QString LectureEditor::replaceSlides(int page, const QString& file) {
+    const auto deck = readSlideDeck(file);
+    if (!deck) return QString::fromStdString(deck.error());
+    const Lesson& lesson = lecture_->lesson();
+    const SlideDeck old =
+        deckInLecture(lesson, lesson.pages.at(static_cast<std::size_t>(page)).pictures.at(0));
+    return edit({tr("replacing the slides")}, page, page,
+                [&] { return lecture_->replaceSlides(old, *deck); });
+}
+
+QString LectureEditor::setView(int page, const ViewChoice& view, QStringList& leftOut) {
+    return edit({tr("changing the view")}, page, page,
+                [&] { return takeLeftOut(lecture_->setView(page, view), leftOut); });
 }
 
 QString LectureEditor::addQuestion(int page, const QuestionDraft& question) {

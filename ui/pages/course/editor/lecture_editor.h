@@ -30,11 +30,18 @@ class LectureEditor final : public QObject {
     void endTyping() { history_.endGesture(); }
     QString movePage(int from, int to);
     QString removePage(int page);
+    QString addTextPage(int page, const QString& title);
+    QString addPicture(int page, const QString& file);
+    QString removePictures(int page);
+    QString addSlides(int page, const QString& file);
+    /// Replaces the PDF from which this page has its slide.
+    QString replaceSlides(int page, const QString& file);
     QString addQuestion(int page, const QuestionDraft& question);
     QString changeQuestion(int page, const QuestionDraft& question);
     /// `leftOut` gets a sentence for each part of the subject that the page does not have.
     QString addPage(const PageSubject& subject, QStringList& leftOut);
     QString updatePage(int page, const PageSubject& subject, QStringList& leftOut);
+    QString setView(int page, const ViewChoice& view, QStringList& leftOut);
 
   Q_SIGNALS:
     /// Only the title or the text of this page has changed.

@@ -2,83 +2,30 @@
 
 #include <QApplication>
 #include <QBoxLayout>
+#include <QDropEvent>
+#include <QFileDialog>
+#include <QGridLayout>
 #include <QMouseEvent>
-#include <QPainter>
 #include <QScrollArea>
 #include <QTimer>
 #include <algorithm>
 
 #include "engine/lessons/quoted_text.h"
-#include "ui/kit/chart_text.h"
-#include "ui/kit/thumbnail.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/course/editor/page_tile.h"
 #include "ui/pages/course/editor/question_dialog.h"
+#include "ui/pages/document_files.h"
 
 namespace rondo::ui {
 
-/// A page's sketch and title. A question has a question mark instead of a sketch.
-class PageTile final : public Themed<QAbstractButton> {
-  public:
-    PageTile(std::optional<ThumbnailSubject> sketch, QWidget* parent)
-        : Themed(parent), sketch_(std::move(sketch)) {
-        setObjectName(QStringLiteral("pageTile"));
-        setCheckable(true);
-        QSizePolicy policy(QSizePolicy::Ignored, QSizePolicy::Fixed);
-        policy.setHeightForWidth(true);
-        setSizePolicy(policy);
-    }
-    void setTitle(const QString& title) {
-        if (std::exchange(title_, title) == title) return;
-        setText(QString(title).replace(u'&', QStringLiteral("&&")));
-    }
-    int heightForWidth(int width) const override {
-        const double text =
-            wrappedHeight(title_, titleFont(theme()), titleBox(QRectF(0, 0, width, 1)).width());
-        return std::max(theme().space(theme().sparse ? 12 : 15), static_cast<int>(text) + theme().space(3));
-    }
-    QSize sizeHint() const override { return {width(), heightForWidth(width())}; }
-
-  private:
-    void nextCheckState() override {}
-    QRectF sketchBox(const QRectF& tile) const {
-        const QSizeF size = QSizeF(theme().space(16), theme().space(11)) * (theme().sparse ? 0.75 : 1);
-        return {QPointF(tile.left() + theme().space(2), tile.center().y() - size.height() / 2), size};
-    }
-    QRectF titleBox(QRectF tile) const {
-        tile.setLeft(sketchBox(tile).right() + theme().space(2));
-        return tile.adjusted(0, 0, -theme().space(1), 0);
-    }
-    void paintEvent(QPaintEvent* /*event*/) override {
-        const Theme& look = theme();
-        const QRectF tile = QRectF(rect()).adjusted(1, 1, -1, -1);
-        QPainter painter(this);
-        painter.setRenderHint(QPainter::Antialiasing);
-        painter.setPen(QPen(isChecked() ? look.accent : look.border, hasFocus() ? 2 : 1));
-        painter.setBrush(isChecked() ? look.accentSoft : look.panel);
-        painter.drawRoundedRect(tile, kControlRadius, kControlRadius);
-        if (sketch_) {
-            paintThumbnail(painter, sketchBox(tile), *sketch_, look);
-        } else {
-            painter.setPen(look.accent);
-            painter.setFont(fontOf(look, TextStyle::Metric));
-            painter.drawText(sketchBox(tile), Qt::AlignCenter, QStringLiteral("?"));
-        }
-        painter.setPen(look.text);
-        painter.setFont(isChecked() ? titleFont(look) : bodyFont(look));
-        QTextOption wrapped(Qt::AlignVCenter);
-        wrapped.setWrapMode(QTextOption::WrapAtWordBoundaryOrAnywhere);
-        painter.drawText(titleBox(QRectF(rect())), title_, wrapped);
-    }
-
-    const std::optional<ThumbnailSubject> sketch_;
-    QString title_;
-};
-
 namespace {
 
-std::optional<ThumbnailSubject> sketchOfPage(const LessonPage& page, const LessonResults& results) {
-    if (page.question) return std::nullopt;
-    const RunSpec& spec = results.settings(page.view ? page.view->runs.back() : page.run).run().spec();
+PageTile::Sketch sketchOfPage(const LessonPage& page, LessonPlayer& player) {
+    if (page.question) return QStringLiteral("?");
+    if (!page.view && !page.pictures.empty()) return PictureFile(player.lesson(), page.pictures.front());
+    if (page.isWordsOnly()) return QStringLiteral("Aa");
+    const RunSpec& spec =
+        player.results().settings(page.view ? page.view->runs.back() : page.run).run().spec();
     if (!spec.cluster.sites.empty()) return ThumbnailSubject{QStringLiteral("runs/ring-order")};
     if (traitsOf(spec).collective == Collective::Ring && !traitsOf(spec).shardsModel())
         return ThumbnailSubject{QStringLiteral("runs/first-run")};
@@ -103,7 +50,7 @@ PageStrip::PageStrip(LessonPlayer& player, LectureEditor& editor, QWidget* paren
     list->setContentsMargins(0, 3, 0, 3);
     list->setSpacing(4);
     for (const LessonPage& page : player.lesson().pages) {
-        list->addWidget(tiles_.emplace_back(new PageTile(sketchOfPage(page, player.results()), body)));
+        list->addWidget(tiles_.emplace_back(new PageTile(sketchOfPage(page, player), body)));
         tiles_.back()->installEventFilter(this);
     }
     list->addStretch();
@@ -116,24 +63,59 @@ PageStrip::PageStrip(LessonPlayer& player, LectureEditor& editor, QWidget* paren
     scroll_->setFocusPolicy(Qt::NoFocus);
     scroll_->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
 
-    QPushButton* question = styledButton(tr("+ Question"), ButtonStyle::Secondary, this);
-    question->setToolTip(tr("Add a question after this page"));
-    QPushButton* remove = styledButton(tr("Delete page"), ButtonStyle::Link, this);
-    remove->setToolTip(tr("Delete this page. Undo (Ctrl+Z) brings it back."));
-    QLabel* hint = styledLabel(tr("To add a page, set it up in the Lab, and press Add to lecture."),
-                               TextStyle::Caption, this);
-    hint->setWordWrap(true);
-    auto* buttons = new QHBoxLayout;
-    buttons->addWidget(question, 1);
-    buttons->addWidget(remove);
     auto* column = new QVBoxLayout(this);
     column->addWidget(scroll_, 1);
-    column->addLayout(buttons);
-    column->addWidget(hint);
-    connect(question, &QPushButton::clicked, this, &PageStrip::addQuestion);
-    connect(remove, &QPushButton::clicked, this, [this] { report(editor_.removePage(shownPage())); });
+    column->addLayout(makeButtons());
+    parent->setAcceptDrops(true);
+    parent->installEventFilter(this);
     connect(&player, &LessonPlayer::changed, this, &PageStrip::refresh);
     refresh();
+}
+
+QLayout* PageStrip::makeButtons() {
+    auto* grid = new QGridLayout;
+    const auto add = [&](const QString& text, const QString& tip, ButtonStyle style, auto action) {
+        QPushButton* button = styledButton(text, style, this);
+        button->setToolTip(tip);
+        connect(button, &QPushButton::clicked, this, action);
+        return button;
+    };
+    const auto addSlides = [this] {
+        const QString file = askForFile(tr("Add slides"), tr("Slides (*.pdf)"));
+        if (!file.isEmpty()) report(editor_.addSlides(shownPage() + 1, file));
+    };
+    const auto replaceSlides = [this] {
+        const QString file = askForFile(tr("Replace the slides"), tr("Slides (*.pdf)"));
+        if (!file.isEmpty()) report(editor_.replaceSlides(shownPage(), file));
+    };
+    grid->addWidget(
+        add(tr("Add slides…"), tr("Add the pages of a PDF after this page. You can also drop it here."),
+            ButtonStyle::Secondary, addSlides),
+        0, 0);
+    grid->addWidget(
+        add(tr("+ Page"), tr("Add a page for a text or a picture after this page"), ButtonStyle::Secondary,
+            [this] { report(editor_.addTextPage(shownPage() + 1, tr("New page"))); }),
+        0, 1);
+    grid->addWidget(add(tr("+ Question"), tr("Add a question after this page"), ButtonStyle::Secondary,
+                        &PageStrip::addQuestion),
+                    1, 0);
+    grid->addWidget(add(tr("Delete page"), tr("Delete this page. Undo (Ctrl+Z) brings it back."),
+                        ButtonStyle::Link, [this] { report(editor_.removePage(shownPage())); }),
+                    1, 1);
+    replace_ = add(tr("Replace the slides…"),
+                   tr("Choose a newer version of this PDF. The other pages keep their places."),
+                   ButtonStyle::Link, replaceSlides);
+    QLabel* hint = styledLabel(tr("To add a run, set it up in the Lab, and press Add to lecture."),
+                               TextStyle::Caption, this);
+    hint->setWordWrap(true);
+    hint_ = hint;
+    for (QWidget* part : {hint_, replace_}) {
+        QSizePolicy policy = part->sizePolicy();
+        policy.setRetainSizeWhenHidden(true);
+        part->setSizePolicy(policy);
+        grid->addWidget(part, 2, 0, 1, 2);
+    }
+    return grid;
 }
 
 void PageStrip::themeChanged() {
@@ -158,6 +140,10 @@ void PageStrip::refresh() {
         tiles_[page]->setFocusPolicy(isShown ? Qt::StrongFocus : Qt::ClickFocus);
         if (isShown && !pressedAt_) scroll_->ensureWidgetVisible(tiles_[page], 0, theme().space(2));
     }
+    const std::vector<LessonPicture>& pictures = player_.page().pictures;
+    const bool hasSlide = pictures.size() == 1 && pictures.front().slide > 0;
+    replace_->setVisible(hasSlide);
+    hint_->setVisible(!hasSlide);
     if (hadFocus) takeFocus();
 }
 
@@ -187,6 +173,34 @@ void PageStrip::editQuestion() {
     askForQuestion(page + 1, existing, std::bind_front(&LectureEditor::changeQuestion, &editor_, page));
 }
 
+QString PageStrip::askForFile(const QString& title, const QString& filter) {
+    static QString folder = QDir::homePath();
+    const QString file = QFileDialog::getOpenFileName(window(), title, folder, filter);
+    if (!file.isEmpty()) folder = QFileInfo(file).path();
+    return file;
+}
+
+void PageStrip::askForPicture() {
+    const QString file = askForFile(tr("Add a picture"), tr("Pictures (*.png *.jpg *.jpeg *.gif *.pdf)"));
+    if (!file.isEmpty()) report(editor_.addPicture(shownPage(), file));
+}
+
+/// Slides land in the gap under the mouse, or else behind the page that is shown. That page gets a picture.
+bool PageStrip::takeDraggedFile(QEvent& event) {
+    if (event.type() == QEvent::DragLeave) dropLine_->hide();
+    auto* drag = dynamic_cast<QDropEvent*>(&event);
+    const QString file = drag && isVisible() ? droppedFile(*drag) : QString();
+    if (!isPdfFile(file) && !isImageFile(file)) return false;
+    drag->acceptProposedAction();
+    const QPoint point = drag->position().toPoint();
+    const bool choosesGap = isPdfFile(file) && geometry().contains(point);
+    const int page = choosesGap ? markGapAt(parentWidget()->mapToGlobal(point)) : shownPage() + 1;
+    if (!choosesGap || event.type() == QEvent::Drop) dropLine_->hide();
+    if (event.type() == QEvent::Drop)
+        report(isPdfFile(file) ? editor_.addSlides(page, file) : editor_.addPicture(shownPage(), file));
+    return true;
+}
+
 bool PageStrip::takeKey(const QKeyEvent& key) {
     if (key.key() == Qt::Key_Delete) {
         if (!key.isAutoRepeat()) report(editor_.removePage(shownPage()));
@@ -202,14 +216,18 @@ bool PageStrip::takeKey(const QKeyEvent& key) {
 
 void PageStrip::dragTo(QPoint global) {
     if (!dropGap_ && (global - *pressedAt_).manhattanLength() < QApplication::startDragDistance()) return;
+    dropGap_ = markGapAt(global);
+}
+
+int PageStrip::markGapAt(QPoint global) {
     const int y = scroll_->widget()->mapFromGlobal(global).y();
     const auto below =
         std::ranges::find_if(tiles_, [y](const PageTile* tile) { return tile->geometry().center().y() > y; });
-    dropGap_ = static_cast<int>(below - tiles_.begin());
     const int gap = below == tiles_.end() ? tiles_.back()->geometry().bottom() + 1 : (*below)->y() - 3;
     dropLine_->setGeometry(0, gap, scroll_->widget()->width(), 3);
     dropLine_->show();
     scroll_->ensureVisible(0, y, 0, theme().space(8));
+    return static_cast<int>(below - tiles_.begin());
 }
 
 void PageStrip::drop() {
@@ -220,6 +238,7 @@ void PageStrip::drop() {
 }
 
 bool PageStrip::eventFilter(QObject* watched, QEvent* event) {
+    if (watched == parent()) return takeDraggedFile(*event);
     if (event->type() == QEvent::KeyPress) return takeKey(*static_cast<QKeyEvent*>(event));
     const auto* mouse = dynamic_cast<QMouseEvent*>(event);
     if (!mouse) return false;

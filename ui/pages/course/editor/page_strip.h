@@ -15,8 +15,9 @@ namespace rondo::ui {
 class PageTile;
 
 /// The pages of a lecture, one below the other. A click or the arrow keys show a page. Dragging it, or Ctrl
-/// with an arrow key, moves it, and Delete removes it. Its pictures are sketches of the method, so that they
-/// give no result away. Thread: GUI only.
+/// with an arrow key, moves it, and Delete removes it. A run's picture is a sketch of its method, so that it
+/// gives no result away. It also takes the slides and pictures that are dropped on its parent. Thread: GUI
+/// only.
 class PageStrip final : public Themed<QFrame> {
     Q_OBJECT
   public:
@@ -24,6 +25,7 @@ class PageStrip final : public Themed<QFrame> {
     void takeFocus();
     /// Asks for the question of the page that is shown.
     void editQuestion();
+    void askForPicture();
 
   Q_SIGNALS:
     void refused(const QString& why);
@@ -39,7 +41,13 @@ class PageStrip final : public Themed<QFrame> {
     void report(const QString& why);
     void askForQuestion(int firstLaterPage, const std::optional<QuestionDraft>& existing,
                         const std::function<QString(const QuestionDraft&)>& save);
+    QLayout* makeButtons();
     void addQuestion();
+    /// Empty if the user has cancelled.
+    QString askForFile(const QString& title, const QString& filter);
+    bool takeDraggedFile(QEvent& event);
+    /// Marks the gap nearest to a point, and returns the page that follows it.
+    int markGapAt(QPoint global);
     bool takeKey(const QKeyEvent& key);
     void dragTo(QPoint global);
     void drop();
@@ -47,7 +55,7 @@ class PageStrip final : public Themed<QFrame> {
     LessonPlayer& player_;
     LectureEditor& editor_;
     QScrollArea* scroll_;
-    QWidget* dropLine_;
+    QWidget *dropLine_, *hint_ = nullptr, *replace_ = nullptr;
     std::vector<PageTile*> tiles_;
     std::optional<QPoint> pressedAt_;
     std::optional<int> dropGap_;  ///< the page before which a dragged one would land

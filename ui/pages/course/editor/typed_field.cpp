@@ -11,8 +11,10 @@ TypedField::TypedField(Part part, const QString& text, QWidget* parent) : QTextE
     const bool isTitle = part == Part::Title;
     setObjectName(isTitle ? QStringLiteral("typedTitle") : QStringLiteral("typedText"));
     setAccessibleName(isTitle ? tr("Title of the page") : tr("Text of the page"));
-    setPlaceholderText(isTitle ? tr("Title") : tr("Type your text here."));
+    setPlaceholderText(
+        isTitle ? tr("Title") : tr("Type your text here. You can use lists, **bold**, *italics* and links."));
     setAcceptRichText(false);
+    setAcceptDrops(false);  // a dropped picture belongs to the page
     setUndoRedoEnabled(false);
     setTabChangesFocus(true);
     setVerticalScrollBarPolicy(Qt::ScrollBarAlwaysOff);

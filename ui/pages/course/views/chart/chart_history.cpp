@@ -50,10 +50,42 @@ double liveHistoryValue(const RunStore& store, const Evaluated& test, const std:
         store, test.step, key == "epsilon" ? &TrustMeasured::epsilon : &TrustMeasured::backdoorAccuracy);
 }
 
+constexpr std::pair<Along, std::string_view> kAxisKeys[]{{Along::Steps, "step"},
+                                                         {Along::Steps, "round"},
+                                                         {Along::Seconds, "seconds"},
+                                                         {Along::Epochs, "epoch"},
+                                                         {Along::Bytes, "payload_bytes"}};
+
+/// What the report's history lacks comes from the events, as in the Lab.
+std::vector<QPointF> curveOfLab(const RunStore& store, Along along, CurveQuantity quantity) {
+    RunCurves curves;
+    curves.follow(store);
+    const double scale = infoOf(quantity).unit == CurveUnit::BitsPerSecond ? 1e-6 : 1;
+    std::vector<QPointF> points;
+    for (const CurvePoint& point : curves[quantity].points())
+        points.emplace_back(curves.xOf(point, along), scale * point.value);
+    return points;
+}
+
 }  // namespace
+
+Along alongOfKey(std::string_view x) {
+    return std::ranges::find(kAxisKeys, x, &std::pair<Along, std::string_view>::second)->first;
+}
+
+std::string keyOfAlong(Along along, const RunSpec& spec) {
+    if (along == Along::Steps && clientsOf(spec)) return "round";
+    return std::string(
+        std::ranges::find(kAxisKeys, along, &std::pair<Along, std::string_view>::first)->second);
+}
 
 std::vector<QPointF> chartHistoryOf(const StageScene& scene, const StageRun& run, const std::string& x,
                                     const std::string& y) {
+    constexpr std::string_view kInEveryHistory[]{"test_accuracy",      "train_loss", "test_loss",
+                                                 "consensus_distance", "epsilon",    "backdoor_accuracy"};
+    if (run.state == StageRun::State::Missing) return {};
+    if (x == "epoch" || !std::ranges::contains(kInEveryHistory, y))
+        return curveOfLab(*run.store, alongOfKey(x), quantityWithColumn(y).value());
     if (run.hasMetrics()) {
         const auto found = scene.reports.byName.find(run.name);
         return found == scene.reports.byName.end() ? std::vector<QPointF>()

@@ -25,8 +25,9 @@ std::string chartOption(const LessonView& view, std::string_view key, const std:
 
 ChartAxis chartAxisOf(const LessonView& view, std::string_view quantityKey, std::string_view scaleKey,
                       const std::string& label) {
-    return {.quantity = quantityNamed(chartOption(view, quantityKey, label)).value_or(Quantity::Number),
-            .log = chartOption(view, scaleKey, label) == "log"};
+    return {
+        .quantity = rondo::quantityNamed(chartOption(view, quantityKey, label)).value_or(Quantity::Number),
+        .log = chartOption(view, scaleKey, label) == "log"};
 }
 
 std::string chartLabelOf(const LessonNote& note) {

@@ -21,15 +21,25 @@ HistoryColumn historyColumnOf(const std::string& key, bool simulated) {
     const std::map<std::string, HistoryColumn> columns{
         {"step", {CurvesView::tr("Step"), Quantity::Count}},
         {"round", {CurvesView::tr("Communication round"), Quantity::Count}},
+        {"epoch", {CurvesView::tr("Epoch"), Quantity::Number}},
+        {"busiest_link_bit_per_s", {CurvesView::tr("Busiest link in Mbit/s"), Quantity::Number}},
         {"seconds", {simulated ? CurvesView::tr("Simulated time") : CurvesView::tr("Time"), Quantity::Time}},
         {"payload_bytes", {CurvesView::tr("Total bytes sent"), Quantity::Bytes}},
         {"test_accuracy", {CurvesView::tr("Test accuracy"), Quantity::Percent}},
         {"backdoor_accuracy", {CurvesView::tr("Attack success rate"), Quantity::Percent}},
+        {"worst_client_accuracy", {CurvesView::tr("Lowest client accuracy"), Quantity::Percent}},
         {"train_loss", {CurvesView::tr("Training loss"), Quantity::Number}},
         {"test_loss", {CurvesView::tr("Test loss"), Quantity::Number}},
         {"consensus_distance", {CurvesView::tr("Consensus distance"), Quantity::Number}},
         {"epsilon", {CurvesView::tr("Privacy loss ε"), Quantity::Number}}};
-    return columns.at(key);
+    if (const auto own = columns.find(key); own != columns.end()) return own->second;
+    const std::map<CurveUnit, Quantity> quantities{{CurveUnit::Fraction, Quantity::Percent},
+                                                   {CurveUnit::Count, Quantity::Count},
+                                                   {CurveUnit::Seconds, Quantity::Time},
+                                                   {CurveUnit::Bytes, Quantity::Bytes}};
+    const QuantityInfo& info = infoOf(quantityWithColumn(key).value());
+    return {info.titles.front(),
+            quantities.contains(info.unit) ? quantities.at(info.unit) : Quantity::Number};
 }
 
 /// The point of a curve at `x`; empty if the curve doesn't extend that far.
@@ -70,7 +80,8 @@ CurvesView::Line CurvesView::lineOf(std::size_t index, const ChartAxis& y) const
     // A federated round without any update has no training loss either.
     const bool mayBeGap =
         yKey() == "train_loss" && clientsOf(run.settings.spec()) && !run.store->signs().diverged;
-    const QString missingText = yKey().ends_with("loss") && !mayBeGap ? tr("Diverged") : tr("No value");
+    const QString missingText =
+        yKey().ends_with("loss") && !mayBeGap && !line.points.empty() ? tr("Diverged") : tr("No value");
     if (run.state == StageRun::State::Running)
         line.detail = finite ? tr("Running · %1").arg(y.valueText(line.points.back().y())) : tr("Running");
     else if (line.detail.isEmpty())

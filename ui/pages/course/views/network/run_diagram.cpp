@@ -8,6 +8,7 @@
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
+#include "ui/views/topology/held_messages.h"
 #include "ui/views/topology/map_diagram.h"
 #include "ui/views/topology/scene_metrics.h"
 
@@ -123,9 +124,11 @@ void RunDiagram::showReplay(double fraction, double longestStep) {
     const double length = store_->faults().empty() ? longestStep : replayed_.end - replayed_.begin;
     const double moment = std::min(replayed_.begin + fraction * length, replayed_.end);
     showMoment(canReplay() && fraction < 1 ? std::optional(moment) : std::nullopt);
+    isReplaying_ = true;
 }
 
 void RunDiagram::showMoment(std::optional<double> seconds) {
+    isReplaying_ = false;
     if (focus_.cursor() == seconds) return;
     focus_.setCursor(seconds);
     diagram_->layOut(pictureArea());  // workers may have joined or left
@@ -165,7 +168,11 @@ std::vector<QRectF> RunDiagram::paint(QPainter& painter) const {
     diagram_->paintStatic(painter, labels);
     diagram_->paintLive(painter, labels);
     if (scene_.showsMoment()) {
-        for (const TravellingMessage& one : diagram_->travellingMessages())
+        const std::vector<TravellingMessage> travelling = diagram_->travellingMessages();
+        if (!isReplaying_)
+            paintHeldMessages(painter, labels, theme, heldMessagesOf(*diagram_, scene_, travelling));
+        const bool hasTrails = !isReplaying_ && travelling.size() <= kMaxHeldMessages;
+        for (const TravellingMessage& one : travelling | std::views::take(hasTrails ? 0 : travelling.size()))
             if (const auto at =
                     diagram_->pointOn({one.message.from.value, one.message.to.value}, one.progress))
                 paintMessageDot(painter, *at, theme.communication, theme);

@@ -57,6 +57,7 @@ class RunDiagram {
     quint64 eventsSeen_ = 0;
     RunInterval replayed_;
     QRectF area_;
+    bool isReplaying_ = false;  ///< a moment that stands still has arrows instead of dots
 };
 
 }  // namespace rondo::ui

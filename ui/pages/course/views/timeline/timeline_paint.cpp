@@ -124,7 +124,7 @@ class TimelineRunPainter {
                 if (block.microBatch == kNone || block.begin <= 0 || block.end >= run_.seconds) continue;
                 const QRectF box = run_.boxOf(row, block.begin, block.end).adjusted(1, 0, -1, 0);
                 bool& all = numbered_.try_emplace(block.phase, true).first->second;
-                all = all && fits(box, QString::number(block.microBatch + 1), StageText::Small);
+                all = all && fits(box, QString::number(block.microBatch), StageText::Small);
             }
     }
 
@@ -155,7 +155,7 @@ class TimelineRunPainter {
             fits(box.adjusted(2, 0, -2, 0), push, StageText::Small))
             return block.direction == SliceBlock::Direction::Push ? push : pull;
         const auto found = numbered_.find(block.phase);
-        return found != numbered_.end() && found->second ? QString::number(block.microBatch + 1) : QString();
+        return found != numbered_.end() && found->second ? QString::number(block.microBatch) : QString();
     }
 
     /// A transfer that overlaps with a pass takes the lower part of its block.
