@@ -117,7 +117,7 @@ if(RONDO_UI)
     rondo_scripts(journeys test_lecture test_own_demo test_client_tables test_own_model test_classroom test_this_pc test_sites test_map
         test_dialogs test_browser test_own_schedule test_prices test_every_control test_kept_models test_private_class)
     rondo_scripts(scripts test_archive ARGUMENTS --verbose)
-    rondo_scripts(web test_run_page test_own_lesson test_course test_slides ARGUMENTS --verbose)
+    rondo_scripts(web test_run_page test_own_lesson test_edited_lesson test_course test_slides ARGUMENTS --verbose)
     # Measures, judges nothing: built by name, run by hand.
     foreach(bench bench_studies bench_timeline bench_window)
         add_executable(${bench} EXCLUDE_FROM_ALL bench/${bench}.cpp)

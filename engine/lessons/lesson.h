@@ -50,6 +50,7 @@ struct LessonTask {
     Kind kind = Kind::Run;
     std::string ask;
     std::string path, value;  ///< of a setting; `value` is also the kind of a fault
+    std::string name = {};    ///< of an `explain` block; may be empty
 };
 
 /// Source code that takes the place of a view.
@@ -90,6 +91,7 @@ struct Lesson {
     int minutes = 0;
     std::vector<LessonRun> runs;
     std::vector<LessonPage> pages;
+    std::string id = {};      ///< from its Id: line; answers stay with it when it is renamed
     std::string folder = {};  ///< of its file, as an absolute path; readLesson() sets it
 
     /// True if engine/stored has converted its pages. They have no limits and quote no results, and their

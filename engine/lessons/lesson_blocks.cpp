@@ -125,6 +125,7 @@ LessonTask taskIn(const LessonBlock& block, LineProblems& problems) {
     using Kind = LessonTask::Kind;
     LessonTask task;
     task.line = block.line;
+    task.name = block.name;
     task.kind = block.kind == "run" ? Kind::Run : block.kind == "explain" ? Kind::Explain : Kind::Setting;
     for (const LessonBlock::Line& line : block.lines) {
         if (line.key == "ask") {

@@ -34,6 +34,8 @@ struct LessonQuestion : Question {
     /// the range for a number and a tenth for a curve.
     std::optional<double> within;
     std::vector<Reply> replies;
+    /// Changes with what it asks, but not with its words (lasting_answers.h). readLesson() sets it.
+    std::string version = {};
 
     /// The indices of the options in the order in which they are offered. An order is offered alphabetically,
     /// and rotated by one if that would be correct.

@@ -93,7 +93,7 @@ class LessonReader {
     }
     void readHead() {
         if (takes("# ", lesson_.title) || takes("Subtitle: ", lesson_.subtitle) ||
-            takes("Group: ", lesson_.group) || takes("Learn: ", lesson_.learn))
+            takes("Group: ", lesson_.group) || takes("Learn: ", lesson_.learn) || takes("Id: ", lesson_.id))
             return;
         hasMinutes_ = hasMinutes_ || now_.starts_with("Minutes: ");
         if (std::string number; takes("Minutes: ", number))
@@ -103,7 +103,7 @@ class LessonReader {
         else if (!trimmed(now_).empty())
             problems_.add(line_, "unexpected text \"" + std::string(trimmed(now_)) +
                                      "\" before the first page; use # Title, Format:, Subtitle:, Group:, "
-                                     "Minutes:, Learn: or ## Page");
+                                     "Minutes:, Learn:, Id: or ## Page");
     }
     static int wholeNumber(const std::string& text) {
         return static_cast<int>(std::min(1e6, std::max(0.0, typedNumber(text, true).value())));

@@ -9,6 +9,7 @@
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/base/version.h"
+#include "engine/lessons/lasting_answers.h"
 #include "engine/lessons/lesson_blocks.h"
 #include "engine/lessons/page_recording.h"
 #include "engine/lessons/quoted_text.h"
@@ -239,8 +240,11 @@ Result<Lesson> readLessonText(std::string_view text, const std::string& file, co
         for (LessonControl& control : page.controls) findStart(*lesson, control, presets, problems);
     }
     if (!problems.empty()) return problems.in(file);
-    for (const LessonPage& page : lesson->pages)
-        if (page.question && page.question->revealedOn) withholdAnswer(*lesson, *page.question, presets);
+    for (LessonPage& page : lesson.value().pages) {
+        if (!page.question) continue;
+        page.question->version = versionOf(*lesson, *page.question);
+        if (page.question->revealedOn) withholdAnswer(*lesson, *page.question, presets);
+    }
     return lesson;
 }
 

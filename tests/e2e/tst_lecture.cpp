@@ -335,6 +335,23 @@ class TestLecture final : public QObject {
         QCOMPARE(folder_->read("Week 6/Week 6.md"), texts.last());
     }
 
+    void wordsThatCannotBeSaved_surviveTurningThePage_untilReload() {
+        QVERIFY(runRing(2) && add() && showPage(0));
+        folder_->write("Week 6/Week 6.md",
+                       folder_->read("Week 6/Week 6.md").replace("Hello.", "Theirs.").toStdString());
+        QTest::mouseClick(screen().findChild<TypedField*>("typedText")->viewport(), Qt::LeftButton);
+        for (int line = 0; line < 60; ++line) press(Qt::Key_Return);
+        QTest::keyClicks(window_->focusWidget(), "Mine.");
+        settleLayouts();
+        const auto* field = screen().findChild<TypedField*>("typedText");
+        QVERIFY(field->viewport()->visibleRegion().contains(field->cursorRect().center()));
+        QVERIFY(window_->messages().text().contains("Another program") && comesToShow(*window_, "Not saved"));
+        keepPicture(*window_, "lecture-unsaved");
+        QVERIFY(showPage(1) && showPage(0) && player().page().text.ends_with("Mine."));
+        QVERIFY(clickOn(*window_, "Reload") && comesToShow(*window_, "All results are stored"));
+        QCOMPARE(player().page().text, "Theirs.");
+    }
+
     void aPresentation_asksAfresh_andPhonesGetTheResultOnItsPage() {
         QVERIFY(runRing(2) && add() && runRing(3) && add() && showPage(0) && addNumberQuestion());
         const double milliseconds = 1000 * window_->store().result()->seconds / 8;

@@ -2,6 +2,7 @@
 
 #include <QDir>
 #include <QJsonDocument>
+#include <QRegularExpression>
 #include <QUrl>
 #include <algorithm>
 #include <stdexcept>
@@ -87,25 +88,47 @@ void checkSiteFolder(const QDir& folder, const QStringList& names) {
     }
 }
 
+/// Lectures are exported week by week, so their place in one export says nothing.
+bool isNumbered(const Lesson& lesson) {
+    return !lesson.group.empty();
+}
+
 QByteArray lessonCardHtml(const SiteLesson& one, int number, const QString& resources) {
     QByteArray html = "<a class=\"card\" href=\"" + htmlText(one.link()) + "\">";
     if (const auto subject = subjectOfLesson(one.source, resources))
         html += "<img alt=\"\" src=\"data:image/svg+xml;base64," +
                 thumbnailSvg(*subject, Theme::light()).toBase64() + "\">";
     const Lesson& lesson = one.lesson;
-    const QString place = lesson.minutes > 0 ? tr("Lesson %1 · %2 min").arg(number).arg(lesson.minutes)
-                                             : tr("Lesson %1").arg(number);
+    QString place = isNumbered(lesson) ? tr("Lesson %1").arg(number) : tr("Lecture");
+    if (lesson.minutes > 0) place = tr("%1 · %2 min").arg(place).arg(lesson.minutes);
     const QString aim = lesson.learn.empty() ? QString::fromStdString(counted(lesson.pages.size(), "page"))
                                              : tr("Learn %1.").arg(QString::fromStdString(lesson.learn));
     return html + "<span class=\"muted\">" + htmlText(place) + "</span><h2>" + htmlText(one.title()) +
            "</h2><p class=\"muted\">" + htmlText(aim) + "</p></a>\n";
 }
 
-QByteArray courseIndexPage(const std::vector<SiteLesson>& lessons, const QString& resources) {
-    QByteArray cards;
-    int number = 0;
-    for (const SiteLesson& one : lessons) cards += lessonCardHtml(one, ++number, resources);
-    return exportedPage(resources, "index.html", tr("Distributed machine learning"), {{"LESSONS", cards}});
+/// Earlier exports into this folder keep their cards, as long as their pages are there.
+QByteArray courseIndexPage(const std::vector<SiteLesson>& lessons, const QString& resources,
+                           const QDir& folder) {
+    static const QRegularExpression kCard(QStringLiteral(R"re(<a class="card" href="([^"/]+)">.*</a>\n)re"));
+    std::vector<std::pair<QString, QByteArray>> cards;  // with their links
+    QFile earlier(folder.filePath(kCourseIndex));
+    const QString html = earlier.open(QIODevice::ReadOnly) ? QString::fromUtf8(earlier.readAll()) : QString();
+    for (const QRegularExpressionMatch& card : kCard.globalMatch(html))
+        if (isExportedPage(folder.filePath(QUrl::fromPercentEncoding(card.captured(1).toLatin1()))))
+            cards.emplace_back(card.captured(1), card.captured().toUtf8());
+    const auto isExportedNow = [&](const auto& card) {
+        return std::ranges::contains(lessons, card.first, &SiteLesson::link);
+    };
+    const auto place = std::ranges::find_if(cards, isExportedNow) - cards.begin();
+    std::erase_if(cards, isExportedNow);
+    for (int number = 0; const SiteLesson& one : lessons) {
+        cards.emplace(cards.begin() + place + number, one.link(), lessonCardHtml(one, number + 1, resources));
+        ++number;
+    }
+    QByteArray all;
+    for (const auto& [link, card] : cards) all += card;
+    return exportedPage(resources, "index.html", tr("Distributed machine learning"), {{"LESSONS", all}});
 }
 
 QJsonObject placeInCourse(const std::vector<SiteLesson>& lessons, std::size_t index,
@@ -114,7 +137,7 @@ QJsonObject placeInCourse(const std::vector<SiteLesson>& lessons, std::size_t in
     const AnswersFile blank =
         blankAnswers(one.lesson, isBuiltInLesson(one.source.toStdString(), resources.toStdString()));
     QJsonObject data{
-        {"number", static_cast<int>(index) + 1},
+        {"number", isNumbered(one.lesson) ? static_cast<int>(index) + 1 : 0},
         {"blankAnswers", QJsonDocument::fromJson(QByteArray::fromStdString(answersText(blank))).object()}};
     if (index + 1 < lessons.size())
         data["next"] =
@@ -174,7 +197,7 @@ void CourseSite::write(const QString& folder, const std::vector<Files>& files) c
         if (const QString problem = saveFile(QDir(folder).filePath(name), html); !problem.isEmpty())
             throw std::runtime_error(problem.toStdString());
     };
-    const QByteArray index = courseIndexPage(lessons_, resources_);
+    const QByteArray index = courseIndexPage(lessons_, resources_, QDir(folder));
     for (std::size_t lesson = 0; lesson < lessons_.size(); ++lesson) {
         save(lessons_[lesson].page, files[lesson].html);
         if (!files[lesson].pdf.isEmpty()) save(lessons_[lesson].slides(), files[lesson].pdf);

@@ -8,6 +8,7 @@
 #include "ui/run/form/question_page.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/answer_view.h"
+#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
@@ -139,6 +140,35 @@ Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
         return labRefusal(tr("This run was not recorded, so a page cannot keep it."));
     subject.runs.push_back(runInStore(lab.controller.store(), lab.controller.recordingFile(), lab.kept));
     return subject;
+}
+
+Result<DemoSubject> demoInLab(const LabSubjectParts& lab) {
+    const Preset& example = lab.document.example();
+    if (example.question.measures(Metric::ReconstructionError))
+        return labRefusal(tr("This example has no training runs that a lecture could keep."));
+    DemoSubject demo{.all = {.runs = {},
+                             .picture = example.picture.toStdString(),
+                             .question = lab.kept.question(),
+                             .hint = example.hint.toStdString()}};
+    std::vector<std::optional<RunSpec>> valid;
+    AnswerGrid grid{{{}}};
+    for (const std::optional<RunSpec>& spec : lab.question.alternatives()) {
+        grid.columns.front().emplace_back();
+        if (!spec) continue;
+        const PageSubject::Run& run = demo.all.runs.emplace_back(runOfSettings(*spec, lab.modes.answers()));
+        if (run.recording.empty())
+            return labRefusal(
+                tr("Not all alternatives have a recording. Press Run all, and then add the example again."));
+        grid.columns.front().back().outcome = lab.modes.answers().resultOf(*spec)->outcome;
+        if (isSameRun(*spec, lab.document.validSpec())) demo.chosen = valid.size();
+        valid.push_back(spec);
+    }
+    if (valid.size() < 2) return labRefusal(tr("With these settings, the example has no two alternatives."));
+    demo.contrast = contrastIn(valid, *valid[demo.chosen], demo.all.question);
+    const AnswerFigure answer = figureOfDemo(example, grid);
+    demo.conclusion = answer.wordings.value(0).toStdString();
+    demo.why = answer.why.toStdString();
+    return demo;
 }
 
 void showCurvesOf(const LessonView& view, CurvePlot& curves) {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "engine/lessons/lecture/page_draft.h"
+#include "engine/lessons/lecture/demo_pages.h"
 
 namespace rondo::ui {
 
@@ -29,6 +29,9 @@ struct LabSubjectParts {
 /// demo's answer; the ticked runs; or else the one run. The Lab ticks the previous run by itself, so that
 /// counts only in the large chart, and in the large curves of a new page. Thread: GUI only.
 Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage);
+
+/// The open demo with the results that its alternatives have had. The problem says why it is not complete.
+Result<DemoSubject> demoInLab(const LabSubjectParts& lab);
 
 /// Gives the Lab's curves the quantity, the axis and the scale of a page's.
 void showCurvesOf(const LessonView& view, CurvePlot& curves);

@@ -1,13 +1,15 @@
 #include "ui/window/lecture_builder.h"
 
-#include <QDir>
-#include <QFileDialog>
+#include <QFileInfo>
 #include <QHBoxLayout>
 #include <QMenu>
+#include <QMessageBox>
 
 #include "engine/lessons/view_kinds.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/course/editor/lecture_dialogs.h"
 #include "ui/pages/course/lesson_guide.h"
+#include "ui/pages/lab/example_answers.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/window/lab_modes.h"
@@ -20,18 +22,23 @@ LectureBuilder::LectureBuilder(const Parts& parts)
       parts_(parts),
       add_(windowAction(parts.window, tr("Add to lecture"), {QKeySequence(Qt::CTRL | Qt::Key_E)})),
       addToNew_(windowAction(parts.window, tr("Add to a new lecture…"))),
+      addDemo_(
+          windowAction(parts.window, tr("Add the whole example"), {},
+                       tr("Append its question as a vote, a narrated step and its answer to the lecture"))),
       update_(windowAction(
           parts.window, tr("Update the page"), {},
           tr("Replace the run of the page that you have opened in the Lab by the one on the screen"))) {
     connect(add_, &QAction::triggered, this, [this] { request(Request::Add); });
     connect(addToNew_, &QAction::triggered, this, [this] { request(Request::AddToNew); });
+    connect(addDemo_, &QAction::triggered, this, [this] { request(Request::AddDemo); });
     connect(update_, &QAction::triggered, this, [this] { request(Request::Update); });
     // Queued, so that the Lab has listed the run by then.
     const auto onState = [this] {
-        if (parts_.lab.controller.busy()) return;
-        if (viewToShow_) showViewOfPage();
-        if (const auto what = std::exchange(waiting_, std::nullopt)) carryOut(*what);
+        if (viewToShow_ && !parts_.lab.controller.busy()) showViewOfPage();
+        if (waiting_ && !mustWait(*waiting_)) carryOut(*std::exchange(waiting_, std::nullopt));
     };
+    connect(&parts.lab.modes.answers(), &ExampleAnswers::changed, this, onState, Qt::QueuedConnection);
+    connect(&parts.lab.document, &SettingsDocument::exampleChanged, this, &LectureBuilder::refresh);
     connect(&parts.lab.controller, &RunController::stateChanged, this, onState, Qt::QueuedConnection);
     connect(&parts.lab.document, &SettingsDocument::changed, this, [this] {
         if (std::exchange(waiting_, std::nullopt))
@@ -50,7 +57,7 @@ LectureBuilder::LectureBuilder(const Parts& parts)
 
 void LectureBuilder::fillMenu(QMenu& menu) {
     menu.addAction(tr("New lecture…"), this, &LectureBuilder::beginLecture);
-    menu.addActions({add_, addToNew_, update_});
+    menu.addActions({add_, addDemo_, addToNew_, update_});
 }
 
 QWidget* LectureBuilder::makeButtons() {
@@ -70,6 +77,18 @@ QWidget* LectureBuilder::makeButtons() {
         connect(action, &QAction::changed, button, follow);
         follow();
     }
+    QPushButton* more = styledButton(QStringLiteral("▾"), ButtonStyle::Link, buttons);
+    more->setObjectName(QStringLiteral("lectureChoices"));
+    more->setAccessibleName(tr("More ways to add to the lecture"));
+    more->setToolTip(more->accessibleName());
+    more->setFocusPolicy(Qt::NoFocus);
+    row->addWidget(more);
+    auto* menu = new QMenu(more);
+    menu->addActions({addDemo_, addToNew_});
+    connect(more, &QPushButton::clicked, menu,
+            [more, menu] { menu->popup(more->mapToGlobal(more->rect().bottomLeft())); });
+    connect(add_, &QAction::enabledChanged, more, &QWidget::setVisible);
+    more->setVisible(add_->isEnabled());
     return buttons;
 }
 
@@ -91,42 +110,37 @@ void LectureBuilder::refresh() {
                                   ? tr("Begin a lecture with a page of what is on the screen (Ctrl+E)")
                                   : tr("Append what is on the screen to “%1” (Ctrl+E)").arg(lecture)));
     for (QAction* action : {add_, addToNew_}) action->setEnabled(isLabShown_);
+    const Preset& example = parts_.lab.document.example();
+    addDemo_->setEnabled(isLabShown_ && example.isDemo() && example.problems.empty());
     update_->setEnabled(isLabShown_ && pageInLab() != kNone);
 }
 
-void LectureBuilder::request(Request what) {
+bool LectureBuilder::mustWait(Request what) const {
+    if (what == Request::AddDemo) return parts_.lab.modes.answers().isRunning();
     const RunController& controller = parts_.lab.controller;
-    const bool waits = controller.busy() && !controller.playing() && !parts_.lab.modes.pair().isActive();
-    if (!waits) return carryOut(what);
+    return controller.busy() && !controller.playing() && !parts_.lab.modes.pair().isActive();
+}
+
+void LectureBuilder::request(Request what) {
+    if (what == Request::AddDemo) parts_.lab.modes.answers().runForPresentation();
+    if (!mustWait(what)) return carryOut(what);
     waiting_ = what;
-    parts_.messages.withdraw(
-        std::exchange(report_, tr("The page gets this run as soon as it has finished.")));
+    parts_.messages.withdraw(report_);
+    report_ = what == Request::AddDemo
+                  ? tr("The lecture gets the example as soon as all its alternatives have run.")
+                  : tr("The page gets this run as soon as it has finished.");
     parts_.messages.show(Severity::Information, report_);
 }
 
 bool LectureBuilder::openLecture(bool asksWhere) {
     LectureEditor& editor = parts_.lessons.editor();
     QString file = parts_.session.text(kLectureKey);
-    if (asksWhere || !QFileInfo(file).isFile()) {
-        file = QFileDialog::getSaveFileName(
-            &parts_.window, tr("Name the lecture, and choose where to keep its folder"),
-            QDir(parts_.session.folder()).filePath(tr("Lecture")), tr("Lectures (*.md)"), nullptr,
-            QFileDialog::DontConfirmOverwrite);
-        if (file.isEmpty()) return false;
-        parts_.session.keepFolderOf(file);
-    }
-    if (const QFileInfo chosen(file); !chosen.isFile()) {
-        const QString title = isLessonFile(file) ? chosen.completeBaseName() : chosen.fileName();
-        // The dialog may have been left inside of another lecture's folder.
-        QDir place = chosen.dir();
-        if (place.exists(place.dirName() + QStringLiteral(".md"))) place.cdUp();
-        file = place.filePath(title + u'/' + title + QStringLiteral(".md"));
-        if (!QFileInfo::exists(file)) {
-            editor.create(file, title);
-            return true;
-        }
-    }
-    const QString problem = editor.open(file);
+    if (asksWhere || !(QFileInfo(file).isFile() || editor.isUnsaved()))
+        file = askForLectureFile(parts_.window, parts_.session);
+    if (file.isEmpty()) return false;
+    const bool isNew = !QFileInfo::exists(file) && !(editor.isUnsaved() && file == editor.file());
+    const QString problem =
+        isNew ? editor.create(file, QFileInfo(file).completeBaseName()) : editor.open(file);
     if (!problem.isEmpty()) parts_.messages.show(Severity::Error, problem);
     return problem.isEmpty();
 }
@@ -141,8 +155,45 @@ void LectureBuilder::beginLecture() {
     QMetaObject::invokeMethod(this, &LectureBuilder::lectureWanted, Qt::QueuedConnection);
 }
 
+bool LectureBuilder::confirmQuit() {
+    const LectureEditor& editor = parts_.lessons.editor();
+    if (!waiting_ && !editor.isUnsaved()) return true;
+    const QString loss = waiting_ ? tr("A page of your lecture is waiting for its run. If you quit now, the "
+                                       "lecture does not get it.")
+                                  : tr("Your lecture has words that could not be saved. To keep them, choose "
+                                       "Save as… in the lecture.");
+    QMessageBox box(QMessageBox::Question, tr("Quit Rondo?"), loss, QMessageBox::NoButton, &parts_.window);
+    const QPushButton* quit = box.addButton(tr("&Quit"), QMessageBox::DestructiveRole);
+    box.setDefaultButton(box.addButton(QMessageBox::Cancel));
+    box.exec();
+    return box.clickedButton() == quit;
+}
+
+void LectureBuilder::addDemo() {
+    const Result<DemoSubject> demo = demoInLab(parts_.lab);
+    if (!demo) return parts_.messages.show(Severity::Warning, QString::fromStdString(demo.error()));
+    if (!openLecture(false)) return;
+    LectureEditor& editor = parts_.lessons.editor();
+    const std::size_t first = editor.lecture().lesson().pages.size() + 1;
+    if (const QString problem = editor.addDemo(*demo); !problem.isEmpty())
+        return parts_.messages.show(Severity::Warning, problem);
+    const Lesson& lesson = editor.lecture().lesson();
+    announce({tr("Added pages %1 to %2 to “%3”.")
+                  .arg(first)
+                  .arg(lesson.pages.size())
+                  .arg(QString::fromStdString(lesson.title))});
+}
+
+void LectureBuilder::announce(const QStringList& sentences) {
+    parts_.session.keep(kLectureKey, parts_.lessons.editor().file());
+    report_ = sentences.join(u' ');
+    parts_.messages.offer(
+        report_, tr("Show the page"), [this] { Q_EMIT lectureWanted(); }, Severity::Information);
+}
+
 void LectureBuilder::carryOut(Request what) {
     parts_.messages.withdraw(report_);
+    if (what == Request::AddDemo) return addDemo();
     const Result<PageSubject> subject = subjectInLab(parts_.lab, what == Request::Update);
     if (!subject) return parts_.messages.show(Severity::Warning, QString::fromStdString(subject.error()));
     if (!openLecture(what == Request::AddToNew)) return;
@@ -155,15 +206,12 @@ void LectureBuilder::carryOut(Request what) {
     const QString problem =
         updates ? editor.updatePage(page, *subject, sentences) : editor.addPage(*subject, sentences);
     if (!problem.isEmpty()) return parts_.messages.show(Severity::Warning, problem);
-    parts_.session.keep(kLectureKey, editor.file());
     if (std::ranges::any_of(subject->runs, [](const PageSubject::Run& run) { return run.recording.empty(); }))
         sentences.prepend(tr("Its settings have not run yet, so press Prepare in the lecture."));
     sentences.prepend((updates ? tr("Updated page %1 of “%2”.") : tr("Added page %1 to “%2”."))
                           .arg(page + 1)
                           .arg(QString::fromStdString(editor.lecture().lesson().title)));
-    report_ = sentences.join(u' ');
-    parts_.messages.offer(
-        report_, tr("Show the page"), [this] { Q_EMIT lectureWanted(); }, Severity::Information);
+    announce(sentences);
 }
 
 /// The Lab gets the last run of the page. Its recording is shown unless it is missing or a control has moved.

@@ -35,14 +35,19 @@ class LectureBuilder final : public QObject {
     void setLabShown(bool on);
     /// Asks for its name, and begins it with a title page.
     void beginLecture();
+    /// Asks first if quitting would lose a page or words.
+    bool confirmQuit();
 
   Q_SIGNALS:
     void lectureWanted();
 
   private:
-    enum class Request { Add, AddToNew, Update };
+    enum class Request { Add, AddToNew, AddDemo, Update };
     void request(Request what);
     void carryOut(Request what);
+    void addDemo();
+    void announce(const QStringList& sentences);
+    bool mustWait(Request what) const;
     /// False if the user has cancelled, or if a message says why the lecture cannot be edited.
     bool openLecture(bool asksWhere);
     void openPageInLab();
@@ -52,9 +57,9 @@ class LectureBuilder final : public QObject {
     void refresh();
 
     const Parts parts_;
-    QAction *add_, *addToNew_, *update_;
+    QAction *add_, *addToNew_, *addDemo_, *update_;
     bool isLabShown_ = true;
-    std::optional<Request> waiting_;  ///< for the end of the run on the screen
+    std::optional<Request> waiting_;  ///< for the end of the run on the screen, or of a demo's runs
     QString lectureInLab_;
     std::string runInLab_;  ///< names the page that was opened in the Lab, wherever it moves
     std::optional<LessonView> viewToShow_;

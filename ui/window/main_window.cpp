@@ -51,6 +51,7 @@
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/lab_modes.h"
+#include "ui/window/lecture_builder.h"
 #include "ui/window/menus.h"
 #include "ui/window/page_switcher.h"
 #include "ui/window/presentation.h"
@@ -298,6 +299,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
                                controller_.state() != RunController::State::Stopping &&
                                controller_.store().spec().runOn == RunOn::Lab;
     if (trainsInClass && !confirmEndOfClassRun(*this)) return event->ignore();
+    if (!lecture_->confirmQuit()) return event->ignore();
     // Unsaved settings are kept in the session and come back next time.
     presentation_->end();
     session_.keep("geometry", saveGeometry());

@@ -17,17 +17,20 @@ constexpr std::string_view kAnswersFormat = "rondo-answers";
 
 void answersFields(auto& io, auto& file) {
     io("lesson", file.lesson, 1);
+    io.optional("id", file.id);
     io("title", file.title);
     io("built_in", file.builtIn);
     io("student", file.student);
     io.defaulted("saved", file.saved);
     io.objects("predictions", file.predictions, [](auto& entry, auto& prediction) {
         entry("question", prediction.question, 1);
+        entry.optional("version", prediction.version);
         entry.optional("options", prediction.options);
         entry("answer", prediction.answer);
         entry.optional("result", prediction.result);
     });
     io.objects("explanations", file.explanations, [](auto& entry, auto& explanation) {
+        entry.optional("name", explanation.name);
         entry("ask", explanation.ask);
         entry("text", explanation.text);
     });
@@ -105,11 +108,14 @@ bool isBuiltInLesson(const std::string& file, const std::string& resources) {
 
 AnswersFile blankAnswers(const Lesson& lesson, bool builtIn) {
     AnswersFile answers{.lesson = lesson.name, .title = lesson.title, .builtIn = builtIn};
+    answers.id = lesson.id.empty() ? lesson.name : lesson.id;
     for (const LessonPage& page : lesson.pages) {
         if (page.question)
-            answers.predictions.push_back({page.question->name, page.question->forClass().options});
+            answers.predictions.push_back({.question = page.question->name,
+                                           .options = page.question->forClass().options,
+                                           .version = page.question->version});
         if (page.task && page.task->kind == LessonTask::Kind::Explain)
-            answers.explanations.push_back({page.task->ask});
+            answers.explanations.push_back({.ask = page.task->ask, .name = page.task->name});
     }
     return answers;
 }

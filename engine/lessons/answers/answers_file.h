@@ -16,9 +16,11 @@ struct AnswersFile {
         std::vector<std::string> options;  ///< as they were offered, without their numbers filled in
         AnswerValues answer;               ///< empty if there is none
         AnswerValues result;  ///< the measured number or curve that the student saw; may be empty
+        std::string version = {};  ///< of the question
     };
     struct Explanation {
         std::string ask, text;
+        std::string name = {};
     };
 
     std::string lesson, title;
@@ -27,6 +29,8 @@ struct AnswersFile {
     std::string saved;  ///< ISO 8601 in UTC
     std::vector<Prediction> predictions;
     std::vector<Explanation> explanations;
+    /// The lesson's id, or else its name. Files without one have no versions and names either.
+    std::string id = {};
 };
 
 inline constexpr int kAnswersVersion = 1;

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
+#include "engine/lessons/lasting_answers.h"
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/quoted_text.h"
 
@@ -15,8 +17,8 @@ namespace rondo {
 
 namespace {
 
-/// For each text that the student saw, its index among the lesson's present texts, or kNone. If no text has
-/// moved, been added or been removed, those that differ count as reworded.
+/// For a file without ids: the index of each text that the student saw among the lesson's present texts, or
+/// kNone. If no text has moved, been added or been removed, those that differ count as reworded.
 std::vector<int> presentIndices(const std::vector<std::string>& seen,
                                 const std::vector<std::string>& present) {
     std::vector<int> indices;
@@ -34,7 +36,9 @@ std::vector<int> presentIndices(const std::vector<std::string>& seen,
 
 /// The answer with the present indices of its options; empty if the lesson no longer has one of them.
 AnswerValues withPresentOptions(const AnswersFile::Prediction& prediction, const Question& offered) {
-    const std::vector<int> indices = presentIndices(prediction.options, offered.options);
+    std::vector<int> indices = presentIndices(prediction.options, offered.options);
+    if (!prediction.version.empty()) indices = placesOfOptions(prediction.options, offered.options);
+    if (!prediction.version.empty() && std::ranges::contains(indices, kNone)) return {};
     AnswerValues answer;
     for (const double seen : prediction.answer) answer.push_back(indices[static_cast<std::size_t>(seen)]);
     return whyNoAnswer(offered, answer).empty() ? answer : AnswerValues();
@@ -47,7 +51,8 @@ AnswerValues keyResult(const AnswerKey& key, const LessonQuestion& question) {
         const LessonRun* run = key.lesson.run(name.empty() ? question.run : name);
         if (name == "previous") run = key.lesson.run(key.lesson.run(question.run)->previous);
         if (!run || run->page == kNone) return false;
-        return key.lesson.pages[static_cast<std::size_t>(run->page)].task->kind == LessonTask::Kind::Fault;
+        const auto& task = key.lesson.pages[static_cast<std::size_t>(run->page)].task;
+        return task && task->kind == LessonTask::Kind::Fault;
     };
     const auto names = namesIn(question.figure);
     if (!names || std::ranges::any_of(*names, hadFault, &FigureName::run)) return {};
@@ -74,6 +79,10 @@ PredictionGrade gradePrediction(const AnswersFile::Prediction& prediction, const
     const Question offered = question.forClass();
     Question seen = offered;
     seen.options = prediction.options;
+    if (!prediction.version.empty() && prediction.version != question.version) {
+        note("has been changed since the student answered it.");
+        return {Undecided};
+    }
     const bool fits =
         seen.options.size() <= Question::kMostOptions && seen.options.empty() != seen.hasOptions();
     if (const std::string why = fits ? whyNoAnswer(seen, prediction.answer) : "its options do not fit";
@@ -109,10 +118,19 @@ std::vector<std::string> asksOf(const AnswersFile& answers) {
     return asks;
 }
 
+std::vector<AskedExplanation> blocksOf(const AnswersFile& answers) {
+    std::vector<AskedExplanation> blocks;
+    for (const AnswersFile::Explanation& explanation : answers.explanations)
+        blocks.push_back({explanation.name, explanation.ask});
+    return blocks;
+}
+
 void addExplanations(LessonGrade& grade, const AnswersFile& answers, const AnswersFile& blank) {
     constexpr std::size_t kMaxCellCharacters = 16'000;  // spreadsheets refuse cells of 32,768 UTF-16 units
     grade.explanations.resize(blank.explanations.size());
-    const std::vector<int> indices = presentIndices(asksOf(answers), asksOf(blank));
+    const std::vector<int> indices = answers.id.empty()
+                                         ? presentIndices(asksOf(answers), asksOf(blank))
+                                         : placesOfExplanations(blocksOf(answers), blocksOf(blank));
     bool unplaced = false;
     for (std::size_t i = 0; i < indices.size(); ++i) {
         std::string text = writtenWords(answers.explanations[i].text, kMaxCellCharacters);
@@ -149,6 +167,9 @@ std::string writtenWords(std::string_view text, std::size_t maxCharacters) {
 bool isAnswersTo(const AnswersFile& answers, const Lesson& lesson, bool builtIn) {
     if (answers.builtIn != builtIn) return false;
     if (builtIn) return answers.lesson == lesson.name;
+    // A file that was made before the lesson got its Id: line has the lesson's name instead.
+    if (!lesson.id.empty() && !answers.id.empty() && answers.id != answers.lesson)
+        return answers.id == lesson.id;
     if (answers.title == lesson.title) return true;
     const auto isAsked = [&](const auto& prediction) {
         return lesson.question(prediction.question) != nullptr;

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 #include <filesystem>
+#include <random>
 #include <ranges>
 
 #include "engine/base/atomic_file.h"
+#include "engine/base/format_text.h"
 #include "engine/base/text_file.h"
 #include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/lesson_check.h"
@@ -79,8 +81,9 @@ Result<Lecture> Lecture::open(const std::string& file, const std::string& preset
 Lecture Lecture::create(const std::string& file, const std::string& title, const std::string& presets) {
     Lecture lecture(file, presets);
     const std::string line = lineAsTyped(lineSource(title));
-    lecture.text_ =
-        "# " + (line.empty() ? "Lecture" : line) + "\nFormat: " + std::to_string(kLessonFormat) + "\n\n";
+    std::random_device random;
+    lecture.text_ = formatText("# {}\nFormat: {}\nId: {:08x}{:08x}\n\n", line.empty() ? "Lecture" : line,
+                               kLessonFormat, random(), random());
     return lecture;
 }
 
@@ -98,8 +101,7 @@ std::string Lecture::nameOfPage(const Lesson& lesson, int page) {
 }
 
 Problems Lecture::save(const std::string& text) {
-    if (isOutdated())
-        return {{{}, "Another program has changed or removed " + file_ + ". Open the lecture again."}};
+    if (isOutdated()) return {{{}, "Another program has changed or removed " + file_ + '.'}};
     std::string bytes = text;
     if (bytes_ && bytes_->contains("\r\n")) boost::replace_all(bytes, "\n", "\r\n");
     if (constexpr std::string_view kMark = "\xEF\xBB\xBF"; bytes_ && bytes_->starts_with(kMark))
@@ -113,7 +115,32 @@ Problems Lecture::save(const std::string& text) {
     if (Problems problems = file.finish(); !problems.empty()) return problems;
     text_ = text;
     bytes_ = std::move(bytes);
+    unsaved_.clear();
     return {};
+}
+
+Problems Lecture::saveAs(const std::string& file) {
+    namespace fs = std::filesystem;
+    Lecture copy(file, presets_);
+    if (copy.isOutdated()) return {{file, "this file exists already; choose another name"}};
+    std::vector<fs::path> used;
+    for (const LessonRun& run : lesson_.runs) used.insert(used.end(), {run.preset, run.recording});
+    for (const LessonPage& page : lesson_.pages)
+        for (const LessonPicture& picture : page.pictures)
+            if (const auto found = findPicture(lesson_.folder, picture)) used.emplace_back(*found);
+    const fs::path folder = fs::absolute(file).parent_path();
+    for (const fs::path& source : used) {
+        std::error_code error;
+        if (!source.is_absolute() || !fs::is_regular_file(source, error)) continue;
+        const fs::path target = folder / fs::relative(source, lesson_.folder, error);
+        fs::create_directories(target.parent_path(), error);
+        fs::copy_file(source, target, fs::copy_options::skip_existing, error);
+        if (error && !fs::exists(target))
+            return {{target.string(), "it cannot be written: " + error.message()}};
+    }
+    Problems problems = copy.restore(text_);
+    if (problems.empty()) *this = std::move(copy);
+    return problems;
 }
 
 Problems Lecture::restore(const std::string& text) {
@@ -162,7 +189,9 @@ Problems Lecture::commitWords(const Edit& edit) {
     const std::string text = edit.source.text();
     const auto next = parseLesson(text, file_);
     if (!next) return asRefusal(next.problems());
-    if (Problems problems = save(text); !problems.empty()) return problems;
+    if (text.size() > kMaxLessonBytes) return save(text);
+    unsaved_ = save(text);
+    text_ = text;
     const LessonPage& typed = next->pages.at(static_cast<std::size_t>(edit.changed));
     LessonPage& page = lesson_.pages[static_cast<std::size_t>(edit.changed)];
     page.title = typed.title;

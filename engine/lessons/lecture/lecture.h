@@ -4,24 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "engine/lessons/lecture/demo_pages.h"
 #include "engine/lessons/lecture/lesson_source.h"
 #include "engine/lessons/lecture/page_draft.h"
 #include "engine/lessons/lecture/page_measures.h"
+#include "engine/lessons/lecture/question_draft.h"
 
 namespace rondo {
-
-/// The title with which the page of a new question begins.
-inline constexpr std::string_view kQuestionTitle = "Vote";
-
-/// A question as a lecturer enters it. Its texts are as typed.
-struct QuestionDraft {
-    std::string ask;
-    std::vector<std::string> options = {};  ///< none for a number
-    int right = kNone;
-    std::string figure = {}, unit = {};  ///< of a number, whose range begins at 0
-    double high = 0;
-    int revealedOn = kNone;  ///< a page of the lecture before the edit
-};
 
 /// A PDF, with the title of each of its pages.
 struct SlideDeck {
@@ -46,8 +35,14 @@ class Lecture {
     /// True if another program has changed the file. Edits are then refused.
     bool isOutdated() const;
 
+    /// Why the latest typed words are not in the file; empty if they are.
+    const Problems& whyUnsaved() const { return unsaved_; }
+    /// Continues in a new file, whose folder gets a copy of everything that the lecture uses.
+    Problems saveAs(const std::string& file);
+
     Problems restore(const std::string& text);
-    /// These two take the texts as they are typed, and read no other file.
+    /// These two take the texts as they are typed, and read no other file. They keep the words even if the
+    /// file cannot be written.
     Problems setTitle(int page, const std::string& typed);
     Problems setText(int page, const std::string& typed);
     /// Afterwards, the page has the index `to`.
@@ -66,7 +61,9 @@ class Lecture {
     /// stays behind the slide that it follows now (slide_matching.h).
     Problems replaceSlides(const SlideDeck& old, const SlideDeck& deck);
 
-    // lecture_runs.cpp. These return sentences that name what the page has left out.
+    // lecture_runs.cpp
+    Problems addDemo(DemoSubject demo);
+    /// This and the next one return sentences that name what the page has left out.
     Result<std::vector<std::string>> addPage(PageSubject subject);
     /// Replaces the page's runs. A single run replaces only the last of several.
     Result<std::vector<std::string>> updatePage(int page, PageSubject subject);
@@ -109,6 +106,7 @@ class Lecture {
     std::string file_, presets_, text_;
     std::optional<std::string> bytes_;  ///< of the file, when it was last read or written
     Lesson lesson_;
+    Problems unsaved_;
 };
 
 }  // namespace rondo

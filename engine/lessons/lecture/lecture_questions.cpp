@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/base/plain_number.h"
 #include "engine/lessons/lecture/lecture.h"
 #include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/lesson_settings.h"
@@ -25,28 +24,13 @@ Problems whyIncomplete(const QuestionDraft& question, int firstLaterPage, int pa
     return {};
 }
 
-std::string questionBlock(const std::string& name, const QuestionDraft& question) {
-    std::string lines = "ask: " + lineSource(question.ask) + '\n';
-    for (int i = 0; i < std::ssize(question.options); ++i)
-        lines += (i == question.right ? "right: " : "choice: ") +
-                 lineSource(question.options[static_cast<std::size_t>(i)]) + '\n';
-    if (question.options.empty())
-        lines += "number: 0 to " + plainNumber(question.high) + (question.unit.empty() ? "" : " ") +
-                 question.unit + "\nfigure: " + question.figure + '\n';
-    return fencedBlock("predict " + name, lines);
-}
-
 }  // namespace
 
 Problems Lecture::addQuestion(int index, const QuestionDraft& question) {
     if (Problems problems = whyIncomplete(question, index, static_cast<int>(lesson_.pages.size()));
         !problems.empty())
         return problems;
-    // Answers are stored by this name, so it must not be that of a deleted question with another meaning.
-    const std::string stem =
-        "vote_" + std::to_string(std::hash<std::string>()(questionBlock({}, question)) % 100'000);
-    std::string name = stem;
-    for (int number = 2; lesson_.question(name); ++number) name = stem + '_' + std::to_string(number);
+    const std::string name = newNameFor(question, lesson_);
     Edit edit = beginEdit();
     edit.source.useNewestFormat();
     std::vector<std::string> outcomes = pageAt(question.revealedOn).outcomes;

@@ -98,6 +98,22 @@ Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
     return picture->leftOut;
 }
 
+Problems Lecture::addDemo(DemoSubject demo) {
+    if (const auto described = describeRuns(demo.all, {}); !described) return described.problems();
+    NewRunFiles files(file_, presets_);
+    const auto runs = addRuns(demo.all, {}, lesson_, files);
+    if (!runs) return runs.problems();
+    const auto pages = pagesOfDemo(demo, *runs, lesson_, files, presets_);
+    if (!pages) return pages.problems();
+    Edit edit = beginEdit();
+    edit.source.useNewestFormat();
+    edit.source.pages.append_range(*pages);
+    edit.changed = static_cast<int>(edit.source.pages.size()) - 1;
+    if (Problems problems = commit(edit); !problems.empty()) return problems;
+    files.keep();
+    return {};
+}
+
 Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subject) {
     const LessonPage old = pageAt(index);
     std::vector<DraftRun> before;
@@ -106,6 +122,14 @@ Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subj
     if (before.empty()) return Problem{{}, "This page keeps no run of its own. Add a new page instead."};
     const auto names = before | std::views::transform([](const DraftRun& one) { return one.run.name; }) |
                        std::ranges::to<std::vector>();
+    // Only a result shows whether a question about it can still be answered.
+    const bool isUnrun = std::ranges::any_of(subject.runs, &std::string::empty, &PageSubject::Run::recording);
+    for (int page = 0; page < index && isUnrun; ++page)
+        if (const auto& question = pageAt(page).question;
+            question && !question->hasOptions() && question->revealedOn == index)
+            return Problem{{},
+                           "Run these settings first, because their result answers the question " +
+                               nameOfPage(lesson_, page) + '.'};
     const bool replacesLast = subject.runs.size() == 1 && before.size() > 1;
     std::vector<DraftRun> runs(before.begin(), replacesLast ? before.end() - 1 : before.begin());
     auto labels = describeRuns(subject, runs);

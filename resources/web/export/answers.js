@@ -14,24 +14,66 @@
  * @typedef {{name: string, text: TextNode[], picture: ?TermImage, formula: ?TermImage, paper: TextNode[]}} Term
  * @typedef {{title: string, number: number, pages: Page[], terms: Record<string, Term>, next?: {title: string, link: string},
  *     blankAnswers: any}} LessonData
- * @typedef {{page: number, revealed: number, student: string, predictions: {asked: string, answer: number[]}[],
- *     explanations: string[]}} Progress `revealed` is the last page whose runs the student has seen. A skipped answer is empty.
+ * @typedef {{name: string, version: string, options: string[], answer: number[]}} Prediction A skipped answer is empty.
+ * @typedef {{name?: string, ask: string, text: string}} Explanation
+ * @typedef {{page: number, revealed: number, student: string, predictions: Prediction[], explanations: Explanation[], title?: string}}
+ *     Progress `revealed` is the last page whose runs the student has seen.
  */
+
+/**
+ * As in engine/lessons/lasting_answers.h: true if the texts differ only in case, punctuation and typing errors.
+ * @param {string} before @param {string} now
+ */
+function isSameText(before, now) {
+    const [old, present] = [before, now].map((text) => text.toLowerCase().split(" ").map((word) => word.replace(/[.,;:!?]+$/, ""))
+        .filter(Boolean));
+    return old.length === present.length && old.every((word, i) => {
+        const [a, b] = [[...word], [...present[i]]];
+        if (Math.max(a.length, b.length) < 4 || /\P{L}/u.test(word + present[i])) return word === present[i];
+        for (const end of [0, -1]) while (a.length && a.at(end) === b.at(end)) for (const letters of [a, b]) letters.splice(end, 1);
+        return Math.max(a.length, b.length) <= 1 || (a.length === 2 && a.reverse().join() === b.join());
+    });
+}
 
 class Answers {
     /** @param {LessonData} lesson */
     constructor(lesson) {
         this.lesson = lesson;
-        this.key = `rondo.lesson.1.${JSON.stringify([lesson.blankAnswers.lesson, lesson.blankAnswers.built_in || lesson.title])}`;
+        this.key = `rondo.lesson.2.${JSON.stringify([lesson.blankAnswers.id, lesson.blankAnswers.built_in])}`;
         /** @type {Progress} */
         this.progress = { page: 0, revealed: -1, student: "", predictions: [], explanations: [] };
         this.lasting = true;
-        this.change(() => {});
+        this.change((progress) => {
+            // Another lesson may have had the same file name.
+            if (progress.title !== lesson.title && !lesson.pages.some((page) => this.hasWorkOn(page)))
+                Object.assign(progress, { page: 0, revealed: -1 });
+            progress.title = lesson.title;
+        });
     }
 
     load() {
-        const stored = this.lasting && readStored(this.key);
-        if (stored && Array.isArray(stored.predictions) && Array.isArray(stored.explanations)) this.progress = stored;
+        const { blankAnswers, title } = this.lesson;
+        const firstKey = `rondo.lesson.1.${JSON.stringify([blankAnswers.lesson, blankAnswers.built_in || title])}`;
+        const stored = this.lasting && (readStored(this.key) || readStored(firstKey));
+        if (stored && Array.isArray(stored.predictions) && Array.isArray(stored.explanations))
+            this.progress = "title" in stored ? stored : this.converted(stored);
+    }
+
+    /**
+     * The first layout has no versions of the questions, and has the explanations by their position.
+     * @param {any} stored
+     * @returns {Progress}
+     */
+    converted(stored) {
+        const { pages, title, blankAnswers } = this.lesson;
+        const predictions = pages.flatMap(({ question }) => {
+            const asked = question && JSON.stringify([question.name, question.kind, question.options, question.low, question.high]);
+            const found = stored.predictions.find((/** @type {any} */ prediction) => prediction.asked === asked);
+            return question && found ? [{ ...this.editionOf(question), answer: found.answer }] : [];
+        });
+        const explanations = blankAnswers.explanations.map((/** @type {Explanation} */ block, /** @type {number} */ index) =>
+            ({ ...block, text: stored.explanations[index] || "" }));
+        return { ...stored, title, predictions, explanations };
     }
 
     /**
@@ -53,25 +95,34 @@ class Answers {
     }
 
     /**
-     * A stored answer no longer counts if the lesson was exported again with other options or another range.
+     * What the question asks. Its options are without the numbers that they quote.
      * @param {LessonQuestion} question
+     * @returns {{name: string, version: string, options: string[]}}
      */
-    static asked({ name, kind, options, low, high }) {
-        return JSON.stringify([name, kind, options, low, high]);
+    editionOf({ name }) {
+        const { version, options = [] } = this.lesson.blankAnswers.predictions.find((/** @type {any} */ blank) => blank.question === name);
+        return { name, version, options };
     }
 
     /**
-     * Null while the question is open.
+     * Null while the question is open. It opens again if the lesson was exported with another edition of it.
      * @param {LessonQuestion} question
      */
     answerTo(question) {
-        const prediction = this.progress.predictions.find(({ asked }) => asked === Answers.asked(question));
+        const { name, version, options } = this.editionOf(question);
+        const prediction = this.progress.predictions.find((stored) => stored.name === name && stored.version === version
+            && stored.options.every((option, i) => isSameText(option, options[i])));
         return prediction ? prediction.answer : null;
     }
 
     /** @param {LessonQuestion} question @param {number[]} answer */
     predict(question, answer) {
-        this.change(({ predictions }) => this.answerTo(question) || predictions.push({ asked: Answers.asked(question), answer }));
+        this.change(({ predictions }) => this.answerTo(question) || predictions.push({ ...this.editionOf(question), answer }));
+    }
+
+    /** @param {Page} page */
+    hasWorkOn(page) {
+        return Boolean((page.question && this.answerTo(page.question)) || (page.explain !== undefined && this.explanationOn(page)));
     }
 
     /** Later pages would give its answer away. The page after the last one is for handing in. */
@@ -90,9 +141,22 @@ class Answers {
         return this.lesson.pages.filter(({ explain }) => explain !== undefined).indexOf(page);
     }
 
+    /** The stored explanation for each of the lesson's blocks, if it has one. Names decide where both have one. */
+    placedExplanations() {
+        /** @type {Explanation[]} */
+        const blocks = this.lesson.blankAnswers.explanations;
+        const placed = blocks.map(() => /** @type {Explanation|undefined} */ (undefined));
+        for (const allowsErrors of [false, true])
+            blocks.forEach(({ name, ask }, index) => {
+                placed[index] ||= this.progress.explanations.find((stored) => !placed.includes(stored)
+                    && (name && stored.name ? name === stored.name : stored.ask === ask || (allowsErrors && isSameText(stored.ask, ask))));
+            });
+        return placed;
+    }
+
     /** @param {Page} page */
     explanationOn(page) {
-        return this.progress.explanations[this.explanationIndex(page)] || "";
+        return this.placedExplanations()[this.explanationIndex(page)]?.text || "";
     }
 
     /**
@@ -103,7 +167,11 @@ class Answers {
     explain(page, text, known) {
         this.change(({ explanations }) => {
             const stored = this.explanationOn(page), added = text.startsWith(known) ? text.slice(known.length) : text;
-            explanations[this.explanationIndex(page)] = stored === known || !stored ? text : `${stored}\n${added}`;
+            // Blocks that ask the same are told apart by their order, so each of them gets an entry.
+            const blocks = this.lesson.blankAnswers.explanations;
+            const entries = this.placedExplanations().map((entry, index) => entry || explanations[explanations.push({ ...blocks[index] }) - 1]);
+            const index = this.explanationIndex(page);
+            Object.assign(entries[index], blocks[index], { text: stored === known || !stored ? text : `${stored}\n${added}` });
         });
         return this.explanationOn(page);
     }

@@ -27,7 +27,7 @@ class LessonScreen {
         this.refreshField = () => {};
         addEventListener("click", (event) => this.noteClick(event), true);
         for (const kind of ["storage", "focus", "pageshow"]) addEventListener(kind, () => this.refreshField());
-        setText(part("#lesson-title"), `Lesson ${lesson.number} · ${lesson.title}`);
+        setText(part("#lesson-title"), lesson.number ? `Lesson ${lesson.number} · ${lesson.title}` : lesson.title);
         PHONE.onchange = () => this.index < lesson.pages.length && this.show();
         document.onkeydown = (event) => this.onKey(event);
         this.goTo(this.answers.progress.page);

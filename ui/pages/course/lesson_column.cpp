@@ -116,6 +116,13 @@ void LessonColumn::addTypedWords(LectureEditor& editor) {
             showHint(isTitle ? editor.setTitle(page, field->toPlainText())
                              : editor.setText(page, field->toPlainText()));
         });
+        const auto followCaret = [this, field] {
+            if (!field->hasFocus() || !scroll_->isAncestorOf(field)) return;
+            const QRect caret = field->cursorRect();
+            const QPoint place = field->viewport()->mapTo(scroll_->widget(), caret.center());
+            scroll_->ensureVisible(place.x(), place.y(), 0, caret.height());
+        };
+        connect(field, &TypedField::caretMoved, field, followCaret);
         connect(field, &TypedField::left, this, [this, &editor, field, saved] {
             editor.endTyping();
             if (!hint_->isHidden()) field->setPlainText(saved());

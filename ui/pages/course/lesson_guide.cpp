@@ -8,6 +8,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/stored/stored_lessons.h"
+#include "ui/pages/course/editor/lecture_dialogs.h"
 #include "ui/pages/course/lesson_column.h"
 #include "ui/pages/course/lesson_header.h"
 #include "ui/pages/course/lesson_panel.h"
@@ -63,6 +64,11 @@ LessonGuide::LessonGuide(const Parts& parts)
     connect(header_, &LessonHeader::preparationWanted, this, [this] { player_->prepare(); });
     connect(header_, &LessonHeader::presentationWanted, this, &LessonGuide::presentationWanted);
     connect(header_, &LessonHeader::exportWanted, this, [this] { Q_EMIT exportWanted(editor_.file()); });
+    connect(header_, &LessonHeader::saveAsWanted, this, &LessonGuide::saveLectureAs);
+    connect(header_, &LessonHeader::reloadWanted, this, [this] { reopenLecture(editor_.reload()); });
+    connect(&editor_, &LectureEditor::refused, this, [this] {
+        if (editor_.lecture().isOutdated()) header_->setUnsaved(true);
+    });
     connect(header_, &LessonHeader::listWanted, this, &LessonGuide::close);
     connect(&header_->progress(), &PageProgress::pageChosen, this, [this](int page) { player_->goTo(page); });
     connect(&parts_.room.store(), &RoomStore::roomChanged, this, &LessonGuide::followClass);
@@ -106,6 +112,7 @@ bool LessonGuide::isOwnFile(const QString& file) const {
 
 bool LessonGuide::read(const QString& file, std::optional<bool> edits) {
     auto lesson = readLesson(file.toStdString(), (parts_.resources + QStringLiteral("/runs")).toStdString());
+    if (editor_.isUnsaved() && file == editor_.file()) lesson = editor_.lecture().lesson();
     QString problem = lesson ? QString() : QString::fromStdString(lesson.error());
     if (lesson && !edits) edits = lesson->isLecture() && lesson->group.empty() && isOwnFile(file);
     if (lesson && *edits) problem = editor_.open(file);
@@ -124,6 +131,26 @@ void LessonGuide::showEdited(int page) {
     const Lesson& lesson = editor_.lecture().lesson();
     play(lesson, editor_.file(), std::min(page, static_cast<int>(lesson.pages.size()) - 1));
     if (hadFocus) screen_->takeFocus();
+}
+
+void LessonGuide::saveLectureAs() {
+    const QString file = askForLectureFile(parts_.window, parts_.session);
+    if (!file.isEmpty()) reopenLecture(editor_.saveAs(file));
+}
+
+void LessonGuide::reopenLecture(const QString& problem) {
+    problem.isEmpty() ? showEdited(player_->progress().page) : parts_.messages.show(Severity::Error, problem);
+}
+
+void LessonGuide::followSaving() {
+    header_->setUnsaved(edits_ && editor_.isUnsaved());
+    QString problem;
+    if (editor_.isUnsaved())
+        problem = tr("Your words are not saved, and stay here until you choose Save as… or Reload. %1")
+                      .arg(QString::fromStdString(textOf(editor_.lecture().whyUnsaved())));
+    if (problem == saveProblem_) return;
+    parts_.messages.withdraw(std::exchange(saveProblem_, problem));
+    if (!problem.isEmpty()) parts_.messages.show(Severity::Warning, problem);
 }
 
 void LessonGuide::play(Lesson lesson, const QString& file, std::optional<int> page) {
@@ -261,6 +288,7 @@ void LessonGuide::keep() {
     if (!screen_) return;
     const auto [repeatable, others] = player_->unprepared();
     header_->setUnprepared(static_cast<int>(repeatable.size()), others, isRunning());
+    followSaving();
     header_->progress().setPage(player_->progress().page, static_cast<int>(lesson.pages.size()));
     parts_.room.showPoll(player_->poll());
 }

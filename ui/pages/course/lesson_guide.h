@@ -110,6 +110,9 @@ class LessonGuide final : public QObject {
     bool isOwnFile(const QString& file) const;
     void play(Lesson lesson, const QString& file, std::optional<int> page = {});
     void showEdited(int page);
+    void saveLectureAs();
+    void reopenLecture(const QString& problem);
+    void followSaving();
     void makePlayer(Lesson lesson, LessonProgress progress);
     void show();
     StageView* makePanel(const LessonView& view);
@@ -132,6 +135,7 @@ class LessonGuide final : public QObject {
     AnswersFile blankAnswers_;  ///< of the player's lesson
     QPointer<LessonScreen> screen_;
     QString undoOffer_;  ///< its message
+    QString saveProblem_;  ///< the message that says why the lecture is not saved
 };
 
 }  // namespace rondo::ui

@@ -116,6 +116,12 @@ LessonHeader::LessonHeader(QWidget* parent) : QWidget(parent), title_(new Fittin
     };
     prepare_ = add({}, tr("Make the simulated runs whose recordings are missing"), ButtonStyle::Secondary,
                    &LessonHeader::preparationWanted);
+    saveAs_ =
+        add(tr("Save as…"), tr("Continue in a copy of the lecture, with everything that you have typed"),
+            ButtonStyle::Secondary, &LessonHeader::saveAsWanted);
+    reload_ = add(tr("Reload"), tr("Open the file as it is now, and discard the words that are not saved"),
+                  ButtonStyle::Secondary, &LessonHeader::reloadWanted);
+    setUnsaved(false);
     add(tr("Present"), tr("Present from the first page (F5). Shift+F5 continues on this page."),
         ButtonStyle::Primary, &LessonHeader::presentationWanted);
     add(tr("Export…"), tr("Write the lecture as a web page and as a PDF"), ButtonStyle::Secondary,
@@ -132,6 +138,11 @@ void LessonHeader::setUnprepared(int repeatable, int others, bool isPreparing) {
     stored_->setText(others == 0
                          ? tr("All results are stored")
                          : tr("Missing: %1").arg(QString::fromStdString(counted(others, "recording"))));
+}
+
+void LessonHeader::setUnsaved(bool on) {
+    for (QWidget* button : {saveAs_, reload_}) button->setVisible(on);
+    if (on) stored_->setText(tr("Not saved"));
 }
 
 void LessonHeader::setLesson(int number, const QString& title, bool isEdited) {

@@ -48,6 +48,8 @@ class LessonHeader final : public QWidget {
     void setLesson(int number, const QString& title, bool isEdited);
     /// The recordings that Prepare would make, and those that are missing for good.
     void setUnprepared(int repeatable, int others, bool isPreparing);
+    /// Offers a way out when the lecture cannot be saved to its file.
+    void setUnsaved(bool on);
     PageProgress& progress() const { return *progress_; }
 
   Q_SIGNALS:
@@ -55,6 +57,8 @@ class LessonHeader final : public QWidget {
     void preparationWanted();
     void presentationWanted();
     void exportWanted();
+    void saveAsWanted();
+    void reloadWanted();
 
   private:
     FittingLabel* title_;
@@ -62,6 +66,7 @@ class LessonHeader final : public QWidget {
     QWidget* lectureButtons_;
     QLabel* stored_;
     QPushButton* prepare_;
+    QWidget *saveAs_ = nullptr, *reload_ = nullptr;
 };
 
 }  // namespace rondo::ui

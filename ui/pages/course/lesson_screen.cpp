@@ -107,7 +107,9 @@ double LessonScreen::enlargement() const {
     constexpr std::size_t kMaxShortQuestion = 260, kMaxShortOptions = 4;
     const LessonPage& page = player_.page();
     if (mode_ == LessonMode::Editing) return 0.9;
+    constexpr int kMaxShortLines = 10;
     if (mode_ != LessonMode::Studying && page.isWordsOnly() &&
+        std::ranges::count(page.text, '\n') < kMaxShortLines &&
         page.title.size() + page.text.size() <= kMaxShortQuestion)
         return 1.4;
     if (mode_ == LessonMode::Studying || !page.question || page.view || page.code || player_.question()->poll)

@@ -257,8 +257,22 @@ class TestLectureFile final : public QObject {
         QVERIFY(refusal(lecture.movePage(1, 0)).contains("\"two\" is not a run that was opened earlier"));
         QVERIFY(refusal(lecture.setText(0, "No claim.")).contains("do not appear on this page"));
         writeBytes(file(), QByteArray(kByHand) + "More by hand.\n");
-        QVERIFY(said(lecture.setTitle(0, "Mine")).contains("Another program"));
+        QVERIFY(said(lecture.removePage(3)).contains("Another program"));
         QVERIFY(bytesOf(file()).endsWith("More by hand.\n"));
+    }
+
+    void wordsThatCannotBeSaved_goIntoACopy() {
+        Lecture lecture = lectureOfRings({2});
+        const QByteArray theirs = bytesOf(file()) + "More by hand.\n";
+        writeBytes(file(), theirs);
+        QCOMPARE(said(lecture.setTitle(0, "Mine")), "");
+        QVERIFY(said(lecture.whyUnsaved()).contains("Another program"));
+        QVERIFY(said(lecture.saveAs(file().toStdString())).contains("exists already"));
+        QCOMPARE(said(lecture.saveAs(folder_->filePath("Copy/Copy.md").toStdString())), "");
+        QCOMPARE(bytesOf(file()), theirs);
+        QVERIFY(lecture.whyUnsaved().empty() && QDir(folder_->filePath("Week 6")).removeRecursively());
+        const auto [code, output] = cli({"lesson", "check", folder_->filePath("Copy/Copy.md"), "--run"});
+        QVERIFY2(code == 0 && output.contains("Mine") && !output.contains("Warning"), qPrintable(output));
     }
 
     void aQuestion_staysBeforeThePageThatRevealsIt() {
@@ -304,6 +318,8 @@ class TestLectureFile final : public QObject {
         const auto slow =
             recorded("slow", "simulated-ring-8", {"stop.steps=4", "cluster.link.gbit_per_s=0.01"});
         QVERIFY(lecture.updatePage(2, {{slow}, "topology"}).error().contains("outside the question's range"));
+        const PageSubject::Run unrun{readPageRecording(slow.recording)->spec};
+        QVERIFY(lecture.updatePage(2, {{unrun}, "topology"}).error().contains("Run these settings first"));
         QCOMPARE(QDir(folder_->filePath("Week 6/runs")).entryList(), before);
         QCOMPARE(whyNotChecked(), "");
     }

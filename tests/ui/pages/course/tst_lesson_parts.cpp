@@ -1,6 +1,7 @@
 // The stored progress of a lesson, and the card that compares a prediction with its result.
 #include <QTest>
 
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/on_screen.h"
 #include "ui/pages/course/outcome_card.h"
@@ -22,6 +23,30 @@ class TestLessonParts final : public QObject {
     }
 
   private Q_SLOTS:
+    void progress_followsAnEditedLesson() {
+        const QString why = "## Why\n```explain\nask: Why is it slow?\n```\n";
+        const QString text =
+            "# T\nFormat: 3\n## A\n```predict q\nask: Q\nchoice: Fatser\nright: Slower\n```\n" + why;
+        const auto fitted = [](const LessonProgress& stored, const QString& edited) {
+            LessonProgress progress = LessonProgress::from(stored.text());
+            progress.fitTo(valueOrThrow(
+                readLessonText(edited.toStdString(), "t.md", test::sourcePath("resources/runs"))));
+            return progress;
+        };
+        LessonProgress progress;
+        progress.answers["q"].given = "1";
+        progress.sentences[1] = "Mine";
+        progress = fitted(progress, text);
+        const LessonProgress moved =
+            fitted(progress, QString(text).replace("Fatser", "Faster").replace("## Why", "## New\n## Why"));
+        QCOMPARE(moved.answers["q"].given + moved.sentences.value(1) + '|' + moved.sentences.value(2),
+                 "1|Mine");
+        const LessonProgress changed =
+            fitted(progress, QString(text).replace("Fatser", "Equal").replace("slow?", "fast?"));
+        QVERIFY(changed.answers.isEmpty() && !changed.sentences.contains(1));
+        QCOMPARE(fitted(changed, text).sentences.value(1), "Mine");
+    }
+
     void progress_isTheSameAfterwards() {
         LessonProgress progress;
         progress.page = 3;

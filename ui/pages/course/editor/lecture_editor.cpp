@@ -43,7 +43,26 @@ LectureEditor::LectureEditor(const QString& presets)
                    Q_EMIT restructured(state.page);
                }) {}
 
+QString LectureEditor::whyBusy() const {
+    if (!isUnsaved()) return {};
+    return tr("“%1” has words that are not saved. Open it, and choose Save as… or Reload.")
+        .arg(QString::fromStdString(lecture_->lesson().title));
+}
+
+QString LectureEditor::reload() {
+    auto lecture = Lecture::open(lecture_->file(), presets_);
+    if (!lecture) return QString::fromStdString(lecture.error());
+    lecture_ = std::move(lecture).value();
+    undoStack().clear();
+    return {};
+}
+
+QString LectureEditor::saveAs(const QString& file) {
+    return QString::fromStdString(textOf(lecture_->saveAs(file.toStdString())));
+}
+
 QString LectureEditor::open(const QString& wanted) {
+    if (isUnsaved()) return wanted == file() ? QString() : whyBusy();
     const bool isSame = wanted == file() && !lecture_->isOutdated();
     auto lecture = Lecture::open(wanted.toStdString(), presets_);
     if (!lecture) return QString::fromStdString(lecture.error());
@@ -52,17 +71,21 @@ QString LectureEditor::open(const QString& wanted) {
     return {};
 }
 
-void LectureEditor::create(const QString& file, const QString& title) {
+QString LectureEditor::create(const QString& file, const QString& title) {
+    if (isUnsaved()) return whyBusy();
     lecture_ = Lecture::create(file.toStdString(), title.toStdString(), presets_);
     undoStack().clear();
+    return {};
 }
 
 QString LectureEditor::edit(const UndoStep& step, int before, int after,
                             const std::function<Problems()>& change) {
     const State old{lecture_->text(), before};
     const bool hadPages = !lecture_->lesson().pages.empty();
-    if (const Problems problems = change(); !problems.empty())
+    if (const Problems problems = change(); !problems.empty()) {
+        Q_EMIT refused();
         return QString::fromStdString(textOf(problems));
+    }
     if (lecture_->text() == old.text) return {};
     if (hadPages) history_.push(old, {lecture_->text(), after}, step);
     if (step.merges)
@@ -142,6 +165,11 @@ QString LectureEditor::addPage(const PageSubject& subject, QStringList& leftOut)
     const int page = static_cast<int>(lecture_->lesson().pages.size());
     return edit({tr("adding the page")}, page - 1, page,
                 [&] { return takeLeftOut(lecture_->addPage(subject), leftOut); });
+}
+
+QString LectureEditor::addDemo(const DemoSubject& demo) {
+    const int page = static_cast<int>(lecture_->lesson().pages.size());
+    return edit({tr("adding the example")}, page - 1, page, [&] { return lecture_->addDemo(demo); });
 }
 
 QString LectureEditor::updatePage(int page, const PageSubject& subject, QStringList& leftOut) {

@@ -16,10 +16,15 @@ class LectureEditor final : public QObject {
   public:
     explicit LectureEditor(const QString& presets);
 
-    /// Keeps the history if this file is open already and no other program has changed it.
+    /// Keeps the history if this file is open already and no other program has changed it. Words that could
+    /// not be saved stay, and keep another lecture from opening.
     QString open(const QString& file);
+    /// Discards those words.
+    QString reload();
+    QString saveAs(const QString& file);
+    bool isUnsaved() const { return lecture_ && !lecture_->whyUnsaved().empty(); }
     /// The file is written with the first page.
-    void create(const QString& file, const QString& title);
+    QString create(const QString& file, const QString& title);
     const Lecture& lecture() const { return lecture_.value(); }
     QString file() const { return lecture_ ? QString::fromStdString(lecture_->file()) : QString(); }
     QUndoStack& undoStack() { return history_.stack(); }
@@ -38,6 +43,7 @@ class LectureEditor final : public QObject {
     QString replaceSlides(int page, const QString& file);
     QString addQuestion(int page, const QuestionDraft& question);
     QString changeQuestion(int page, const QuestionDraft& question);
+    QString addDemo(const DemoSubject& demo);
     /// `leftOut` gets a sentence for each part of the subject that the page does not have.
     QString addPage(const PageSubject& subject, QStringList& leftOut);
     QString updatePage(int page, const PageSubject& subject, QStringList& leftOut);
@@ -48,6 +54,7 @@ class LectureEditor final : public QObject {
     void retyped(int page);
     /// Anything may have changed. `page` is the one to show.
     void restructured(int page);
+    void refused();
     void undoFailed(const QString& why);
 
   private:
@@ -55,6 +62,7 @@ class LectureEditor final : public QObject {
         std::string text;
         int page = 0;
     };
+    QString whyBusy() const;
     /// `before` and `after` are the pages to show for undo and redo.
     QString edit(const UndoStep& step, int before, int after, const std::function<Problems()>& change);
 

@@ -25,6 +25,7 @@ TypedField::TypedField(Part part, const QString& text, QWidget* parent) : QTextE
     policy.setHeightForWidth(true);
     setSizePolicy(policy);
     connect(this, &QTextEdit::textChanged, this, &QWidget::updateGeometry);
+    connect(this, &QTextEdit::cursorPositionChanged, this, &TypedField::caretMoved);
 }
 
 int TypedField::heightForWidth(int width) const {
@@ -69,6 +70,12 @@ void TypedField::focusOutEvent(QFocusEvent* event) {
     if (event->reason() == Qt::PopupFocusReason || event->reason() == Qt::ActiveWindowFocusReason) return;
     moveCursor(QTextCursor::End);
     Q_EMIT left();
+}
+
+void TypedField::resizeEvent(QResizeEvent* event) {
+    QTextEdit::resizeEvent(event);
+    // Queued, because the page around it is still being laid out.
+    QMetaObject::invokeMethod(this, &TypedField::caretMoved, Qt::QueuedConnection);
 }
 
 void TypedField::wheelEvent(QWheelEvent* event) {

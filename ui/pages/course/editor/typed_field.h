@@ -18,6 +18,8 @@ class TypedField final : public QTextEdit {
 
   Q_SIGNALS:
     void left();
+    /// Also when the field has grown.
+    void caretMoved();
 
   protected:
     bool event(QEvent* event) override;
@@ -25,6 +27,7 @@ class TypedField final : public QTextEdit {
     void mouseReleaseEvent(QMouseEvent* event) override;
     void focusInEvent(QFocusEvent* event) override;
     void focusOutEvent(QFocusEvent* event) override;
+    void resizeEvent(QResizeEvent* event) override;
     void wheelEvent(QWheelEvent* event) override;
 
   private:

@@ -27,6 +27,7 @@ LessonPlayer::LessonPlayer(const Parts& parts, Lesson lesson, LessonProgress pro
       results_(lesson_, parts.presets.toStdString(), parts.folder),
       runner_(parts.controller, parts.live, parts.engine) {
     if (progress_.page < 0 || progress_.page >= std::ssize(lesson_.pages)) progress_.page = 0;
+    if (!lesson_.isConverted()) progress_.fitTo(lesson_);
     connect(&results_, &LessonResults::loaded, this, &LessonPlayer::update);
     connect(&runner_, &LessonRunner::changed, this, &LessonPlayer::update);
     connect(&runner_, &LessonRunner::starting, this, &LessonPlayer::starting);

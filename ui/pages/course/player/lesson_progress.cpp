@@ -4,6 +4,7 @@
 #include <QJsonDocument>
 #include <QJsonObject>
 #include <algorithm>
+#include <ranges>
 
 namespace rondo::ui {
 
@@ -15,7 +16,8 @@ const QString kPage = QStringLiteral("page"), kFinished = QStringLiteral("finish
               kDone = QStringLiteral("done"), kGiven = QStringLiteral("given"),
               kSkipped = QStringLiteral("skipped"), kTheory = QStringLiteral("theory"),
               kOutcome = QStringLiteral("outcome"), kCurve = QStringLiteral("curve"),
-              kStudent = QStringLiteral("student");
+              kStudent = QStringLiteral("student"), kEditions = QStringLiteral("questions"),
+              kExplanations = QStringLiteral("explanations");
 
 QJsonArray listOf(const QSet<int>& pages) {
     QList<int> sorted(pages.begin(), pages.end());
@@ -43,6 +45,13 @@ std::optional<double> numberIn(const QJsonValue& value) {
     return value.isDouble() ? std::optional(value.toDouble()) : std::nullopt;
 }
 
+/// The first text, and then the others.
+QJsonArray textsAsList(const std::string& first, std::span<const std::string> others) {
+    QJsonArray list{QString::fromStdString(first)};
+    for (const std::string& text : others) list.append(QString::fromStdString(text));
+    return list;
+}
+
 }  // namespace
 
 // An order is stored with the options' positions in the lesson's file, and not as they are offered.
@@ -67,6 +76,34 @@ void LessonProgress::Answer::setValues(const LessonQuestion& question, const Ans
     given = words.join(' ');
 }
 
+void LessonProgress::fitTo(const Lesson& lesson) {
+    QMap<int, AskedExplanation> asked;
+    for (int index = 0; const LessonPage& one : lesson.pages) {
+        if (one.task && one.task->kind == LessonTask::Kind::Explain)
+            asked[index] = {one.task->name, one.task->ask};
+        ++index;
+        if (!one.question) continue;
+        const QString name = QString::fromStdString(one.question->name);
+        const Edition now{one.question->version, one.question->options}, before = questions.value(name, now);
+        if (before.version != now.version || !std::ranges::equal(before.options, now.options, isSameText))
+            answers.remove(name);
+        questions[name] = now;
+    }
+    // Progress without this record has its explanations on the pages that they are on now.
+    if (explanations.isEmpty()) explanations = asked;
+    const QList<int> oldPages = explanations.keys(), pages = asked.keys();
+    const std::vector<int> places = placesOfExplanations(explanations.values(), asked.values());
+    QMap<int, QString> written;
+    for (int aside = -1; const auto [oldPage, place] : std::views::zip(oldPages, places)) {
+        if (sentences.value(oldPage).isEmpty()) continue;
+        const int newPage = place == kNone ? aside-- : pages[place];
+        written[newPage] = sentences[oldPage];
+        if (place == kNone) asked[newPage] = explanations[oldPage];
+    }
+    sentences = std::move(written);
+    explanations = std::move(asked);
+}
+
 QString LessonProgress::text() const {
     QJsonObject all{{kPage, page}, {kFinished, finished}, {kDone, listOf(done)}};
     QJsonObject given;
@@ -82,6 +119,13 @@ QString LessonProgress::text() const {
     }
     all[kAnswers] = given;
     if (!student.isEmpty()) all[kStudent] = student;
+    QJsonObject editions, blocks;
+    for (const auto& [name, edition] : questions.asKeyValueRange())
+        editions[name] = textsAsList(edition.version, edition.options);
+    for (const auto& [index, block] : explanations.asKeyValueRange())
+        blocks[QString::number(index)] = textsAsList(block.name, {&block.ask, 1});
+    all[kEditions] = editions;
+    all[kExplanations] = blocks;
     all[kSentences] = objectOf(sentences);
     all[kSettingsLeft] = objectOf(settings);
     return QString::fromUtf8(QJsonDocument(all).toJson(QJsonDocument::Compact));
@@ -96,6 +140,18 @@ LessonProgress LessonProgress::from(const QString& text) {
     progress.sentences = textsIn(all[kSentences].toObject());
     progress.settings = textsIn(all[kSettingsLeft].toObject());
     progress.done = pagesIn(all[kDone]);
+    for (const QString& name : all[kEditions].toObject().keys()) {
+        QJsonArray texts = all[kEditions][name].toArray();
+        Edition& edition = progress.questions[name];
+        edition.version = texts.takeAt(0).toString().toStdString();
+        for (const auto& option : std::as_const(texts))
+            edition.options.push_back(option.toString().toStdString());
+    }
+    for (const QString& index : all[kExplanations].toObject().keys()) {
+        const QJsonValue texts = all[kExplanations][index];
+        progress.explanations[index.toInt()] = {texts[0].toString().toStdString(),
+                                                texts[1].toString().toStdString()};
+    }
     const QJsonObject given = all[kAnswers].toObject();
     for (const QString& name : given.keys()) {
         const QJsonObject answer = given[name].toObject();

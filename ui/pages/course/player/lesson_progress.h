@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "engine/lessons/lesson_question.h"
+#include "engine/lessons/lasting_answers.h"
 #include "engine/lessons/poll.h"
 
 namespace rondo::ui {
@@ -32,6 +32,17 @@ struct LessonProgress {
     QMap<int, QString> sentences;   ///< by page
     QMap<int, QString> settings;    ///< of a converted lesson, by the page that opened them
     QSet<int> done;                 ///< pages whose task is done or skipped
+
+    // The lesson as it was when these answers were given.
+    struct Edition {
+        std::string version;
+        std::vector<std::string> options;  ///< in the order of the lesson's file
+    };
+    QMap<QString, Edition> questions;
+    /// By page. Explanations that the lesson no longer asks for are kept under negative numbers.
+    QMap<int, AskedExplanation> explanations;
+    /// Forgets the answers to questions that have changed since, and moves each explanation to its page.
+    void fitTo(const Lesson& lesson);
 
     QString text() const;
     /// Empty for a text that can't be read.

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <optional>
+
+#include "engine/lessons/lecture/lesson_source.h"
+#include "engine/lessons/lecture/page_draft.h"
+#include "engine/lessons/lecture/question_draft.h"
+#include "engine/lessons/lecture/run_files.h"
+#include "engine/results/answer.h"
+
+namespace rondo {
+
+/// A demo whose alternatives have all run.
+struct DemoSubject {
+    /// It has a recording for each alternative of the first control, and the demo's own picture.
+    PageSubject all;
+    std::size_t chosen = 0;               ///< the alternative whose step is narrated
+    std::optional<std::size_t> contrast;  ///< the one whose step is shown beside it
+    std::string conclusion, why;
+};
+
+/// Asks which of the runs is best in this metric. Those that are about as good as the best are not offered,
+/// unless all are. Empty if none has a value, or if there are too many for one question.
+std::optional<QuestionDraft> voteOn(Metric metric, std::span<const NamedOutcome> runs);
+
+/// The pages of a demo, to follow those of `lesson`: its question as a vote, a step, the contrast, its own
+/// picture, and the answer. `runs` are those of `demo`.
+Result<std::vector<PageSource>> pagesOfDemo(const DemoSubject& demo, std::span<const DraftRun> runs,
+                                            const Lesson& lesson, const NewRunFiles& files,
+                                            const std::string& presets);
+
+}  // namespace rondo
