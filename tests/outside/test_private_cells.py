@@ -73,6 +73,11 @@ class PrivateCells(CommandLineTest):
             self.assertEqual(columns[name]["categories"], common)
         self.assertEqual(len(self.columns("train.csv", '--set=data.categorical=["code"]')["code"]["categories"]), len(set(cells["code"])))
 
+    def test_an_address_is_no_category_however_often_it_occurs(self):
+        self.table("t.csv", reply_to=[f"box{number}@example.org" for number in range(5)])
+        for hold_out in "auto", "latest":
+            self.assertEqual(self.columns("t.csv", f"--set=data.hold_out={hold_out}")["reply_to"]["role"], "ignored")
+
     def test_all_seeds_have_the_same_inputs(self):
         self.table("t.csv", code=[f"K{number}" for number in range(32)])
         found = [self.columns("t.csv", f"--set=seed={seed}")["code"] for seed in (1, 2, 3)]

@@ -55,9 +55,11 @@ CommonValues commonValuesOf(const ColumnSchema& column, std::size_t index, const
     std::size_t commonRows = 0, rareRows = 0;
     const std::vector<CategoryUse> uses = usesOfCategories(column, index, evidence);
     for (const auto& [value, use] : std::views::zip(column.categories, uses)) {
-        // An address does not become common by standing in all rows of one patient.
-        const bool isCommon = isHarmless(value) ? use.rows >= kMinRowsOfShortValue
-                                                : use.rows >= kMinRowsOfCategory && !use.hasOneSubject;
+        // A remark does not become common by standing in all rows of one patient, and an e-mail address
+        // never.
+        const bool isCommon =
+            isHarmless(value) ? use.rows >= kMinRowsOfShortValue
+                              : use.rows >= kMinRowsOfCategory && !use.hasOneSubject && !value.contains('@');
         if (isCommon) common.names.push_back(value);
         (isCommon ? commonRows : rareRows) += use.rows;
     }
