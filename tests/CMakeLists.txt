@@ -152,7 +152,7 @@ function(rondo_test_properties pattern)
 endfunction()
 rondo_test_properties("web/.*" SKIP_RETURN_CODE 77)
 # These walk through all examples, lessons, exercises or commands, so they start first.
-rondo_test_properties(".*/(tst_example.*|tst_lesson_(played|claims)|tst_manual|test_course|test_exercises|test_trace_causes|test_every_control|FeaturedExamples)"
+rondo_test_properties(".*/(tst_example.*|tst_demo_lessons|tst_lesson_(played|claims)|tst_manual|test_course|test_exercises|test_trace_causes|test_every_control|FeaturedExamples)"
     TIMEOUT 3600 COST 100)
 # These start many processes, or wait for the product's own timeouts.
 rondo_test_properties("room/tst_stalled_links|app/tst_bench|outside/test_(watch|stuck_workers)" COST 200)

@@ -170,7 +170,7 @@ class Lecture(Journey):
         slides[0].save(self.folder / name, save_all=True, append_images=slides[1:])
         return self.folder / name
 
-    def test_own_slides_with_a_run_between_them(self):
+    def test_own_slides_with_a_run_and_a_whole_example(self):
         self.start()
         self.click("New lecture", "Hero")
         self.choose_file("Name the lecture", self.home / "Week 6")
@@ -197,6 +197,18 @@ class Lecture(Journey):
         titles = ["Week 6", "Slide 1", "Slide 2", TITLES[0], *(f"Slide {number}" for number in range(3, 11))]
         self.await_titles(titles)
         self.screenshot("review-slides")
+        self.click("‹ Lessons")
+        self.find("Your lectures")
+        self.screenshot("review-course")
+        self.click("Week 6", "/Card$")
+        self.await_titles(titles)
+        self.click("Lab", "Tab$")
+        self.click(".*", "lectureChoices")
+        self.click("Add the whole example", "QAction")
+        self.find("Added pages 13 to 16 to “Week 6”.", "messageBar")
+        self.click("Show the page")
+        titles += [TITLES[0], "Parameter server with 8 workers", "Server vs. Ring", TITLES[0]]
+        self.await_titles(titles)
         self.rondo.terminate()
         self.rondo.wait()
         self.probe.unlink()

@@ -55,6 +55,7 @@ QWidget* HomePlaces::makeCourse() {
     course_ =
         new CoursePage(resources_, [this](const LessonEntry& lesson) { return lessons_.progressOf(lesson); });
     course_->setSolvedSource([this] { return session_.texts(kSolvedExercisesKey); });
+    course_->setLectureSource([this] { return session_.texts(kLecturesKey); });
     connect(course_, &CoursePage::lessonChosen, this, &HomePlaces::lessonChosen);
     connect(course_, &CoursePage::exerciseChosen, this, &HomePlaces::exerciseChosen);
     return course_;

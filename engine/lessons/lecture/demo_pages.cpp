@@ -66,6 +66,7 @@ class DemoPages {
         // The first control is what the vote is about.
         subject.question.controls.erase(subject.question.controls.begin());
         addPage({demo_.chosen}, subject);
+        if (!demo_.all.hint.empty()) pages_.back().setText(textSource(demo_.all.hint));
         subject.question.controls.clear();
         if (!demo_.contrast || !question_.isAboutSpeed()) return;
         addPage({demo_.chosen, *demo_.contrast}, subject);
@@ -95,7 +96,7 @@ class DemoPages {
                 subject.options.push_back({.key = "x", .value = isAboutTime ? "seconds" : "epoch"});
         }
         addPage(std::views::iota(std::size_t{0}, runs_.size()) | std::ranges::to<std::vector>(), subject);
-        pages_.back().setTitle("The answer");
+        pages_.back().setTitle(lineSource(question_.text));  // a conclusion may begin with "Yes"
         pages_.back().setText(textSource(demo_.conclusion + "\n\n" + demo_.why));
     }
 

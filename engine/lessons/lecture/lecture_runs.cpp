@@ -1,6 +1,7 @@
 // The edits of a lecture that bring runs from the Lab.
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include "engine/base/plain_number.h"
 #include "engine/lessons/lecture/lecture.h"
@@ -100,6 +101,12 @@ Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
 
 Problems Lecture::addDemo(DemoSubject demo) {
     if (const auto described = describeRuns(demo.all, {}); !described) return described.problems();
+    // The control's own words are shorter than a list of all the settings that differ.
+    std::vector<std::string> labels;
+    for (const PageSubject::Run& run : demo.all.runs)
+        labels.push_back(labelsFor({&run.spec, 1}, demo.all.question).front());
+    if (std::set(std::from_range, labels).size() == labels.size())
+        for (auto [run, label] : std::views::zip(demo.all.runs, labels)) run.label = label;
     NewRunFiles files(file_, presets_);
     const auto runs = addRuns(demo.all, {}, lesson_, files);
     if (!runs) return runs.problems();

@@ -30,6 +30,15 @@ void moveRunsFolder(const QString& from, const QString& to) {
     QDir().rename(from, to);
 }
 
+void rememberLecture(Session& session, const QString& file) {
+    constexpr qsizetype kMaxLectures = 30;
+    session.addRecent(file);
+    session.keep(kLectureKey, file);
+    QStringList files = QStringList(file) + session.texts(kLecturesKey);
+    files.removeDuplicates();
+    session.keep(kLecturesKey, files.mid(0, kMaxLectures));
+}
+
 }  // namespace
 
 LessonGuide::LessonGuide(const Parts& parts)
@@ -168,8 +177,7 @@ void LessonGuide::play(Lesson lesson, const QString& file, std::optional<int> pa
     progress.page = page.value_or(progress.page);
     makePlayer(std::move(lesson), std::move(progress));
     parts_.session.keep(kOpenLesson, file);
-    if (edits_) parts_.session.addRecent(file);
-    if (edits_) parts_.session.keep(kLectureKey, file);
+    if (edits_) rememberLecture(parts_.session, file);
     edit_.setEnabled(isEditable);
     edit_.setChecked(edits_);
     show();

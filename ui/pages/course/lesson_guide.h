@@ -20,6 +20,8 @@ namespace rondo::ui {
 
 /// The session's key for the lecture that was edited last, which gets the pages that are added in the Lab.
 inline constexpr const char* kLectureKey = "lecture";
+/// The same for those that were edited lately, the latest first.
+inline constexpr const char* kLecturesKey = "lectures";
 
 class LessonHeader;
 class LessonScreen;

@@ -311,8 +311,11 @@ void LessonScreen::refreshButtons() {
     const bool edits = mode_ == LessonMode::Editing, prints = mode_ == LessonMode::Printing;
     back_->setVisible(!edits && !prints);
     main_->setVisible(!prints && (!edits || step == LessonStep::Run));
+    // The pages of a course are all about its runs, but a lecture's slides and words are not.
+    const bool hasRun =
+        player_.page().view || !player_.lesson().group.empty() || !player_.page().needs.empty();
     lab_->setVisible(edits ? player_.page().view && step != LessonStep::Running
-                           : done && mode_ == LessonMode::Studying);
+                           : done && hasRun && mode_ == LessonMode::Studying);
     lab_->setText(player_.labSettings().cluster() ? tr("Open in Cluster") : tr("Open in Lab"));
     stop_->setVisible(step == LessonStep::Running);
     skip_->setVisible(!edits && !prints && !passesQuestion() && !done && !hasVotes &&

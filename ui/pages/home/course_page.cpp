@@ -1,5 +1,7 @@
 #include "ui/pages/home/course_page.h"
 
+#include <QDateTime>
+#include <QFileInfo>
 #include <QGridLayout>
 #include <QProgressBar>
 #include <QVBoxLayout>
@@ -33,6 +35,7 @@ CoursePage::CoursePage(const QString& resources, ProgressOf progressOf, QWidget*
     head->addWidget(completed_, 0, 1, Qt::AlignBottom);
     head->addWidget(bar_, 1, 1);
     head->setColumnStretch(0, 1);
+    column->addWidget(lectureList_ = new QWidget(widget()));
     column->addLayout(head);
     column->addSpacing(kCardRadius);
 
@@ -70,6 +73,29 @@ void CoursePage::addExercises(QVBoxLayout& column) {
     column.addWidget(exercises_);
 }
 
+void CoursePage::listLectures() {
+    QStringList files = lectures_ ? lectures_() : QStringList();
+    files.removeIf([](const QString& file) { return !QFileInfo(file).isFile(); });
+    // One of its cards may be in the middle of the click that led here.
+    auto* list = new QWidget(widget());
+    delete lectureList_->parentWidget()->layout()->replaceWidget(lectureList_, list);
+    lectureList_->hide();
+    std::exchange(lectureList_, list)->deleteLater();
+    auto* cards = new CardGrid(tr("Your lectures"), 5, list);
+    for (const QString& file : files) {
+        const QFileInfo info(file);
+        cards->add({info.completeBaseName(),
+                    tr("Edited on %1").arg(info.lastModified().date().toString(Qt::ISODate))});
+    }
+    connect(cards, &CardGrid::chosen, this,
+            [this, files](std::size_t index) { Q_EMIT lessonChosen(files[static_cast<qsizetype>(index)]); });
+    auto* column = new QVBoxLayout(list);
+    column->setContentsMargins(0, 0, 0, 2 * kCardRadius);
+    column->addWidget(styledLabel(tr("Your lectures"), TextStyle::Heading, list));
+    column->addWidget(cards);
+    list->setVisible(!files.isEmpty());
+}
+
 void CoursePage::themeChanged() {
     bar_->setFixedWidth(theme().space(52));
     fitPageBody(*this, theme());
@@ -78,6 +104,7 @@ void CoursePage::themeChanged() {
 void CoursePage::showEvent(QShowEvent* event) {
     QScrollArea::showEvent(event);
     course_.refresh();
+    listLectures();
     for (std::size_t i = 0; i < course_.lessons().size(); ++i)
         lessons_->card(i).setContent(fullLessonContent(course_, i, resources_));
     const QStringList solved = solved_ ? solved_() : QStringList();

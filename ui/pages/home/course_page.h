@@ -25,6 +25,8 @@ class CoursePage final : public Themed<QScrollArea> {
     /// is shown.
     CoursePage(const QString& resources, ProgressOf progressOf, QWidget* parent = nullptr);
     void setSolvedSource(std::function<QStringList()> solved) { solved_ = std::move(solved); }
+    /// The files of the user's lectures, the latest first.
+    void setLectureSource(std::function<QStringList()> lectures) { lectures_ = std::move(lectures); }
 
   Q_SIGNALS:
     void exerciseChosen(const QString& name);
@@ -37,6 +39,7 @@ class CoursePage final : public Themed<QScrollArea> {
 
   private:
     void addExercises(QVBoxLayout& column);
+    void listLectures();
 
     const QString resources_;
     Course course_;
@@ -44,7 +47,8 @@ class CoursePage final : public Themed<QScrollArea> {
     QProgressBar* bar_;
     CardGrid *lessons_, *exercises_ = nullptr;
     QStringList exerciseNames_;
-    std::function<QStringList()> solved_;
+    std::function<QStringList()> solved_, lectures_;
+    QWidget* lectureList_;
 };
 
 }  // namespace rondo::ui
