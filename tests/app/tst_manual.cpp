@@ -114,9 +114,10 @@ class TestManual : public QObject {
                  file.hasNext();)
                 documents << file.next();
         QVERIFY(documents.size() > 30);
+        const QRegularExpression quotedPicture("`!\\[[^`]*`");  // an example of a lesson's syntax
         for (const QString& document : documents)
-            for (const auto& link :
-                 QRegularExpression(R"(\]\(([\w./-]*)(?:#([\w-]+))?\))").globalMatch(textOf(document))) {
+            for (const auto& link : QRegularExpression(R"(\]\(([\w./-]*)(?:#([\w-]+))?\))")
+                                        .globalMatch(textOf(document).remove(quotedPicture))) {
                 const QString target = link.captured(1).isEmpty()
                                            ? document
                                            : QFileInfo(document).dir().filePath(link.captured(1));

@@ -120,6 +120,7 @@ std::vector<std::string> asksOf(const AnswersFile& answers) {
 
 std::vector<AskedExplanation> blocksOf(const AnswersFile& answers) {
     std::vector<AskedExplanation> blocks;
+    blocks.reserve(answers.explanations.size());
     for (const AnswersFile::Explanation& explanation : answers.explanations)
         blocks.push_back({explanation.name, explanation.ask});
     return blocks;

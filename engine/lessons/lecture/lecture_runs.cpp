@@ -103,6 +103,7 @@ Problems Lecture::addDemo(DemoSubject demo) {
     if (const auto described = describeRuns(demo.all, {}); !described) return described.problems();
     // The control's own words are shorter than a list of all the settings that differ.
     std::vector<std::string> labels;
+    labels.reserve(demo.all.runs.size());
     for (const PageSubject::Run& run : demo.all.runs)
         labels.push_back(labelsFor({&run.spec, 1}, demo.all.question).front());
     if (std::set(std::from_range, labels).size() == labels.size())

@@ -30,7 +30,8 @@ function isSameText(before, now) {
     return old.length === present.length && old.every((word, i) => {
         const [a, b] = [[...word], [...present[i]]];
         if (Math.max(a.length, b.length) < 4 || /\P{L}/u.test(word + present[i])) return word === present[i];
-        for (const end of [0, -1]) while (a.length && a.at(end) === b.at(end)) for (const letters of [a, b]) letters.splice(end, 1);
+        for (const end of [0, -1])
+            while (a.length && a.slice(end)[0] === b.slice(end)[0]) for (const letters of [a, b]) letters.splice(end, 1);
         return Math.max(a.length, b.length) <= 1 || (a.length === 2 && a.reverse().join() === b.join());
     });
 }
@@ -66,11 +67,11 @@ class Answers {
      */
     converted(stored) {
         const { pages, title, blankAnswers } = this.lesson;
-        const predictions = pages.flatMap(({ question }) => {
+        const predictions = pages.map(({ question }) => {
             const asked = question && JSON.stringify([question.name, question.kind, question.options, question.low, question.high]);
             const found = stored.predictions.find((/** @type {any} */ prediction) => prediction.asked === asked);
             return question && found ? [{ ...this.editionOf(question), answer: found.answer }] : [];
-        });
+        }).reduce((all, some) => all.concat(some), []);
         const explanations = blankAnswers.explanations.map((/** @type {Explanation} */ block, /** @type {number} */ index) =>
             ({ ...block, text: stored.explanations[index] || "" }));
         return { ...stored, title, predictions, explanations };
@@ -148,7 +149,7 @@ class Answers {
         const placed = blocks.map(() => /** @type {Explanation|undefined} */ (undefined));
         for (const allowsErrors of [false, true])
             blocks.forEach(({ name, ask }, index) => {
-                placed[index] ||= this.progress.explanations.find((stored) => !placed.includes(stored)
+                placed[index] = placed[index] || this.progress.explanations.find((stored) => !placed.includes(stored)
                     && (name && stored.name ? name === stored.name : stored.ask === ask || (allowsErrors && isSameText(stored.ask, ask))));
             });
         return placed;
@@ -156,7 +157,8 @@ class Answers {
 
     /** @param {Page} page */
     explanationOn(page) {
-        return this.placedExplanations()[this.explanationIndex(page)]?.text || "";
+        const explanation = this.placedExplanations()[this.explanationIndex(page)];
+        return explanation ? explanation.text : "";
     }
 
     /**

@@ -97,7 +97,7 @@ class LessonScreen {
         const asks = work.some((one) => one.matches(".editor"));
         const rest = [...(stage ? [stage] : []), element("div", "work", ...work)];
         part("main").className = `${stage ? "" : "single"} ${asks ? "asking" : ""}`;
-        part("main").classList.toggle("slide", Boolean(page?.isSlide) && story.length === 1);
+        part("main").classList.toggle("slide", Boolean(page && page.isSlide) && story.length === 1);
         fill(part("main"), [element("div", "story", heading, ...story), ...(asks ? rest.reverse() : rest),
             element("div", "actions", back, ...actions)]);
     }
