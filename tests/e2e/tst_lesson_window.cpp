@@ -35,7 +35,7 @@ Minutes: 5
 Learn: how rings scale
 
 ## Two workers
-[[Straggler|Slow workers]] are a [problem](https://example.invalid/) for <b>everyone</b>.
+[[Straggler|Slow workers]] are [a](file:///tmp/a) [problem](https://example.invalid/) for <b>everyone</b>.
 
 ```open two
 preset: simulated-ring-8
@@ -263,11 +263,13 @@ class TestLessonWindow final : public QObject {
         QVERIFY(student().player().step() == Step::Run);
     }
 
-    void terms_leadToTheGlossary_andNothingElseIsALink() {
+    void terms_leadToTheGlossary_andOnlyWebAddressesAreOtherLinks() {
         auto* text = student().screen().findChild<LessonText*>();
         QVERIFY(text->toPlainText().contains("<b>everyone</b>"));
+        QStringList links;
         for (const auto& part : text->document()->begin().textFormats())
-            QCOMPARE(part.format.isAnchor(), part.start == 0);
+            if (part.format.isAnchor()) links << text->toPlainText().mid(part.start, part.length);
+        QCOMPARE(links, QStringList({"Slow workers", "problem"}));
         const QPoint term(20, 10);
         QHelpEvent hover(QEvent::ToolTip, term, text->viewport()->mapToGlobal(term));
         QApplication::sendEvent(text->viewport(), &hover);

@@ -277,14 +277,14 @@ class TestHomePage final : public QObject {
         QVERIFY(titles().contains("Data parallelism") && !home_->openFirstHit());
     }
 
-    void keyboard_reachesEveryExample_withNineTabStops() {
+    void keyboard_reachesEveryExample_withTenTabStops() {
         home_->focusFirst();
         QWidget* first = QApplication::focusWidget();
         int stops = 0;
         do press(Qt::Key_Tab);
         while (++stops < 100 && QApplication::focusWidget() != first);
-        QCOMPARE(stops, 9);
-        for (int i = 0; i < 5; ++i) press(Qt::Key_Tab);
+        QCOMPARE(stops, 10);
+        for (int i = 0; i < 6; ++i) press(Qt::Key_Tab);
         for (const Qt::Key key : {Qt::Key_Right, Qt::Key_Right, Qt::Key_Tab, Qt::Key_Down, Qt::Key_Right})
             press(key);
         QSignalSpy chosen(home_.get(), &HomePage::presetChosen);
