@@ -171,7 +171,8 @@ class Answers {
             const stored = this.explanationOn(page), added = text.startsWith(known) ? text.slice(known.length) : text;
             // Blocks that ask the same are told apart by their order, so each of them gets an entry.
             const blocks = this.lesson.blankAnswers.explanations;
-            const entries = this.placedExplanations().map((entry, index) => entry || explanations[explanations.push({ ...blocks[index] }) - 1]);
+            const entries = this.placedExplanations()
+                .map((entry, index) => entry || explanations[explanations.push({ ...blocks[index] }) - 1]);
             const index = this.explanationIndex(page);
             Object.assign(entries[index], blocks[index], { text: stored === known || !stored ? text : `${stored}\n${added}` });
         });

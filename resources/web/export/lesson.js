@@ -144,7 +144,8 @@ class LessonScreen {
         if (question && answer) work.push(outcomeCard(question, answer, false));
         if (question && !answer && question.kind === "curve") stage = element("div", "card", this.editorOf(question));
         else if (question && !answer) work.push(this.editorOf(question));
-        const images = (page.images || []).map(({ source, description }) => Object.assign(element("img", ""), { src: source, alt: description }));
+        const images = (page.images || [])
+            .map(({ source, description }) => Object.assign(element("img", ""), { src: source, alt: description }));
         if (images.length && stage) story.push(element("div", "images", ...images));
         else if (images.length) stage = element("div", "card paper images", ...images);
         if (page.task && !question) work.push(element("p", revealed ? "ask done" : "ask", page.task));
