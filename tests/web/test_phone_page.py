@@ -48,6 +48,7 @@ class PhonePage(unittest.TestCase):
     def draw_asked(self, numbers):
         for number in numbers:
             self.tab.sees(f"Drawing {number} of 15")
+            self.tab.sees("Draw a")  # the teacher deals the digits in reply to the phone's first state
             self.draw(int(re.search(r"Draw an? (\d)", self.tab.text())[1]), size=0.5 + number / 30)
             wait_for(lambda: self.tab.evaluate("!document.getElementById('pad-next').disabled"), "the button")
             if number == 8:
