@@ -167,13 +167,17 @@ void addExportOptions(CLI::App& app, Arguments& arguments, ui::RunPageOptions& p
     CLI::Option* html = add("--export-html", "FILE", arguments.html,
                             "Write the recording as one web page, then quit. It needs no display");
     html->excludes("--lesson");
-    CLI::Option* animation = add("--export-animation", "FILE", arguments.animation,
-                                 "Write one narrated step of the recording as slides (.pdf) or as a loop "
-                                 "(.gif), then quit. It needs no display");
+    CLI::Option* animation =
+        add("--export-animation", "FILE", arguments.animation,
+            "Write one narrated step of the recording or lecture as slides (.pdf) or as a loop "
+            "(.gif), then quit. It needs no display");
     animation->excludes("--lesson")->excludes(html);
     app.add_option("--step", page.step,
                    "With an export of a recording, the step to show. Default: a typical one")
         ->check(CLI::Range(1, std::numeric_limits<int>::max()).description({}));
+    app.add_flag("--on-timeline", page.onTimeline,
+                 "With --export-animation, show only the step, on the timeline")
+        ->needs(animation);
     app.add_flag("--with-source", page.withSource, "With --export-html, include a script's source code")
         ->needs(html);
     app.add_flag("--hide-attackers", page.hideAttackers,
@@ -205,6 +209,10 @@ std::string problemOfExport(const Arguments& arguments, const ui::RunPageOptions
     if (file.isEmpty())
         return option + ": name a recording, as in rondo run.rondo " + option +
                (isPage ? " run.html" : " step.pdf");
+    if (!isPage && file.endsWith(u".md", Qt::CaseInsensitive))
+        return page.step || page.hideAttackers || page.onTimeline
+                   ? option + ": a lecture takes no further option"
+                   : "";
     if (isJobsRecording(arguments.file))
         return arguments.file + ": a shared cluster has no " + (isPage ? "web page" : "animation") +
                "; use rondo-cli export --to svg";

@@ -23,9 +23,9 @@ namespace {
 
 volatile std::sig_atomic_t exportInterrupted = 0;
 
-QByteArray animationOf(const Request& request) {
-    const ui::RunSlides slides = ui::runSlides(request.file, request.runPage,
-                                               request.animation.endsWith(u".gif", Qt::CaseInsensitive));
+QByteArray animationOf(const Request& request, const QString& resources) {
+    const ui::RunSlides slides = ui::runSlides(
+        request.file, request.runPage, request.animation.endsWith(u".gif", Qt::CaseInsensitive), resources);
     if (!slides.warning.isEmpty()) std::cerr << slides.warning.toStdString() << '\n';
     return slides.bytes;
 }
@@ -37,8 +37,8 @@ void exportRecording(const Request& request, const QString& resources) {
     const InputFile inputs[]{{"the recording", request.file.toStdString()}};
     if (Problems problems = checkOutputs(outputs, inputs); !problems.empty())
         throw BadInput(std::move(problems));
-    const QString problem = ui::saveFile(
-        file, isPage ? ui::runPage(request.file, request.runPage, resources) : animationOf(request));
+    const QString problem = ui::saveFile(file, isPage ? ui::runPage(request.file, request.runPage, resources)
+                                                      : animationOf(request, resources));
     if (!problem.isEmpty()) throw std::runtime_error(problem.toStdString());
     std::cerr << "Wrote " << file.toStdString() << ".\n";
 }

@@ -7,6 +7,7 @@
 
 #include "engine/base/phrases.h"
 #include "engine/base/svg.h"
+#include "engine/base/ticks.h"
 #include "engine/exports/svg_page.h"
 #include "engine/results/answer.h"
 
@@ -14,14 +15,7 @@ namespace rondo {
 
 std::vector<double> ticksIn(double low, double high, int about) {
     if (!(high > low)) return {low};
-    const double rough = (high - low) / about, power = std::pow(10, std::floor(std::log10(rough)));
-    double apart = 10 * power;
-    for (const double step : {5.0, 2.0, 1.0})
-        if (step * power >= rough) apart = step * power;
-    std::vector<double> ticks;
-    const double first = std::ceil(low / apart - 1e-9) + 0.0;  // not −0
-    for (double i = first; i * apart <= high + 1e-9 * apart; ++i) ticks.push_back(i * apart);
-    return ticks;
+    return ticksBetween(low, high, tickStep(high - low, about));
 }
 
 std::string tickText(double value) {

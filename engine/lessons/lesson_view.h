@@ -46,6 +46,8 @@ struct LessonControl {
     struct Stop {
         std::string label;                 ///< "4×", "GPipe"
         std::vector<std::string> changes;  ///< "workers=8"
+        std::string recording = {};        ///< of a lecture, as its block names it; the file may be missing
+        std::string run = {};              ///< the lesson's run that has this recording
     };
     int line = 0;
     std::string label;

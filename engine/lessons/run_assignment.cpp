@@ -134,6 +134,29 @@ void fillInRuns(LessonPage& page) {
         if (control.runs.empty()) control.runs = {page.view->runs.back()};
 }
 
+/// A choice with a recording is a run of the lesson, so that a lecture can prepare it. No page waits for it.
+void addRecordedChoices(Lesson& lesson, LessonPage& page, LineProblems& problems) {
+    for (LessonControl& control : page.controls)
+        for (LessonControl::Stop& stop : control.stops) {
+            const LessonRun* const changed =
+                control.runs.empty() ? nullptr : lesson.run(control.runs.front());
+            if (stop.recording.empty() || !changed) continue;
+            if (page.controls.size() > 1 || changed->recording.empty())
+                return problems.add(
+                    control.line,
+                    "a control with recordings must be the only one of its page, and change a "
+                    "run that has a recording too");
+            LessonRun run = *changed;
+            run.line = control.line;
+            run.name = stop.run = "choice " + std::to_string(lesson.runs.size());
+            run.label = stop.label;
+            run.changes.append_range(stop.changes);
+            run.page = kNone;
+            run.recording = stop.recording;
+            lesson.runs.push_back(std::move(run));
+        }
+}
+
 /// A lecture's question that no run follows is about the page that shows its outcome.
 void assignRevealingPage(Lesson& lesson, int index) {
     LessonQuestion& question = *lesson.pages[static_cast<std::size_t>(index)].question;
@@ -180,6 +203,7 @@ void assignRuns(Lesson& lesson, const std::vector<PageSetup>& setups, LineProble
             assignRevealingPage(lesson, i);
         assignNeeds(lesson, i);
     }
+    for (LessonPage& page : lesson.pages) addRecordedChoices(lesson, page, problems);
 }
 
 }  // namespace rondo

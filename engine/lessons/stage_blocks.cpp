@@ -14,7 +14,7 @@ namespace rondo {
 
 namespace {
 
-constexpr std::size_t kMaxControlStops = 32, kMaxControlChoices = 4;
+constexpr std::size_t kMaxControlStops = 32, kMaxControlChoices = 12;
 
 /// Reads "note @run target arguments: text", where the run is optional.
 LessonNote noteOn(const LessonBlock::Line& line, const ViewKind& kind, LineProblems& problems) {
@@ -142,8 +142,13 @@ LessonControl controlIn(const LessonBlock& block, LineProblems& problems) {
             if (control.stops.empty() || control.stops.back().label != line.argument)
                 control.stops.push_back({line.argument, {}});
             control.stops.back().changes.push_back(line.value);
+        } else if (line.key == "recording" && !control.stops.empty()) {
+            control.stops.back().recording = line.value;
+            control.needsRun = true;
         } else {
-            refuseKey(line, "label:, runs:, values:, unit:, set:, option NAME:, needs: run", problems);
+            refuseKey(line,
+                      "label:, runs:, values:, unit:, set:, option NAME: and its recording:, needs: run",
+                      problems);
         }
     }
     control.slider = !slider.values.empty();

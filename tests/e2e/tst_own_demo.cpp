@@ -10,6 +10,7 @@
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/lab/accuracy_explainer.h"
+#include "ui/pages/lab/answer_view.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/lab_page.h"
@@ -17,8 +18,6 @@
 #include "ui/pages/lab/ticked_runs_check.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/run/form/question_page.h"
-#include "ui/views/comparison/answer_view.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/learning_plots.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/comparison_panel.h"
@@ -255,50 +254,6 @@ class TestOwnDemo final : public QObject {
         QTRY_VERIFY(runs.runs().size() == 3 && !runs.reading());
         QVERIFY(runs.setData(runs.index(2, RunListModel::Name), "Two", Qt::EditRole));
         QCOMPARE(kept.entries()[0].name, "Two");
-    }
-
-    void aPresentation_narratesBothAlternatives_andThenShowsThemTogether() {
-        window_->openFile(write(R"(, "demo": {"question": "Which?", "measure": ["step_seconds"],
-            "controls": [{"path": "algorithm.kind", "values": ["all_reduce", "parameter_server"]}]})"));
-        QVERIFY(settles());
-        LabPage& lab = *window_->findChild<LabPage*>();
-        lab.setPresenting(true);
-        QVERIFY(settles());
-        QTRY_VERIFY(!lab.contrast().isLoading());
-        QStringList sentences, contrasted;
-        for (int press = 0; press < 10; ++press) {
-            window_->findChild<NarrationBar*>()->step(true);
-            (lab.contrast().isVisible() ? contrasted : sentences)
-                << window_->findChild<QLabel*>("narration")->text();
-        }
-        QVERIFY(sentences.contains("Every worker has the sum"));
-        QVERIFY2(contrasted.size() > 2 && contrasted.filter("server").size() > 1,
-                 qPrintable(contrasted.join('|')));
-        QVERIFY2(contrasted.last().contains("per step") || contrasted.last().contains("equally long"),
-                 qPrintable(contrasted.last()));
-        QCOMPARE(window_->panels().featured().place, PanelPlace::Answer);
-    }
-
-    void alternativesWithTheSamePhases_stillShowThemOnce() {
-        window_->openFile(
-            folder_->write("servers.json", R"({"run_on": "simulated", "workers": 6, "stop": {"steps": 3},
-            "data": {"kind": "digits", "train": 600, "test": 20}, "cluster": {"link": {"gbit_per_s": 0.01, "sharing": "fifo"}},
-            "algorithm": {"kind": "parameter_server", "servers": 3},
-            "demo": {"question": "How many?", "measure": ["step_seconds"],
-                     "controls": [{"path": "algorithm.servers", "values": [3, 6]}]}})"));
-        QVERIFY(settles());
-        LabPage& lab = *window_->findChild<LabPage*>();
-        lab.setPresenting(true);
-        QVERIFY(settles());
-        QTRY_VERIFY(!lab.contrast().isLoading());
-        QStringList phases;
-        for (int press = 0; press < 5; ++press) {
-            window_->findChild<NarrationBar*>()->step(true);
-            phases << window_->findChild<QLabel*>("narration")->text().section(':', 0, 0);
-        }
-        QCOMPARE(phases,
-                 QStringList({"Backward pass", "Push", "Update", "Pull",
-                              "Every worker has the new parameters, and the next push has already begun"}));
     }
 
     void aQuestionAboutLearning_isAnsweredWithCurves() {

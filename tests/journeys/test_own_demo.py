@@ -39,14 +39,6 @@ class OwnDemo(Journey):
         self.rondo.wait()
         self.probe.unlink()
 
-    def has_both_alternatives(self):
-        """Looks at the slide after the question. The other alternative is read in the background."""
-        self.send("key", "Next")
-        first = self.find("(Forward|Backward) pass.*", "narration")["text"]
-        self.send("key", "Prior")
-        self.find(re.escape(QUESTION), "slideQuestion")
-        return first.startswith("Backward")
-
     def test_from_a_new_experiment_to_the_lecture(self):
         self.make_demo(self.home / "demo.json")
         file = self.home.rename(self.folder / "stick") / "demo.json"
@@ -65,27 +57,22 @@ class OwnDemo(Journey):
         self.find(path="/TimelineView$")
 
         self.send("key", "F5")
-        self.find(re.escape(QUESTION), "slideQuestion")
+        self.find(re.escape(QUESTION), "pageTitle")
+        self.find("Which has the shortest step time.*")  # all alternatives have run
         self.assertEqual(self.widgets(path="TopBar|AlternativeBars|PresetHint"), [])
-        self.send("key", "space")
-        self.find("(Forward|Backward) pass.*", "narration")  # a beginning that both alternatives share is shortened
-        self.click("1", "AlternativeBars")  # the keys must not stay with this control
-        self.find("Press Page Down.*", "narration")
-        self.find("Check fairly")  # all alternatives have run
-        self.until(self.has_both_alternatives, "the story of two alternatives")
         said = []
-        while "Change a control to ask again" not in said:
+        while self.find(".+", "slideCounter")["text"] != "4 / 4":
             self.send("key", ("Next", "Right", "space", "Down")[len(said) % 4])
-            said.append(self.find(".+", "#narration$")["text"])
+            said.append("".join(line["text"] for line in self.widgets(path="#narration$")))
             self.assertLess(len(said), 20, said)
             if said[-1].startswith("Push") and sum(line.startswith("Push") for line in said) == 1:
                 self.screenshot("demo-slide")
         self.assertLessEqual({"Backward pass", "Push", "Pull"}, {line.split(":")[0] for line in said})
-        self.assertEqual(said.count("Every worker has the new parameters"), 2, said)
-        self.assertRegex(said[-2], "servers.*faster|faster.*servers")
-        self.find(".*1 server.*2 servers.*4 servers.*", "answerSentence")
-        self.send("key", "Next", "Prior", "Left")
-        self.find(re.escape(said[-3]), "narration")
+        self.assertEqual(sum("Backward pass" in line for line in said), 1, said)
+        best = min(json.loads(printed)["alternatives"], key=lambda alternative: alternative["values"][0])
+        self.find(f"Answer: {best['label']}.*")
+        self.send("key", "Next", "Prior")
+        self.find("3 / 4", "slideCounter")
         self.send("key", "Escape")
         self.find("Run", "TopBar")
         self.send("key", "alt+1")

@@ -106,7 +106,7 @@ class Slides(unittest.TestCase):
         self.assertIn(answer["question"], pages[0])
         # Each kept value takes four bytes, and so does its index.
         dense, sparse = 4 * report["parameters"] / 1000, 8 * round(report["parameters"] / 100) / 1000
-        self.assertIn(f"top-k keeps the largest 1% of the values, which turns {dense:.3g} kB into {sparse:.3g} kB", " ".join(pages[1:4]))
+        self.assertIn(f"top-k keeps the largest 1% of the values, which turns {dense:.3g} kB into {sparse:.3g} kB", " ".join(pages[1:6]))
         self.assertIn("What is sent of a gradient", pages[-2])
         for alternative in answer["alternatives"]:
             self.assertIn(f"{alternative['values'][0]:.0%}", pages[-1])
@@ -121,11 +121,20 @@ class Slides(unittest.TestCase):
         run("rondo", self.recording, "--export-animation", self.pdf)
         pages = self.text(0, 1000)[1:]
         sides = [("Parameter server" in page, "Ring all-reduce" in page) for page in pages[:-1]]
-        self.assertEqual(list(dict.fromkeys(sides)), [(True, False), (False, True), (True, True)])
-        self.assertLessEqual(len(sides), 10)
+        self.assertEqual(list(dict.fromkeys(sides)), [(True, False), (True, True)])
+        for phrase in ("Forward pass", "Every worker has the new parameters", "Every worker has the sum"):
+            self.assertEqual(sum(phrase in page for page in pages), 1, phrase)
         for page in pages:
             self.assertIn("simulated", page)
             self.assertNotIn("measured", page)
+
+    def test_a_demo_s_gif_has_the_stops_of_its_pdf(self):
+        run("rondo-cli", "run", "server-or-ring", "--record", self.recording, "--set=stop.steps=3", "--set=workers=2")
+        for file in (self.pdf, self.folder / "step.gif"):
+            run("rondo", self.recording, "--export-animation", file)
+        gif = self.enterContext(Image.open(self.folder / "step.gif"))
+        stills = sum(frame.info["duration"] > 1000 for frame in ImageSequence.Iterator(gif))
+        self.assertEqual(stills + 1, sum("2 / 4 · All times" in page for page in self.text(0, 1000)))
 
     @exhaustive_only
     def test_a_round_aggregates_only_at_its_end(self):

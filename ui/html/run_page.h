@@ -13,6 +13,7 @@ struct RunPageOptions {
     std::optional<int> step;  ///< counted from 1, as it is shown; by default a typical step
     bool withSource = false;  ///< of a script
     bool hideAttackers = false;
+    bool onTimeline = false;  ///< a narrated step is shown there, and without its demo
 };
 
 /// Waits until the recording is in the store, and returns what is missing from it. Throws BadInput.

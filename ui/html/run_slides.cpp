@@ -1,22 +1,22 @@
 #include "ui/html/run_slides.h"
 
-#include <QAction>
+#include <QDir>
 #include <QEventLoop>
-#include <QLayout>
 #include <QTemporaryDir>
 #include <cmath>
+#include <numeric>
 
+#include "engine/base/json/read_json.h"
+#include "engine/lessons/page_recording.h"
+#include "ui/html/demo_lesson.h"
+#include "ui/html/lesson_slides.h"
 #include "ui/html/packed_page.h"
+#include "ui/html/step_gif.h"
 #include "ui/kit/chart_text.h"
-#include "ui/kit/gif_writer.h"
-#include "ui/pages/lab/panel_table.h"
-#include "ui/pages/lab/question_slide.h"
 #include "ui/pages/lab/view_picture.h"
-#include "ui/run/settings/class_names.h"
+#include "ui/run/settings/json_paths.h"
+#include "ui/run/sources/background_runs.h"
 #include "ui/tr.h"
-#include "ui/views/classroom/room_keeper.h"
-#include "ui/views/comparison/answer_view.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/narration/narration.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
@@ -30,25 +30,15 @@ constexpr std::size_t kMaxSlideMessages = 2'000'000;
 
 class SlideDeck {
   public:
-    /// `picture` is the demo's own, or the one that is chosen for the step. It may be null.
     SlideDeck(const RunStore& store, const StepPoint& step, std::vector<NarratedStop> stops,
-              bool hideAttackers, const SlideDemo& demo, const Panel* picture)
-        : demo_(demo),
-          picture_(picture),
-          window_(narratedWindow(store, step, stops)),
-          onTimeline_(isNarratedOnTimeline(store.spec(), QLatin1String(picture ? picture->name : ""))),
+              const RunPageOptions& options)
+        : window_(narratedWindow(store, step, stops)),
+          onTimeline_(options.onTimeline || isNarratedOnTimeline(store.spec(), {})),
           stops_(std::move(stops)),
           network_(store, focus_),
           timeline_(store, focus_),
-          contrast_(store),
           isSimulated_(store.virtualTime()) {
-        if (!demo.contrast.isEmpty()) addContrast(hideAttackers);
-        if (demo.preset.isDemo()) stops_ = storyOfDemo(demo.preset, std::move(stops_));
-        std::erase_if(stops_, [&](const NarratedStop& stop) {
-            return (stop.shows == Shows::Answer && demo.answer.series.empty()) ||
-                   (stop.shows == Shows::Picture && !picture);
-        });
-        focus_.hideLiars(hideAttackers);
+        focus_.hideLiars(options.hideAttackers);
         network_.setInvites(false);
         network_.setCompact(true);
         network_.setTitleWidget(*new QWidget(&network_));
@@ -64,34 +54,18 @@ class SlideDeck {
             [this](QPainter& painter, int page) { paint(painter, stops_[static_cast<std::size_t>(page)]); });
     }
 
-    /// A busy picture gets fewer frames between its stops.
     QByteArray gif() {
-        constexpr int kMotionCentiseconds = 48, kStopCentiseconds = 130, kResultCentiseconds = 300;
-        std::vector<QImage> stills;
-        for (const NarratedStop& stop : stops_) stills.push_back(imageOf(stop));
-        for (const int between : {8, 2, 0}) {
-            GifWriter writer(stills);
-            for (std::size_t i = 0; i + 1 < stops_.size(); ++i) {
-                writer.add(stills[i], kStopCentiseconds);
-                for (int frame = 1; frame <= between; ++frame) {
-                    const double along = frame / (between + 1.0);
-                    writer.add(imageOf({std::lerp(stops_[i].seconds, stops_[i + 1].seconds, along),
-                                        stops_[along < 0.5 || i + 2 == stops_.size() ? i : i + 1].text}),
-                               kMotionCentiseconds / between);
-                }
-            }
-            writer.add(stills.back(), kResultCentiseconds);
-            if (QByteArray bytes = writer.finish(); bytes.size() < kMaxGifBytes) return bytes;
-        }
-        throw BadInput(Problem{"--export-animation",
-                               "this picture is too busy for a GIF of 3 MB; export a PDF instead"});
+        return gifOfStops(stops_.size(), [this](std::size_t stop, double along) {
+            if (along == 0) return imageOf(stops_[stop]);
+            return imageOf({std::lerp(stops_[stop].seconds, stops_[stop + 1].seconds, along),
+                            stops_[along < 0.5 || stop + 2 == stops_.size() ? stop : stop + 1].text});
+        });
     }
 
   private:
-    using Shows = NarratedStop::Shows;
     static constexpr QSize kSlide{1024, 576};
     static constexpr QRect kTitle{32, 14, 600, 44}, kPicture{20, 24, 984, 462}, kBelowTitle{20, 62, 984, 422},
-        kContrast{20, 22, 984, 464}, kSentence{32, 489, 960, 70}, kFootnote{32, 560, 960, 15};
+        kSentence{32, 489, 960, 70}, kFootnote{32, 560, 960, 15};
 
     void prepare(QWidget& view, const QRect& place) const {
         showOffscreen(view, place.size());
@@ -100,29 +74,10 @@ class SlideDeck {
         setTheme(view, theme_);
     }
 
-    void addContrast(bool hideAttackers) {
-        prepare(contrast_, kContrast);
-        QEventLoop reading;
-        QObject::connect(&contrast_, &ContrastSlides::loaded, &reading, &QEventLoop::quit);
-        contrast_.load(demo_.contrast);
-        if (contrast_.isLoading()) reading.exec();
-        stops_ = contrast_.story(std::move(stops_), demo_.preset.question,
-                                 QLatin1String(picture_ ? picture_->name : ""), hideAttackers);
-    }
-
     void paint(QPainter& painter, const NarratedStop& stop) {
         painter.fillRect(QRect({}, kSlide), theme_.panel);
-        focus_.setPlayhead(stop.isOfStep() ? std::optional(Playhead{stop.seconds, Playhead::Mode::Held})
-                                           : std::nullopt);
-        if (stop.shows == Shows::Question) return paintQuestion(painter);
-        if (stop.shows == Shows::Answer) paintAnswer(painter);
-        if (stop.shows == Shows::Picture) paintOwnPicture(painter);
-        if (stop.isOfStep()) paintStep(painter, stop);
-        if (stop.isOfContrast()) {
-            contrast_.present(stop);
-            contrast_.render(&painter, kContrast.topLeft(), {}, QWidget::DrawChildren);
-            paintSentence(painter, stop.text);
-        }
+        focus_.setPlayhead(Playhead{stop.seconds, Playhead::Mode::Held});
+        paintStep(painter, stop);
         if (!isSimulated_) return;
         painter.setPen(theme_.mutedText);
         QFont font = captionFont(theme_);
@@ -133,49 +88,17 @@ class SlideDeck {
 
     void paintStep(QPainter& painter, const NarratedStop& stop) {
         if (onTimeline_) {
-            timeline_.narrate(window_, stop.shows == Shows::Bubble);
+            timeline_.narrate(window_, stop.marksBubble);
             timeline_.render(&painter, kBelowTitle.topLeft(), {}, {});
         } else {
             network_.render(&painter, kPicture.topLeft(), {}, {});
         }
         painter.setPen(theme_.text);
         painter.setFont(fontOf(theme_, TextStyle::Heading));
-        QStringList titles = network_.diagram().title();
-        if (const QString title = contrast_.firstTitle(); !title.isEmpty()) titles.prepend(title);
-        painter.drawText(kTitle, Qt::AlignVCenter, firstFitting(titles, painter.font(), kTitle.width()));
+        painter.drawText(kTitle, Qt::AlignVCenter,
+                         firstFitting(network_.diagram().title(), painter.font(), kTitle.width()));
         paintSentence(painter, stop.text);
     }
-
-    void paintQuestion(QPainter& painter) const {
-        QuestionSlide slide;
-        prepare(slide, QRect({}, kSlide));
-        slide.present(QString::fromStdString(demo_.preset.question.text), demo_.preset.hint);
-        slide.render(&painter, {}, {}, QWidget::DrawChildren);
-    }
-
-    void paintAnswer(QPainter& painter) const {
-        const QString& why = demo_.answer.why;
-        const bool explains = !why.isEmpty() && wrappedHeight(why, bodyFont(theme_),
-                                                              sentenceRoom().width()) <= kSentence.height();
-        AnswerView view;
-        view.showOnly(demo_.answer);
-        const QRect place(QPoint(kPicture.left(), 8),
-                          QPoint(kPicture.right(), explains ? kPicture.bottom() : kSentence.bottom()));
-        prepare(view, place);
-        view.layout()->activate();
-        view.render(&painter, place.topLeft(), {}, QWidget::DrawChildren);
-        if (explains) paintSentence(painter, why);
-    }
-
-    void paintOwnPicture(QPainter& painter) {
-        QWidget stage;
-        prepare(stage, kPicture | kSentence);
-        QWidget* view = picture_->mirror(stage, focus_, theme_);
-        hideControls(*view);
-        view->render(&painter, kPicture.topLeft(), {}, QWidget::DrawChildren);
-    }
-
-    static QRect sentenceRoom() { return kSentence.adjusted(kCardRadius, 0, -kCardRadius, 0); }
 
     void paintSentence(QPainter& painter, const QString& text) const {
         painter.setRenderHint(QPainter::Antialiasing);
@@ -183,7 +106,7 @@ class SlideDeck {
         painter.setBrush(theme_.accentSoft);
         painter.drawRoundedRect(kSentence, kCardRadius, kCardRadius);
         painter.setPen(theme_.text);
-        const QRect room = sentenceRoom();
+        const QRect room = kSentence.adjusted(kCardRadius, 0, -kCardRadius, 0);
         for (const TextStyle style : {TextStyle::Heading, TextStyle::Title, TextStyle::Body}) {
             painter.setFont(fontOf(theme_, style));
             if (wrappedHeight(text, painter.font(), room.width()) <= room.height()) break;
@@ -204,66 +127,105 @@ class SlideDeck {
     }
 
     const Theme& theme_ = Theme::projector();
-    const SlideDemo& demo_;
-    const Panel* const picture_;
     const TimeWindow window_;
     const bool onTimeline_;
     std::vector<NarratedStop> stops_;
     Focus focus_;
     TopologyView network_;
     TimelineView timeline_;
-    ContrastSlides contrast_;
     const bool isSimulated_;
 };
 
-/// One of the Lab's panels, for a recording that is not in a window.
-class DetachedPanel {
-  public:
-    DetachedPanel(const QString& name, const QStringList& plots, const RunStore& store) {
-        if (name.isEmpty()) return;
-        panel_ = panelNamed(name.toStdString(), store, focus_, kept_, names_, room_, {none_, none_});
-        if (!panel_) return;
-        widget_.reset(panel_->widget);
-        if (panel_->setPlots && !plots.isEmpty()) panel_->setPlots(plots);
-        if (panel_->setPreview) panel_->setPreview(store.resolved());
-    }
-    const Panel* get() const { return panel_ ? &*panel_ : nullptr; }
+QByteArray slidesOfLesson(const Lesson& lesson, bool asGif, const QString& resources) {
+    const QTemporaryDir scratch;
+    LessonRecorder recorder({EngineProcess::besideThisProgram(), resources, scratch.path(), [] {}}, lesson);
+    const Glossary glossary;
+    return asGif ? narratedGif(recorder, glossary) : narratedSlides(recorder, glossary);
+}
 
-  private:
-    Focus focus_;
-    KeptRuns kept_;
-    ClassNames names_;
-    EngineProcess engine_{EngineProcess::Program()};
-    RoomKeeper room_{engine_};
-    QAction none_;
-    std::optional<Panel> panel_;
-    std::unique_ptr<QWidget> widget_;
-};
+/// Runs the alternatives that `recording` is not into `folder`, and returns them as subjectOfDemo() takes
+/// them.
+Result<QStringList> recordAlternatives(const ExampleQuestion& question, const QString& recording,
+                                       const QDir& folder) {
+    const PageRecording own = valueOrThrow(readPageRecording(recording.toStdString()));
+    const ExampleControl& control = question.controls.front();
+    QStringList recordings;
+    QString problem;
+    QEventLoop running;
+    BackgroundRuns trainer(EngineProcess::besideThisProgram().file, nullptr);
+    QObject::connect(&trainer, &BackgroundRuns::finished, &running, [&] {
+        if (!trainer.isRunning()) running.quit();
+    });
+    QObject::connect(&trainer, &BackgroundRuns::failed, &running,
+                     [&](const RunOrder& /*order*/, const QString& why) {
+                         problem = why;
+                         running.quit();
+                     });
+    for (const boost::json::value& value : control.values) {
+        const auto spec = question.with(own.spec, control, value);
+        if (!spec) return spec.problems();
+        if (spec->runOn != RunOn::Virtual || question.measures(Metric::ReconstructionError))
+            return Problem{{}, "Export them from the window after Run all."};
+        const bool isOwn = own.followedItsSettings && isSameRun(*spec, own.spec);
+        recordings << (isOwn ? recording
+                             : folder.filePath(QStringLiteral("%1.rondo").arg(recordings.size())));
+        if (!isOwn) trainer.start({.spec = *spec, .recording = recordings.last().toStdString()});
+    }
+    if (trainer.isRunning()) running.exec();
+    if (!problem.isEmpty()) return Problem{{}, problem.toStdString()};
+    return recordings;
+}
+
+/// The bytes are empty if the recording has no demo, or if the warning says why that cannot be shown.
+RunSlides slidesOfDemo(const QString& recording, const RunStore& store, const RunPageOptions& options,
+                       bool asGif, const QString& resources) {
+    const Preset demo = presetOfDemo(valueAt(readJson(store.started()->spec).value, "demo"), store.spec());
+    if (!demo.isDemo() || options.onTimeline || !readPageRecording(recording.toStdString())) return {};
+    const auto onlyTheStep = [](const std::string& why) {
+        return RunSlides{{}, tr("The slides have only the step. %1").arg(QString::fromStdString(why))};
+    };
+    if (!demo.problems.empty()) return onlyTheStep(demo.problems.front().text());
+    if (options.hideAttackers) return onlyTheStep("The demo's pages would show the attackers.");
+    const QTemporaryDir folder;
+    const Result<QStringList> recordings =
+        asGif ? QStringList() : recordAlternatives(demo.question, recording, folder.path());
+    DemoSubject subject = subjectOfDemo(demo, recordings ? *recordings : QStringList(), recording);
+    if (options.step) {
+        const StepPoint& step = numberedStep(store, *options.step);
+        subject.all.moment = std::midpoint(step.begin, step.seconds);
+    }
+    const Result<Lecture> lecture = lectureOfDemo(subject, folder.path(), resources);
+    if (!lecture) return onlyTheStep(lecture.error());
+    return {slidesOfLesson(lecture->lesson(), asGif, resources),
+            recordings ? QString()
+                       : tr("The slides have no answer. %1").arg(QString::fromStdString(recordings.error()))};
+}
 
 }  // namespace
 
-RunSlides runSlides(const QString& recording, const RunPageOptions& options, bool asGif,
-                    const std::optional<LabSlides>& lab) {
+RunSlides runSlides(const QString& file, const RunPageOptions& options, bool asGif,
+                    const QString& resources) {
+    if (file.endsWith(u".md", Qt::CaseInsensitive)) {
+        const Lesson lesson = valueOrThrow(readLesson(file.toStdString(), resources.toStdString() + "/runs"));
+        QByteArray bytes = slidesOfLesson(lesson, asGif, resources);
+        if (bytes.isEmpty())
+            throw BadInput(Problem{file.toStdString(), "no page has a training step to show"});
+        return {std::move(bytes), {}};
+    }
     RunStore store(nullptr, {.events = kMaxSlideMessages});
-    QString missing = loadRecording(recording, store);
+    const QString missing = loadRecording(file, store);
     const StepPoint* step = options.step ? &numberedStep(store, *options.step) : stepToNarrate(store);
-    if (!step)
-        throw BadInput(Problem{recording.toStdString(), "this run has no completed training step to show"});
+    if (!step) throw BadInput(Problem{file.toStdString(), "this run has no completed training step to show"});
     std::vector<NarratedStop> stops = narrationOf(store, *step);
     if (stops.empty())
-        throw BadInput(Problem{recording.toStdString(), "the events of step " +
-                                                            std::to_string(step->step + 1) +
-                                                            " are missing; choose another with --step"});
-    SlideDemo demo;
-    const QTemporaryDir alternatives;
-    // The window may not have run all alternatives yet, and the slides must not depend on that.
-    const bool usesLab = lab && !lab->lacksRuns;
-    if (!asGif) demo = usesLab ? lab->demo : recordedDemo(store, alternatives.path(), missing);
-    if (!asGif && lab && !demo.preset.isDemo()) demo = lab->demo;
-    const DetachedPanel detached(lab ? QString() : demo.preset.picture, demo.preset.plots, store);
-    SlideDeck deck(store, *step, std::move(stops), options.hideAttackers, demo,
-                   lab ? lab->picture : detached.get());
-    return {asGif ? deck.gif() : deck.pdf(QString::fromStdString(store.spec().name)), missing};
+        throw BadInput(Problem{file.toStdString(), "the events of step " + std::to_string(step->step + 1) +
+                                                       " are missing; choose another with --step"});
+    RunSlides slides = slidesOfDemo(file, store, options, asGif, resources);
+    slides.warning = (missing + u' ' + slides.warning).trimmed();
+    if (!slides.bytes.isEmpty()) return slides;
+    SlideDeck deck(store, *step, std::move(stops), options);
+    slides.bytes = asGif ? deck.gif() : deck.pdf(QString::fromStdString(store.spec().name));
+    return slides;
 }
 
 }  // namespace rondo::ui

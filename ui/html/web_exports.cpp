@@ -12,10 +12,12 @@
 #include <QSpinBox>
 
 #include "ui/html/course_site.h"
+#include "ui/html/demo_lesson.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/themed.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/lab/example_answers.h"
+#include "ui/pages/lab/panel_tabs.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/panels/message_bar.h"
 
@@ -110,10 +112,9 @@ void WebExports::exportRun() {
 
 void WebExports::exportSlides() {
     const RunStore& store = parts_.controller.store();
-    RunPageOptions options{.hideAttackers = parts_.focus.liarsHidden()};
-    if (const auto cursor = parts_.focus.cursor())
-        if (const auto index = stepIndexAt(store.steps(), *cursor))
-            options.step = store.steps()[*index].step + 1;
+    const auto cursor = parts_.focus.cursor();
+    const auto step = cursor ? stepIndexAt(store.steps(), *cursor) : std::nullopt;
+    const int stepNumber = step ? store.steps()[*step].step + 1 : 0;
     const QString name = fileNameFor(QString::fromStdString(store.spec().name), tr("step"));
     const QString file =
         askWhereToSave(&parts_.window, tr("Export step as slides or GIF"),
@@ -121,14 +122,21 @@ void WebExports::exportSlides() {
                        {{tr("Slides"), QStringLiteral("pdf")}, {tr("Animation"), QStringLiteral("gif")}});
     if (file.isEmpty()) return;
     parts_.session.keepFolderOf(file);
-    if (const auto lab = parts_.labSlides(); lab && file.endsWith(u".pdf", Qt::CaseInsensitive)) {
-        if (lab->demo.preset.isDemo() && !awaitAlternatives()) return;
-        return drawSlides(parts_.labSlides().value_or(*lab), options, file);
-    }
+    const bool isPdf = file.endsWith(u".pdf", Qt::CaseInsensitive);
+    if (isPdf && !parts_.demo() && !awaitAlternatives()) return;
+    const bool onTimeline = QLatin1String(parts_.panels.featured().name) == u"timeline";
+    const auto scratch = std::make_shared<QTemporaryDir>();
     QStringList arguments{QFileInfo(parts_.controller.recordingFile()).absoluteFilePath()};
-    if (options.hideAttackers) arguments << QStringLiteral("--hide-attackers");
-    if (options.step) arguments << QStringLiteral("--step") << QString::number(*options.step);
-    start(tr("Exporting the step"), arguments << QStringLiteral("--export-animation") << file, file);
+    if (parts_.focus.liarsHidden()) arguments << QStringLiteral("--hide-attackers");
+    if (step) arguments << QStringLiteral("--step") << QString::number(stepNumber);
+    if (onTimeline) arguments << QStringLiteral("--on-timeline");
+    if (Result<DemoSubject> demo = parts_.demo()) {
+        if (onTimeline) demo.value().all.picture = "timeline";
+        demo.value().all.moment = cursor;
+        if (const auto lecture = lectureOfDemo(*demo, scratch->path(), parts_.resources))
+            arguments = {QString::fromStdString(lecture->file())};
+    }
+    start(tr("Exporting the step"), arguments << QStringLiteral("--export-animation") << file, file, scratch);
 }
 
 bool WebExports::awaitAlternatives() {
@@ -142,23 +150,6 @@ bool WebExports::awaitAlternatives() {
         if (!parts_.answers.isRunning()) waiting.accept();
     });
     return waiting.exec() == QDialog::Accepted;
-}
-
-void WebExports::drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file) {
-    // It keeps the user from changing the run while the recording is read.
-    QProgressDialog busy(tr("Exporting the slides…"), {}, 0, 0, &parts_.window);
-    busy.setWindowModality(Qt::WindowModal);
-    busy.show();
-    QString problem;
-    try {
-        problem = saveFile(file, runSlides(parts_.controller.recordingFile(), options, false, lab).bytes);
-    } catch (const BadInput& bad) {
-        problem = QString::fromUtf8(bad.what());
-    }
-    page_ = file;
-    written_ = {file};
-    problem.isEmpty() ? offerPage()
-                      : parts_.messages.show(Severity::Error, tr("The export failed: %1").arg(problem));
 }
 
 void WebExports::offerPage() {
@@ -186,7 +177,8 @@ void WebExports::exportLessons(const QStringList& files) {
     written_ = written;
 }
 
-void WebExports::start(const QString& title, const QStringList& arguments, const QString& page) {
+void WebExports::start(const QString& title, const QStringList& arguments, const QString& page,
+                       std::shared_ptr<QTemporaryDir> scratch) {
     page_ = page;
     written_ = {page};
     delete progress_;
@@ -201,7 +193,7 @@ void WebExports::start(const QString& title, const QStringList& arguments, const
         progress_->deleteLater();
     });
     progress_->show();
-    process_.request(parts_.program, arguments, std::make_shared<QTemporaryDir>());
+    process_.request(parts_.program, arguments, std::move(scratch));
 }
 
 void WebExports::showProgress(const QByteArray& lines) {

@@ -2,8 +2,9 @@
 
 #include <QObject>
 #include <QPointer>
+#include <QTemporaryDir>
 
-#include "ui/html/run_slides.h"
+#include "engine/lessons/lecture/demo_pages.h"
 #include "ui/kit/child_process.h"
 #include "ui/pages/session.h"
 #include "ui/run/sources/run_controller.h"
@@ -16,6 +17,7 @@ namespace rondo::ui {
 
 class ExampleAnswers;
 class MessageBar;
+class PanelTabs;
 
 /// The menu entries that export a run or a course as web pages, or a step as slides. They run `rondo` as a
 /// child process, so the window stays responsive and its own run is left alone. Thread: GUI only.
@@ -29,8 +31,8 @@ class WebExports final : public QObject {
         Session& session;
         MessageBar& messages;
         QString program;  ///< rondo
-        /// Empty unless the slides depend on what the Lab shows. They are then drawn in this process.
-        std::function<std::optional<LabSlides>()> labSlides;
+        std::function<Result<DemoSubject>()> demo;  ///< that the Lab shows
+        PanelTabs& panels;
         ExampleAnswers& answers;
         QString resources;
     };
@@ -45,11 +47,11 @@ class WebExports final : public QObject {
     void exportSlides();
     /// False if the user has cancelled the wait.
     bool awaitAlternatives();
-    void drawSlides(const LabSlides& lab, const RunPageOptions& options, const QString& file);
     void offerPage();
     std::optional<QStringList> askForRunOptions();
     /// `page` is the file to offer when the export has finished.
-    void start(const QString& title, const QStringList& arguments, const QString& page);
+    void start(const QString& title, const QStringList& arguments, const QString& page,
+               std::shared_ptr<QTemporaryDir> scratch = std::make_shared<QTemporaryDir>());
     void showProgress(const QByteArray& lines);
     void onFinished(const ChildProcess::Exit& exit);
 

@@ -8,15 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/ticks.h"
 #include "ui/kit/theme.h"
 
 namespace rondo::ui {
 
-/// The distance between ticks: 1, 2 or 5 times a power of ten, so that `range` has at most `most` steps. 0
-/// when the range is empty or not finite.
-double tickStep(double range, int most);
-/// Multiples of `step` in [low, high]; at most 1,000.
-std::vector<double> ticksBetween(double low, double high, double step);
 /// Ticks of a logarithmic axis, about `most`: 1, 2 and 5 times powers of ten if they fit, else powers of ten,
 /// else every second one, and so on. Empty unless 0 < low < high.
 std::vector<double> logTicks(double low, double high, int most);

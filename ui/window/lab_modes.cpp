@@ -4,21 +4,19 @@
 
 #include "ui/pages/classroom/hosted_class.h"
 #include "ui/pages/lab/accuracy_explainer.h"
+#include "ui/pages/lab/answer_view.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/pages/lab/ticked_runs_check.h"
 #include "ui/run/form/setup_form.h"
 #include "ui/run/store/outside_facts.h"
-#include "ui/views/comparison/answer_view.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/inference/curious_panel.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/schedules/schedule_board.h"
-#include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/settings_files.h"
@@ -98,16 +96,10 @@ void LabModes::connectAnswer() {
         refresh();
     };
     connect(answers_, &ExampleAnswers::chartCompleted, this, [this, showChart] {
-        if (!parts_.lab.isPresenting() && parts_.lab.isCompact()) showChart();
+        if (parts_.lab.isCompact()) showChart();
     });
     connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::chartWanted, this, showChart);
-    connect(&parts_.lab, &LabPage::presentingChanged, this, [this](bool on) {
-        if (on && parts_.lab.isCompact()) explainer_->hide();  // the last slide has the demo's answer
-        if (on && parts_.lab.isCompact()) check_->hide();
-        if (on) parts_.messages.dismissAll();  // they would cover the narration
-        if (on && parts_.lab.isCompact()) answers_->runForPresentation();
-        refresh();
-    });
+    connect(&parts_.lab, &LabPage::presentingChanged, this, &LabModes::refresh);
 }
 
 void LabModes::showAnswerCard() {
@@ -240,7 +232,7 @@ void LabModes::showDemo(bool isReplaced) {
 /// The chart has nothing to show of a run until it has ended. It stays for a run that a control has
 /// started, and makes room for the other cards meanwhile.
 void LabModes::showLiveRun(bool byUser) {
-    if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveAnswer();
+    if (byUser) parts_.panels.leaveAnswer();
     if (byUser && !parts_.lab.isPresenting()) parts_.panels.leaveStage();
     if (byUser) parts_.lab.unfoldTabsForRun();
 }
@@ -262,8 +254,7 @@ void LabModes::describeForm(LabLook& look) const {
     const bool showsAnswer = parts_.panels.featured().place == PanelPlace::Answer;
     look.cards.fillsStage =
         (showsAnswer && !parts_.controller.busy()) || parts_.panels.featured().place == PanelPlace::Stage;
-    look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() || parts_.lab.isPresenting()
-                                                    : parts_.kept.tickedCount() > 1;
+    look.tabs.offersAnswer = parts_.lab.isCompact() ? answers_->hasChart() : parts_.kept.tickedCount() > 1;
     look.tabs.offersAnswer |= explainer_->isShown() || check_->isShown();
     look.tabs.explains = explainer_->isShown();
     if (!demo.isDemo()) return;
@@ -283,22 +274,6 @@ void LabModes::describeForm(LabLook& look) const {
     look.cards.hasCurves = !demo.question.measures(Metric::ReconstructionError) || parts_.store.hasRun();
 }
 
-std::optional<LabSlides> LabModes::slides() const {
-    const Panel& featured = parts_.panels.featured();
-    const bool choseTimeline = featured.widget == &parts_.panels.get<TimelineView>();
-    if (!parts_.lab.isCompact())
-        return choseTimeline ? std::optional(LabSlides{{}, &featured}) : std::nullopt;
-    LabSlides slides{{parts_.document.example(), {}}};
-    if (answers_->hasChart()) slides.demo.answer = figureOfDemo(slides.demo.preset, answers_->grid());
-    slides.demo.contrast = answers_->contrast();
-    slides.lacksRuns = answers_->lacksSimulatedRuns();
-    for (const Panel& panel : parts_.panels.table())
-        if (panelNameFor(slides.demo.preset.picture) == QLatin1String(panel.name)) slides.picture = &panel;
-    if (choseTimeline && (!slides.picture || slides.picture->place == PanelPlace::Picture))
-        slides.picture = &featured;
-    return slides;
-}
-
 void LabModes::refresh() {
     if (hidesDemo_ != outside_->isActive()) showDemo(true);
     LabLook look;
@@ -309,8 +284,6 @@ void LabModes::refresh() {
     parts_.hint.setNote(look.note);
     parts_.panels.choose(look.tabs);
     parts_.lab.arrange(look.cards);
-    parts_.lab.contrast().load(parts_.lab.isPresenting() && parts_.lab.isCompact() ? answers_->contrast()
-                                                                                   : QString());
     parts_.transport.setOutside(look.transport);
     strip_->setLeavesAnswerToChart(parts_.panels.featured().place == PanelPlace::Answer);
     strip_->setStandsInForPicture(look.stripStandsInForPicture);

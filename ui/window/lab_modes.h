@@ -4,7 +4,6 @@
 #include <array>
 #include <functional>
 
-#include "ui/html/run_slides.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/run_pair.h"
@@ -62,8 +61,6 @@ class LabModes final : public QObject {
             parts_.leftover.afterSimulation(std::bind_front(open, outside_, what));
         };
     }
-    /// Empty if the recording alone gives the same slides as a presentation.
-    std::optional<LabSlides> slides() const;
     /// Asks the modes for their look again.
     void refresh();
 

@@ -3,12 +3,13 @@
 #include <QFileInfo>
 #include <algorithm>
 
+#include "engine/lessons/page_recording.h"
+#include "ui/html/demo_lesson.h"
 #include "ui/pages/course/views/chart/chart_history.h"
+#include "ui/pages/lab/answer_view.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/run/form/question_page.h"
 #include "ui/tr.h"
-#include "ui/views/comparison/answer_view.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
@@ -131,6 +132,9 @@ Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
     const bool compares = view == "answer" || view == "compare" || (view == "curves" && !updatesPage) ||
                           (showsTicks && std::ranges::any_of(lab.kept.entries(), isTickedByHand));
     if (compares && lab.kept.tickedCount() > 1) return withTickedRuns(std::move(subject), lab);
+    for (const std::optional<RunSpec>& spec : lab.question.alternatives())
+        if (spec && !subject.question.controls.empty())
+            subject.alternatives.push_back(runOfSettings(*spec, answers));
     if (!lab.panels.get<TopologyView>().showsRun()) {
         subject.moment.reset();
         subject.runs.push_back(runOfSettings(lab.document.validSpec(), answers));
@@ -142,32 +146,39 @@ Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
     return subject;
 }
 
+Preset exampleInLab(const LabSubjectParts& lab) {
+    Preset example = lab.document.example();
+    example.question = lab.kept.question();
+    return example;
+}
+
 Result<DemoSubject> demoInLab(const LabSubjectParts& lab) {
-    const Preset& example = lab.document.example();
+    const Preset example = exampleInLab(lab);
     if (example.question.measures(Metric::ReconstructionError))
         return labRefusal(tr("This example has no training runs that a lecture could keep."));
-    DemoSubject demo{.all = {.runs = {},
-                             .picture = example.picture.toStdString(),
-                             .question = lab.kept.question(),
-                             .hint = example.hint.toStdString()}};
-    std::vector<std::optional<RunSpec>> valid;
-    AnswerGrid grid{{{}}};
+    if (lab.focus.liarsHidden() && lab.document.validSpec().attack.index() != 0)
+        return labRefusal(tr("Its pages would show the attackers, who are hidden."));
+    const ExampleAnswers& answers = lab.modes.answers();
+    QStringList recordings;
     for (const std::optional<RunSpec>& spec : lab.question.alternatives()) {
-        grid.columns.front().emplace_back();
-        if (!spec) continue;
-        const PageSubject::Run& run = demo.all.runs.emplace_back(runOfSettings(*spec, lab.modes.answers()));
-        if (run.recording.empty())
+        recordings << QString::fromStdString(spec ? runOfSettings(*spec, answers).recording : std::string());
+        if (spec && !readPageRecording(recordings.last().toStdString()))
             return labRefusal(
                 tr("Not all alternatives have a recording. Press Run all, and then add the example again."));
-        grid.columns.front().back().outcome = lab.modes.answers().resultOf(*spec)->outcome;
-        if (isSameRun(*spec, lab.document.validSpec())) demo.chosen = valid.size();
-        valid.push_back(spec);
     }
-    if (valid.size() < 2) return labRefusal(tr("With these settings, the example has no two alternatives."));
-    demo.contrast = contrastIn(valid, *valid[demo.chosen], demo.all.question);
-    const AnswerFigure answer = figureOfDemo(example, grid);
-    demo.conclusion = answer.wordings.value(0).toStdString();
-    demo.why = answer.why.toStdString();
+    if (recordings.size() - recordings.count(QString()) < 2)
+        return labRefusal(tr("With these settings, the example has no two alternatives."));
+    const RunSpec& settings = lab.document.validSpec();
+    QString shown = lab.controller.recordingFile();
+    if (const auto recorded = readPageRecording(shown.toStdString());
+        !recorded || !isSameRun(recorded->spec, settings))
+        shown = QString::fromStdString(runOfSettings(settings, answers).recording);
+    DemoSubject demo = subjectOfDemo(example, recordings, shown);
+    // The chart has one seed and one rate, which a fair check may have overruled.
+    if (answers.isCheckedFairly())
+        demo.why = tr("Checked fairly: %1")
+                       .arg(figureOfDemo(example, answers.grid()).wordings.value(0))
+                       .toStdString();
     return demo;
 }
 

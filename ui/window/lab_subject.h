@@ -11,6 +11,7 @@ class LabModes;
 class LabPage;
 class PanelTabs;
 class QuestionPage;
+struct Preset;
 class RunController;
 class SettingsDocument;
 
@@ -30,7 +31,9 @@ struct LabSubjectParts {
 /// counts only in the large chart, and in the large curves of a new page. Thread: GUI only.
 Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage);
 
-/// The open demo with the results that its alternatives have had. The problem says why it is not complete.
+/// The open demo with the question that the form has now.
+Preset exampleInLab(const LabSubjectParts& lab);
+/// The same with the results that its alternatives have had. The problem says why it is not complete.
 Result<DemoSubject> demoInLab(const LabSubjectParts& lab);
 
 /// Gives the Lab's curves the quantity, the axis and the scale of a page's.

@@ -37,7 +37,6 @@
 #include "ui/run/sources/playback.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/inference/prediction_strip.h"
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/panels/derivation_card.h"
@@ -167,8 +166,7 @@ void MainWindow::makeFrame() {
          .samples = new PredictionStrip(store_, focus_, classes_),
          .panels = panels_,
          .scrubber = scrubber_,
-         .contrast = new ContrastSlides(store_),
-         .makeNarration = [this] { return new NarrationBar(store_, focus_, *panels_, *lab_, document_); }},
+         .makeNarration = [this] { return new NarrationBar(store_, focus_, *panels_, *lab_); }},
         session_);
     auto* phones = new PhonesBar(room_, controller_, document_, this);
     connect(phones, &PhonesBar::startWanted, starter_, &RunStarter::runWithPhones);

@@ -19,6 +19,7 @@
 #include "ui/pages/speed_button.h"
 #include "ui/run/form/setup_form.h"
 #include "ui/views/timeline/scrubber.h"
+#include "ui/window/demo_presenter.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
 #include "ui/window/lab_modes.h"
@@ -40,9 +41,12 @@ void MainWindow::makeMenus() {
     comparisonFiles_->fillMenu(*file);
     file->addSeparator();
     pictures_->fillMenu(*file);
+    const LabSubjectParts lab{*modes_,   *lab_,       *panels_, form_->questionPage(),
+                              document_, controller_, focus_,   kept_};
+    const auto demo = [lab] { return lab.page.isCompact() ? demoInLab(lab) : Problem(); };
     auto* web = new WebExports({*this, controller_, focus_, session_, *messages_,
-                                QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo")),
-                                [this] { return modes_->slides(); }, modes_->answers(), places_.resources});
+                                QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo")), demo,
+                                *panels_, modes_->answers(), places_.resources});
     web->addRunEntry(*file);
     addQuitEntry(*file, *this);
     edits_ = new QUndoGroup(this);
@@ -89,17 +93,12 @@ void MainWindow::makeMenus() {
     view->addSeparator();
     view_ = new ViewMenu(*this, session_, focus_);
     view_->fill(*view);
-    presentation_ = new Presentation(*this, *lab_);
+    presentation_ =
+        new Presentation(*this, *lab_, *new DemoPresenter(lab, *lessons_, places_.resources, this));
     view->addActions({&presentation_->action(), &presentation_->resumeAction()});
     learn_ = new LearnMenu(*lessons_, glossary_, places_.resources + QStringLiteral("/lessons"), this);
     learn_->addSeparator();
-    lecture_ = new LectureBuilder(
-        {*this,
-         {*modes_, *lab_, *panels_, form_->questionPage(), document_, controller_, focus_, kept_},
-         *lessons_,
-         *files_,
-         session_,
-         *messages_});
+    lecture_ = new LectureBuilder({*this, lab, *lessons_, *files_, session_, *messages_});
     lecture_->fillMenu(*learn_);
     web->addCourseEntries(*learn_);
     connect(lessons_.get(), &LessonGuide::exportWanted, web,

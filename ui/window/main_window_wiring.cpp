@@ -187,7 +187,8 @@ void MainWindow::connectLessons() {
     connect(home_, &HomePlaces::newLectureWanted, lecture_, &LectureBuilder::beginLecture);
     connect(lecture_, &LectureBuilder::lectureWanted, this, [this] { showPlace(Place::Course); });
     connect(lessons, &LessonGuide::presentationWanted, &presentation_->action(), &QAction::trigger);
-    connect(lessons, &LessonGuide::presentationFinished, presentation_, &Presentation::end);
+    connect(lessons, &LessonGuide::presentationFinished, presentation_, &Presentation::end,
+            Qt::QueuedConnection);  // the end of a demo deletes its screen
     connect(&presentation_->action(), &QAction::toggled, this, [this](bool on) {
         if (place() == Place::Course && lessons_->isEditing())
             edits_->setActiveStack(on ? nullptr : &lessons_->editor().undoStack());

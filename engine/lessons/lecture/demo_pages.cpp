@@ -8,7 +8,9 @@
 #include "engine/base/phrases.h"
 #include "engine/lessons/lecture/typed_text.h"
 #include "engine/lessons/page_recording.h"
+#include "engine/lessons/trimmed.h"
 #include "engine/lessons/view_kinds.h"
+#include "engine/preview/predicted_measures.h"
 #include "engine/results/learning_curves.h"
 #include "engine/settings/setting_words.h"
 
@@ -29,7 +31,7 @@ class DemoPages {
     DemoPages(const DemoSubject& demo, std::span<const DraftRun> runs, const NewRunFiles& files,
               const std::string& presets)
         : demo_(demo), question_(demo.all.question), runs_(runs), files_(files), presets_(presets) {
-        for (const DraftRun& run : runs) {
+        for (const DraftRun& run : runs.first(runs.size() - (demo.isChosenApart ? 1 : 0))) {
             const auto report =
                 readReport(boost::json::serialize(readPageRecording(run.run.recording)->report));
             outcomes_.push_back({run.settings.name(), RunOutcome::of(report.value_or(Report()))});
@@ -42,9 +44,14 @@ class DemoPages {
         PageSource& first = pages_.emplace_back(lineSource(question_.text));
         first.setText(textSource(demo_.all.hint));
         if (vote) first.addBlock(questionBlock(name, *vote));
-        addSteps();
-        addOwnPicture();
-        addAnswer();
+        if (runs_.empty()) {
+            pages_.emplace_back("Running the alternatives…")
+                .setText("The slides continue when they have finished.");
+        } else {
+            addSteps();
+            addOwnPicture();
+        }
+        if (outcomes_.size() > 1) addAnswer();
         if (!problems_.empty()) return problems_;
         if (vote) pages_.back().setOutcomes({name});
         for (PageSource& page : pages_) page.endWithEmptyLine();
@@ -60,16 +67,36 @@ class DemoPages {
                                                                                         : "topology";
     }
 
+    /// The alternative whose prediction differs most from the chosen one's, or else the last. No result of a
+    /// run has any part in that choice.
+    std::size_t contrastingRun() const {
+        const auto predicted = [this](std::size_t index) {
+            return predictedMeasure(runs_[index].settings.run(), question_.measure.front());
+        };
+        const std::optional<double> own = predicted(demo_.chosen);
+        std::size_t other = 0;
+        double widest = 0;
+        for (std::size_t i = 0; i < outcomes_.size(); ++i) {
+            const double gap = own ? std::abs(predicted(i).value_or(*own) - *own) : 0;
+            if (i == demo_.chosen || gap < widest) continue;
+            widest = gap;
+            other = i;
+        }
+        return other;
+    }
+
     /// A question about learning gets no contrast, because the steps of its alternatives look alike.
     void addSteps() {
-        PageSubject subject{.runs = {}, .picture = pictureOfStep(), .question = question_};
+        PageSubject subject{
+            .runs = {}, .picture = pictureOfStep(), .moment = demo_.all.moment, .question = question_};
         // The first control is what the vote is about.
         subject.question.controls.erase(subject.question.controls.begin());
         addPage({demo_.chosen}, subject);
         if (!demo_.all.hint.empty()) pages_.back().setText(textSource(demo_.all.hint));
+        if (outcomes_.size() < 2 || !question_.isAboutSpeed()) return;
         subject.question.controls.clear();
-        if (!demo_.contrast || !question_.isAboutSpeed()) return;
-        addPage({demo_.chosen, *demo_.contrast}, subject);
+        subject.moment.reset();
+        addPage({demo_.chosen, contrastingRun()}, subject);
         pages_.back().setLines("view", {}, {"headline:"}, {});  // it would be the answer
     }
 
@@ -86,8 +113,12 @@ class DemoPages {
     void addAnswer() {
         PageSubject subject{.runs = {}, .picture = "bars", .question = question_};
         subject.question.controls.clear();
+        // Otherwise the first of two bars is grey, as if it were the earlier state.
+        const auto names = runs_.first(outcomes_.size()) |
+                           std::views::transform([](const DraftRun& one) { return one.run.name; });
+        subject.options = {{.key = "highlight", .value = listed(names)}};
         const auto curve = curveMetricFor(question_.measure, outcomes_);
-        if (curve && runs_.size() <= viewKindNamed("curves")->maxRuns) {
+        if (curve && outcomes_.size() <= viewKindNamed("curves")->maxRuns) {
             const bool isAboutTime = infoOf(question_.measure.front()).unit == MetricUnit::Seconds;
             subject.picture = "curves";
             subject.options = {{.key = "y", .value = infoOf(*curve).column}};
@@ -95,7 +126,7 @@ class DemoPages {
             if (isAboutTime || !clientsOf(chosenSpec()))
                 subject.options.push_back({.key = "x", .value = isAboutTime ? "seconds" : "epoch"});
         }
-        addPage(std::views::iota(std::size_t{0}, runs_.size()) | std::ranges::to<std::vector>(), subject);
+        addPage(std::views::iota(std::size_t{0}, outcomes_.size()) | std::ranges::to<std::vector>(), subject);
         pages_.back().setTitle(lineSource(question_.text));  // a conclusion may begin with "Yes"
         pages_.back().setText(textSource(demo_.conclusion + "\n\n" + demo_.why));
     }
@@ -123,7 +154,7 @@ class DemoPages {
     const std::span<const DraftRun> runs_;
     const NewRunFiles& files_;
     const std::string& presets_;
-    std::vector<NamedOutcome> outcomes_;
+    std::vector<NamedOutcome> outcomes_;  ///< of the alternatives
     std::vector<PageSource> pages_;
     std::vector<std::string> opened_;
     Problems problems_;

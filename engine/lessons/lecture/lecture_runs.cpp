@@ -1,5 +1,6 @@
 // The edits of a lecture that bring runs from the Lab.
 #include <algorithm>
+#include <climits>
 #include <ranges>
 #include <set>
 
@@ -78,6 +79,7 @@ Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
     if (!runs) return runs.problems();
     const auto picture = pictureFor(subject, *runs, presets_);
     if (!picture) return picture.problems();
+    if (Problems problems = files.copy(picture->copies); !problems.empty()) return problems;
 
     // Further pages of a demo name their alternative instead of repeating its question.
     const std::string question = lineSource(subject.question.text);
@@ -100,7 +102,8 @@ Result<std::vector<std::string>> Lecture::addPage(PageSubject subject) {
 }
 
 Problems Lecture::addDemo(DemoSubject demo) {
-    if (const auto described = describeRuns(demo.all, {}); !described) return described.problems();
+    if (!demo.all.runs.empty())
+        if (const auto described = describeRuns(demo.all, {}); !described) return described.problems();
     // The control's own words are shorter than a list of all the settings that differ.
     std::vector<std::string> labels;
     labels.reserve(demo.all.runs.size());
@@ -179,8 +182,20 @@ Result<std::vector<std::string>> Lecture::updatePage(int index, PageSubject subj
     // The page keeps as much as still fits its new runs.
     std::vector<std::string> leftOut;
     const bool bringsControls = picture && !isHandWritten && !replacesLast && !picture->controls.empty();
-    if (bringsControls) setPicture(page, *picture);
+    if (bringsControls) {
+        if (Problems problems = files.copy(picture->copies); !problems.empty()) return problems;
+        setPicture(page, *picture);
+    }
     if (bringsControls || !keepsView) leftOut = picture->leftOut;
+    const auto isOfControl = [&](const LessonRun& run) {
+        const int end = index + 1 < std::ssize(lesson_.pages) ? pageAt(index + 1).line : INT_MAX;
+        return run.page == kNone && !run.recording.empty() && old.line < run.line && run.line < end;
+    };
+    if (!bringsControls && std::ranges::any_of(lesson_.runs, isOfControl)) {
+        page.removeBlocks("control");
+        leftOut.emplace_back(
+            "The page's control was left out, because its recordings are of the old settings.");
+    }
     Problems problems = commit(edit);
     if (!problems.empty() && !isHandWritten && old.controls.size() + old.withheldControls.size() > 0) {
         page.removeBlocks("control");

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
+#include <filesystem>
 #include <ranges>
 
 #include "engine/base/plain_number.h"
 #include "engine/base/plain_words.h"
 #include "engine/lessons/lecture/lesson_source.h"
 #include "engine/lessons/lesson_settings.h"
+#include "engine/lessons/page_recording.h"
 #include "engine/lessons/trimmed.h"
 #include "engine/lessons/view_kinds.h"
 #include "engine/settings/run_spec_json.h"
@@ -57,27 +59,40 @@ struct TriedValue {
     std::vector<double> measures;
 };
 
+struct Variation {
+    std::vector<std::string> changes;
+    Experiment settings;
+};
+
 class ControlTrial {
   public:
     ControlTrial(const ExampleControl& control, const ExampleQuestion& question, const LessonView& view,
                  std::span<const PageMeasure> measures, const std::string& presets)
         : control_(control), question_(question), view_(view), measures_(measures), presets_(presets) {}
 
-    /// Empty if the page cannot predict what the Lab would run for this value.
-    std::optional<TriedValue> attempt(const DraftRun& run, const boost::json::value& value) const {
+    /// Empty if the view cannot show what the Lab would run for this value.
+    std::optional<Variation> vary(const DraftRun& run, const boost::json::value& value) const {
         const RunSpec& own = run.settings.run().spec();
         const auto wanted = question_.with(own, control_, value);
         if (!wanted) return std::nullopt;
-        TriedValue tried{{assignmentOf(control_.path, value)}, {}};
-        std::optional<Experiment> changed = changedInto(*wanted, run, tried.changes);
+        std::vector changes{assignmentOf(control_.path, value)};
+        std::optional<Experiment> changed = changedInto(*wanted, run, changes);
         if (!changed) {
-            tried.changes.clear();
-            addAssignments(tried.changes, {}, toStandardJson(own), toStandardJson(*wanted));
-            changed = changedInto(*wanted, run, tried.changes);
+            changes.clear();
+            addAssignments(changes, {}, toStandardJson(own), toStandardJson(*wanted));
+            changed = changedInto(*wanted, run, changes);
         }
         const ViewKind& kind = *viewKindNamed(view_.kind);
         if (!changed || (kind.whyEmpty && !kind.whyEmpty(view_, changed->run()).empty())) return std::nullopt;
-        auto preview = changed->preview();
+        return Variation{std::move(changes), *std::move(changed)};
+    }
+
+    /// Empty if the page cannot predict that either.
+    std::optional<TriedValue> attempt(const DraftRun& run, const boost::json::value& value) const {
+        const std::optional<Variation> changed = vary(run, value);
+        if (!changed) return std::nullopt;
+        TriedValue tried{changed->changes, {}};
+        auto preview = changed->settings.preview();
         if (!preview) return std::nullopt;
         RunReports reports;
         reports.set({}, std::move(preview->metrics));
@@ -108,6 +123,7 @@ class ControlTrial {
 struct ControlStop {
     boost::json::value value;
     TriedValue tried;
+    std::string recording = {};  ///< from the lecture's folder
 };
 
 std::string sliderLines(const ExampleControl& control, const RunSpec& spec,
@@ -132,6 +148,7 @@ std::string choiceLines(const ExampleControl& control, const RunSpec& spec,
                                        ":", ",");
         for (const std::string& change : stop.tried.changes)
             lines.append("option ").append(name).append(": ").append(change).append("\n");
+        if (!stop.recording.empty()) lines.append("recording: ").append(stop.recording).append("\n");
     }
     return lines;
 }
@@ -175,15 +192,47 @@ Result<std::string> controlBlockFor(const ExampleControl& control, const Example
     };
     if (!hasOwnValue || std::ranges::none_of(stops, hasEffect)) return needsRun;
 
-    constexpr std::size_t kMaxChoices = 4;
     const bool slides = control.names.empty() && std::ranges::all_of(stops, [&](const ControlStop& stop) {
                             return stop.value.is_number() &&
                                    stop.tried.changes == std::vector{assignmentOf(control.path, stop.value)};
                         });
-    if (!slides && stops.size() > kMaxChoices) return Problem{{}, "it has room for only four alternatives"};
     return fencedBlock(
         "control", "label: " + labelOfControl(control, first) + "\nruns: " + listed(view.runs) + '\n' +
                        (slides ? sliderLines(control, first, stops) : choiceLines(control, first, stops)));
+}
+
+std::string recordedControlFor(const PageSubject& subject, const LessonView& view, const DraftRun& run,
+                               const std::string& presets, std::vector<RecordingCopy>& copies) {
+    const auto recorded = readPageRecording(run.run.recording);
+    if (recorded && !recorded->followedItsSettings) return {};
+    const RunSpec& own = run.settings.run().spec();
+    const ExampleControl& control = subject.question.controls.front();
+    const ControlTrial trial(control, subject.question, view, {}, presets);
+    std::vector<ControlStop> stops;
+    std::vector<RecordingCopy> existing;
+    for (const boost::json::value& value : control.values) {
+        const std::optional<Variation> changed = trial.vary(run, value);
+        if (!changed) continue;
+        const RunSpec& spec = changed->settings.run().spec();
+        ControlStop stop{value, {changed->changes, {}}};
+        if (!isSameRun(spec, own)) {
+            const auto known = std::ranges::find_if(subject.alternatives, [&](const PageSubject::Run& one) {
+                return isSameRun(one.spec, spec) && !one.recording.empty();
+            });
+            if (known == subject.alternatives.end() && spec.runOn != RunOn::Virtual) continue;
+            // No other run has the name of this one, so these names are free even while the files are
+            // missing.
+            std::filesystem::path file = run.run.recording;
+            file.replace_extension(std::to_string(stops.size() + 1) + ".rondo");
+            stop.recording = "runs/" + file.filename().string();
+            if (known != subject.alternatives.end()) existing.push_back({known->recording, file.string()});
+        }
+        stops.push_back(std::move(stop));
+    }
+    if (stops.size() < 2 || std::ranges::count(stops, std::string(), &ControlStop::recording) != 1) return {};
+    copies = std::move(existing);
+    return fencedBlock("control", "label: " + labelOfControl(control, own) + "\nruns: " + run.run.name +
+                                      '\n' + choiceLines(control, own, stops));
 }
 
 }  // namespace rondo

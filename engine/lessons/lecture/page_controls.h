@@ -11,6 +11,11 @@ Result<std::string> controlBlockFor(const ExampleControl& control, const Example
                                     const LessonView& view, std::span<const PageMeasure> measures,
                                     std::span<const DraftRun> runs, const std::string& presets);
 
+/// The block for the subject's first control, with a recording for each alternative that `view` can show.
+/// `copies` gets those that exist already. Empty if `run` is none of the alternatives, or the only one.
+std::string recordedControlFor(const PageSubject& subject, const LessonView& view, const DraftRun& run,
+                               const std::string& presets, std::vector<RecordingCopy>& copies);
+
 /// The words on the Lab's control.
 std::string labelOfControl(const ExampleControl& control, const RunSpec& spec);
 

@@ -25,6 +25,8 @@ struct PageSubject {
     ExampleQuestion question = {};      ///< has the pinned controls and the measures
     std::vector<LessonView::Option> options = {};  ///< of the view, such as the quantity and axis of curves
     std::string hint = {};                         ///< of the question
+    /// Those of the first control. The page keeps them if only training shows what that control does.
+    std::vector<Run> alternatives = {};
 };
 
 /// A view that the lecturer can choose for a page.
@@ -49,11 +51,17 @@ std::vector<std::string> labelsFor(std::span<const RunSpec> runs, const ExampleQ
 std::string firstTitleOf(std::span<const Experiment> runs);
 std::string firstTextOf(std::span<const Experiment> runs);
 
+/// A recording that a page's control needs in the lecture's folder.
+struct RecordingCopy {
+    std::string from, to;
+};
+
 struct PagePicture {
     std::string kind, x, y;             ///< the last two are of curves
     std::string view;                   ///< its block
     std::vector<std::string> controls;  ///< their blocks
     std::vector<std::string> leftOut;   ///< sentences that name what the Lab shows and the page does not
+    std::vector<RecordingCopy> copies = {};
 };
 /// Predicts each value of each control, which takes some milliseconds for a small cluster.
 Result<PagePicture> pictureFor(const PageSubject& subject, std::span<const DraftRun> runs,

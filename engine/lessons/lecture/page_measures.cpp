@@ -10,6 +10,17 @@ namespace rondo {
 
 namespace {
 
+std::string measureLabel(Metric metric, const RunReports& reports) {
+    if (metric == Metric::StepSeconds && figureOf("spec.algorithm.clients", reports)) return "Round time";
+    if (metric == Metric::ClientEnergy) return "Energy in joules";
+    const auto target = figureOf("spec.stop.accuracy", reports);
+    if (metric == Metric::SecondsToTarget && target) return "Time to " + formatPercent(*target);
+    if (metric == Metric::StepsToTarget && target) return "Steps to " + formatPercent(*target);
+    return infoOf(metric).label;
+}
+
+}  // namespace
+
 Quantity quantityOfUnit(MetricUnit unit) {
     switch (unit) {
         case MetricUnit::Count:
@@ -25,17 +36,6 @@ Quantity quantityOfUnit(MetricUnit unit) {
             return Quantity::Number;
     }
 }
-
-std::string measureLabel(Metric metric, const RunReports& reports) {
-    if (metric == Metric::StepSeconds && figureOf("spec.algorithm.clients", reports)) return "Round time";
-    if (metric == Metric::ClientEnergy) return "Energy in joules";
-    const auto target = figureOf("spec.stop.accuracy", reports);
-    if (metric == Metric::SecondsToTarget && target) return "Time to " + formatPercent(*target);
-    if (metric == Metric::StepsToTarget && target) return "Steps to " + formatPercent(*target);
-    return infoOf(metric).label;
-}
-
-}  // namespace
 
 std::string PageMeasure::quoted() const {
     return label + ": {{" + expression + " | " + std::string(nameOf(quantity)) + "}}";

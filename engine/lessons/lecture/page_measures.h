@@ -22,6 +22,8 @@ struct PageMeasure {
     std::string quoted() const;
 };
 
+Quantity quantityOfUnit(MetricUnit unit);
+
 /// Empty if the current run has no finite value of this metric.
 std::optional<PageMeasure> measureOf(Metric metric, const RunReports& reports);
 /// All that the current run has and that are better if they are lower or higher, with the usual ones first.

@@ -160,10 +160,16 @@ class PictureDrafter {
                                                        ? predictable(measures)
                                                        : std::vector<PageMeasure>();
         std::map<std::string, std::vector<std::string>> labelsByReason;
+        std::string recorded;
         for (const ExampleControl& control : subject_.question.controls) {
-            Result<std::string> block = Problem{{}, "it has room for three"};
-            if (picture.controls.size() < kMaxControls)
+            Result<std::string> block = Problem{{}, "only a run would show the effect"};
+            if (recorded.empty())
                 block = controlBlockFor(control, subject_.question, view, predicted, runs_, presets_);
+            const bool isFirst = &control == &subject_.question.controls.front();
+            if (!block && isFirst && runs_.size() == 1 && !subject_.alternatives.empty()) {
+                recorded = recordedControlFor(subject_, view, runs_.front(), presets_, picture.copies);
+                if (!recorded.empty()) block = recorded;
+            }
             if (block)
                 picture.controls.push_back(*block);
             else
@@ -173,7 +179,7 @@ class PictureDrafter {
             picture.leftOut.push_back(
                 (labels.size() == 1 ? "It leaves out the control " : "It leaves out the controls ") +
                 joinedWithAnd(labels) + ", because " + reason + '.');
-        if (!picture.controls.empty()) measures = predicted;
+        if (!picture.controls.empty() && recorded.empty()) measures = predicted;
     }
 
     static void addResult(LessonView& view, const std::vector<PageMeasure>& measures) {

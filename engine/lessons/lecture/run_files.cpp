@@ -1,6 +1,7 @@
 #include "engine/lessons/lecture/run_files.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <ranges>
 
@@ -46,16 +47,25 @@ Result<DraftRun> NewRunFiles::add(const PageSubject::Run& run, const std::string
     AtomicFile file(added.preset);
     file.write(std::as_bytes(std::span(settings)));
     if (Problems problems = file.finish(); !problems.empty()) return problems;
-    if (!run.recording.empty()) {
-        made_.emplace_back(added.recording);
-        if (const Problems problems = copyWithoutAbsolutePaths(run.recording, added.recording);
+    if (!run.recording.empty())
+        if (Problems problems = copy(std::array{RecordingCopy{run.recording, added.recording}});
             !problems.empty())
-            return Problem{added.recording, "the recording cannot be copied here: " + textOf(problems)};
-    }
+            return problems;
     const auto declared = experimentOf(added, presets_);
     if (!declared) return declared.problems();
     followRecording(added, declared);
     return draftRunOf(added, presets_);
+}
+
+Problems NewRunFiles::copy(std::span<const RecordingCopy> recordings) {
+    for (const auto& [from, to] : recordings) {
+        if (std::error_code error; fs::exists(to, error))
+            return {{to, "this file is in the way; move it elsewhere"}};
+        made_.emplace_back(to);
+        if (const Problems problems = copyWithoutAbsolutePaths(from, to); !problems.empty())
+            return {{to, "the recording cannot be copied here: " + textOf(problems)}};
+    }
+    return {};
 }
 
 std::string NewRunFiles::linesOf(const LessonRun& run) const {

@@ -19,6 +19,7 @@ class NewRunFiles {
 
     /// `run` has its final settings and label. `name` is what the lesson calls it.
     Result<DraftRun> add(const PageSubject::Run& run, const std::string& name);
+    Problems copy(std::span<const RecordingCopy> recordings);
     void keep() { made_.clear(); }
 
     /// The lines of a run's `open` block.

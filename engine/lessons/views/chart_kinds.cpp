@@ -4,14 +4,14 @@
 //                                   or charts side by side with `columns: yes`
 //           quantity [LABEL]: time  theory [LABEL]: EXPR     reference LABEL: EXPR    axis: TEXT
 //           colour [LABEL]: good    highlight: RUN, RUN      scale [LABEL]: log
-//           note @run bar [LABEL]
+//           low [LABEL]: EXPR       high [LABEL]: EXPR       note @run bar [LABEL]
 //   curves  y: test_accuracy        x: step|round|epoch|seconds|payload_bytes         level LABEL: EXPR
 //           scale: log              x_scale: log             y_min:, y_max:           colour RUN: fault
 //           note @run end, reach Y, at X, gap OTHER_RUN
 //   points  x LABEL: EXPR           y LABEL: EXPR (several)  x_quantity:, quantity:   axis: TEXT
 //           theory [LABEL]: EXPR    level LABEL: EXPR        series LABEL: RUN, RUN   scale:, x_scale:
 //           y_min:, y_max:          colour LABEL: fault      labels: runs             join: no
-//           note @run point [LABEL]
+//           low [LABEL]: EXPR       high [LABEL]: EXPR       note @run point [LABEL]
 #include <algorithm>
 #include <cmath>
 
@@ -116,6 +116,7 @@ std::vector<ViewKind> chartKinds() {
         .words = {"compute", "backward", "transfer", "waiting", "accent", "fault", "good", "muted"}};
     const ViewKey quantity{"quantity", Type::Quantity}, axis{"axis", Type::Text};
     const ViewKey theory{"theory", Type::Expression}, level{"level", Type::Expression};
+    const ViewKey low{"low", Type::Expression}, high{"high", Type::Expression};
     ViewKey curve{.name = "y", .words = {std::from_range, kLearningCurves}};
     curve.words.append_range(kSpeedCurves);
     const auto badOptions = [](const LessonView& view, const ResolvedRun&) {
@@ -133,6 +134,8 @@ std::vector<ViewKind> chartKinds() {
                       quantity,
                       axis,
                       theory,
+                      low,
+                      high,
                       scale,
                       {"reference", Type::Expression},
                       {.name = "stack", .words = {"yes", "no"}},
@@ -166,6 +169,8 @@ std::vector<ViewKind> chartKinds() {
                       quantity,
                       axis,
                       theory,
+                      low,
+                      high,
                       level,
                       scale,
                       xScale,

@@ -8,6 +8,7 @@
 
 namespace tst_axis {
 
+using namespace rondo;
 using namespace rondo::ui;
 
 class tst_axis : public QObject {

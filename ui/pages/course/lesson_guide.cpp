@@ -163,6 +163,7 @@ void LessonGuide::followSaving() {
 }
 
 void LessonGuide::play(Lesson lesson, const QString& file, std::optional<int> page) {
+    behindDemo_.reset();
     blankAnswers_ = blankAnswers(lesson, isBuiltInLesson(file.toStdString(), parts_.resources.toStdString()));
     const bool isEditable = !lesson.isConverted() && isOwnFile(file);
     // Other people's files can have the same name as each other, or as a lesson of the course.
@@ -278,6 +279,23 @@ void LessonGuide::endPresentation() {
         offerUndo(tr("The presentation has replaced the earlier answers."), restore);
 }
 
+void LessonGuide::presentDemo(Lesson lesson, int page) {
+    if (!behindDemo_) behindDemo_ = {std::move(player_), isOpen(), std::exchange(edits_, false)};
+    makePlayer(std::move(lesson), {.page = page});
+    show();
+    screen_->setMode(LessonMode::Presenting);
+}
+
+void LessonGuide::endDemo() {
+    std::optional<SetAside> earlier = std::exchange(behindDemo_, std::nullopt);
+    if (!earlier) return;
+    delete screen_;
+    player_ = std::move(earlier->player);
+    edits_ = earlier->edits;
+    parts_.room.showPoll({});
+    earlier->isOpen ? show() : Q_EMIT closed();
+}
+
 StageView* LessonGuide::makePanel(const LessonView& view) {
     auto* panel = new LessonPanel({parts_.controller, parts_.store, parts_.focus, parts_.room},
                                   LessonPanel::earlierRuns(*player_, view));
@@ -292,7 +310,7 @@ void LessonGuide::keep() {
     const Lesson& lesson = player_->lesson();
     const LessonProgress& lasting =
         beforePresentation_ && restoresAnswers_ ? *beforePresentation_ : player_->progress();
-    parts_.session.keep(progressKeyOf(lesson.name, lesson.format).c_str(), lasting.text());
+    if (!behindDemo_) parts_.session.keep(progressKeyOf(lesson.name, lesson.format).c_str(), lasting.text());
     if (!screen_) return;
     const auto [repeatable, others] = player_->unprepared();
     header_->setUnprepared(static_cast<int>(repeatable.size()), others, isRunning());

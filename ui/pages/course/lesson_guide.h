@@ -78,6 +78,9 @@ class LessonGuide final : public QObject {
     /// From the start, it asks every question afresh. A student's own answers return afterwards.
     void beginPresentation(bool fromStart);
     void endPresentation();
+    /// Presents a lesson of which nothing is stored, in place of the open one, until endDemo().
+    void presentDemo(Lesson lesson, int page);
+    void endDemo();
 
     /// It keeps its lecture while other lessons are open. An edit opens that lecture, but not the Course
     /// place.
@@ -126,7 +129,13 @@ class LessonGuide final : public QObject {
     void askAgain();
     void offerUndo(const QString& text, std::function<void()> undo);
 
+    struct SetAside {
+        std::unique_ptr<LessonPlayer> player;
+        bool isOpen = false, edits = false;
+    };
+
     const Parts parts_;
+    std::optional<SetAside> behindDemo_;
     LessonHeader* header_;
     QAction named_, edit_;
     LectureEditor editor_;

@@ -58,6 +58,8 @@ LessonScreen::LessonScreen(const Parts& parts, QWidget* parent)
 void LessonScreen::makeButtons() {
     auto* row = new QHBoxLayout;
     row->setSpacing(6);
+    row->addWidget(counter_ = styledLabel({}, TextStyle::Caption, column_));
+    counter_->setObjectName(QStringLiteral("slideCounter"));
     const auto add = [&](const QString& text, ButtonStyle style, const char* name, auto action) {
         QPushButton* button = styledButton(text, style, column_);
         button->setObjectName(QLatin1String(name));
@@ -272,7 +274,21 @@ void LessonScreen::fitColumn() {
     column_->splitIntoSheets();
 }
 
+void LessonScreen::refreshCounter() {
+    QString text = tr("%1 / %2").arg(page_ + 1).arg(player_.lesson().pages.size());
+    const auto isSimulated = [this](const std::string& run) {
+        const Experiment& settings = player_.results().settings(run);
+        return settings.cluster() || settings.run().spec().runOn == RunOn::Virtual;
+    };
+    if (const auto& view = player_.page().view;
+        mode_ == LessonMode::Printing && view && std::ranges::all_of(view->runs, isSimulated))
+        text = tr("%1 · All times are simulated").arg(text);
+    counter_->setText(text);
+    counter_->setVisible(mode_ == LessonMode::Presenting || mode_ == LessonMode::Printing);
+}
+
 void LessonScreen::refreshButtons() {
+    refreshCounter();
     const LessonStep step = player_.step();
     const auto text = [&] {
         switch (step) {

@@ -72,6 +72,7 @@ class LessonScreen final : public Themed<QWidget> {
     void setColumnType(int percent);
     void fitColumn();
     void refreshButtons();
+    void refreshCounter();
     bool passesQuestion() const;
     void pressMain();
     void goForward();
@@ -89,6 +90,7 @@ class LessonScreen final : public Themed<QWidget> {
     PageStrip* strip_ = nullptr;
     LessonColumn* column_;
     LessonStage* stage_;
+    QLabel* counter_ = nullptr;
     QPushButton *back_ = nullptr, *lab_ = nullptr, *skip_ = nullptr, *stop_ = nullptr, *main_ = nullptr;
     int page_ = kNone, columnTypePercent_ = 100;
     bool isRebuilding_ = false;

@@ -42,6 +42,14 @@ LessonProgress::Answer answerOnPage(const LessonPlayer& player) {
     return player.progress().answers.value(question ? QString::fromStdString(question->name) : QString());
 }
 
+/// The only run of the previous page, if that page shows it in the same way; otherwise empty.
+std::string runNarratedBefore(const LessonPlayer& player) {
+    if (player.progress().page == 0) return {};
+    const auto& before = player.lesson().pages[static_cast<std::size_t>(player.progress().page - 1)].view;
+    const bool isAlike = before && before->runs.size() == 1 && before->kind == player.page().view->kind;
+    return isAlike ? before->runs.front() : std::string();
+}
+
 /// The widget may be in the middle of the click that led here.
 void discardFromStage(QWidget* widget) {
     if (!widget) return;
@@ -180,7 +188,7 @@ QString LessonStage::sceneKey() const {
 void LessonStage::refresh() {
     if (const QString key = sceneKey(); view_ && std::exchange(sceneKey_, key) != key) {
         replay_->reset([this] { return view_ ? view_->replaySeconds() : 0; });
-        narration_->reset(view_);
+        narration_->reset(view_, runNarratedBefore(player_));
         view_->setScene(player_.scene());
     }
     if (question_ && view_) showEarlierCurves();
@@ -191,7 +199,7 @@ void LessonStage::refresh() {
 }
 
 bool LessonStage::isNarrated() const {
-    return mode_ == LessonMode::Presenting && view_ && view_->showsMoments();
+    return (mode_ == LessonMode::Presenting || printsStops_) && view_ && view_->showsMoments();
 }
 
 bool LessonStage::narrate(bool forwards) {

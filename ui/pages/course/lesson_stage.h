@@ -45,6 +45,8 @@ class LessonStage final : public Themed<QFrame> {
     void refresh();
     /// Goes to the next or previous stop of a presented picture. False if there is none.
     bool narrate(bool forwards);
+    /// Lets a printed picture be narrated too.
+    void printStops() { printsStops_ = true; }
     /// True if the page has nothing to show here.
     bool isEmpty() const { return !picture_ && !shownPoll(); }
     /// True if it shows the curves of a question or an outcome.
@@ -80,7 +82,7 @@ class LessonStage final : public Themed<QFrame> {
     const ViewMaker makeView_;
     int page_ = kNone, respondents_ = kNone;
     LessonMode mode_ = LessonMode::Studying;
-    bool showsFiles_ = false;
+    bool showsFiles_ = false, printsStops_ = false;
     QString sceneKey_;  ///< of the scene in the view
     QVBoxLayout* card_;
     QStackedLayout* stack_;

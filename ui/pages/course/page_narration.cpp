@@ -1,5 +1,7 @@
 #include "ui/pages/course/page_narration.h"
 
+#include <QPainter>
+
 #include "engine/lessons/view_kinds.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/controls.h"
@@ -17,11 +19,23 @@ PageNarration::PageNarration(QWidget* parent) : Themed(parent) {
 
 void PageNarration::themeChanged() {
     setFixedHeight(2 * QFontMetrics(titleFont(theme())).lineSpacing() + theme().space(1));
+    const int counter = QFontMetrics(captionFont(theme())).horizontalAdvance(QStringLiteral(" 48 / 48"));
+    setContentsMargins(0, 0, counter, 0);
 }
 
-void PageNarration::reset(StageView* view) {
+void PageNarration::paintEvent(QPaintEvent* event) {
+    QLabel::paintEvent(event);
+    if (!shown_) return;
+    QPainter painter(this);
+    painter.setFont(captionFont(theme()));
+    painter.setPen(theme().mutedText);
+    painter.drawText(rect(), Qt::AlignRight | Qt::AlignVCenter, accessibleDescription());
+}
+
+void PageNarration::reset(StageView* view, std::string told) {
     if (shown_ && view == view_) view_->narrate({});
     view_ = view;
+    told_ = std::move(told);
     shown_.reset();
     clear();
 }
@@ -29,15 +43,20 @@ void PageNarration::reset(StageView* view) {
 void PageNarration::findStops() {
     stops_.clear();
     const StageScene& scene = view_->scene();
+    QStringList said;
     for (std::size_t index = 0; index < scene.runs.size(); ++index) {
         const StageRun& run = scene.runs[index];
         const StepPoint* step = run.state == StageRun::State::Measured ? stepToNarrate(*run.store) : nullptr;
         if (!step) continue;
         if (const auto named = momentOf(scene.view))
             step = &run.store->steps()[stepIndexAt(run.store->steps(), *named).value_or(0)];
-        for (const NarratedStop& stop : narrationOf(*run.store, *step))
+        const bool isTold = scene.runs.size() > 1 && run.name == told_;
+        for (const NarratedStop& stop : narrationOf(*run.store, *step)) {
+            if (isTold) said << stop.text;
+            if (said.contains(stop.text)) continue;
             stops_.push_back({{index, stop.seconds},
                               scene.runs.size() > 1 ? tr("%1 · %2").arg(run.label, stop.text) : stop.text});
+        }
     }
 }
 
@@ -57,7 +76,7 @@ void PageNarration::show(std::optional<std::size_t> stop) {
     setText(stop ? stops_[*stop].text : QString());
     setAccessibleDescription(stop ? tr("%1 / %2").arg(*stop + 1).arg(stops_.size()) : QString());
     const auto fits = [this](TextStyle style) {
-        return wrappedHeight(text(), fontOf(theme(), style), width()) <= height();
+        return wrappedHeight(text(), fontOf(theme(), style), contentsRect().width()) <= height();
     };
     const char* const smaller = fits(TextStyle::Title) ? "title" : "caption";
     restyle(*this, "textStyle", fits(TextStyle::Heading) ? "heading" : smaller);

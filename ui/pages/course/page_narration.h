@@ -16,7 +16,9 @@ class PageNarration final : public Themed<QLabel> {
   public:
     explicit PageNarration(QWidget* parent);
     /// Returns to the finished picture. `view` may be null, and must exist until the next call.
-    void reset(StageView* view);
+    /// `told` names a run that the page before has narrated. Only what the other run does differently is told
+    /// then.
+    void reset(StageView* view, std::string told = {});
     /// False if there is no further stop in this direction. Going back from the first one ends the narration.
     bool step(bool forwards);
 
@@ -26,10 +28,12 @@ class PageNarration final : public Themed<QLabel> {
         QString text;
     };
     void themeChanged() override;
+    void paintEvent(QPaintEvent* event) override;
     void findStops();
     void show(std::optional<std::size_t> stop);
 
     StageView* view_ = nullptr;
+    std::string told_;
     std::vector<Stop> stops_;
     std::optional<std::size_t> shown_;
 };

@@ -1,6 +1,7 @@
 #include "ui/pages/course/trial_controls.h"
 
 #include <QBoxLayout>
+#include <QComboBox>
 #include <algorithm>
 
 #include "ui/kit/jumping_slider.h"
@@ -34,7 +35,6 @@ TrialControls::TrialControls(LessonPlayer& player, Qt::Orientation direction, co
     column->addLayout(controls);
 
     run_->setObjectName(QStringLiteral("ownRun"));
-    run_->setVisible(player.page().controls.front().needsRun);
     run_->setFocusPolicy(Qt::TabFocus);
     reset_->setObjectName(QStringLiteral("resetControls"));
     reset_->setFocusPolicy(Qt::TabFocus);
@@ -59,6 +59,16 @@ QBoxLayout* TrialControls::addControl(const LessonControl& control, const Theme&
     column->setSpacing(theme.space(1) / 2);
     column->addLayout(above);
     Row& row = rows_.emplace_back();
+    constexpr qsizetype kMaxSegments = 4, kMaxSegmentLetters = 30;
+    if (!control.slider &&
+        (stops.size() > kMaxSegments || stops.join(QString()).size() > kMaxSegmentLetters)) {
+        column->addWidget(row.list = new QComboBox(this));
+        row.list->setAccessibleName(name);
+        row.list->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
+        row.list->addItems(stops);
+        connect(row.list, &QComboBox::activated, this, choose);
+        return column;
+    }
     if (!control.slider) {
         column->addWidget(row.segments = new SegmentedControl(name, stops, this));
         connect(row.segments, &SegmentedControl::chosen, this, choose);
@@ -84,6 +94,7 @@ void TrialControls::refresh() {
         const Row& row = rows_[i];
         const std::size_t stop = trial.stops().at(i);
         if (row.segments) row.segments->setCurrent(static_cast<int>(stop));
+        if (row.list) row.list->setCurrentIndex(static_cast<int>(stop));
         if (!row.slider) continue;
         const QSignalBlocker quiet(row.slider);
         row.slider->setValue(static_cast<int>(stop));
@@ -91,6 +102,11 @@ void TrialControls::refresh() {
         row.slider->setAccessibleDescription(row.value->text());
     }
     reset_->setEnabled(trial.changed());
+    const LessonControl& first = player_.page().controls.front();
+    const auto isRecorded = [&](const LessonControl::Stop& stop) {
+        return &stop == &first.stops[first.start] || player_.results().finished(stop.run);
+    };
+    run_->setVisible(first.needsRun && !std::ranges::all_of(first.stops, isRecorded));
     run_->setEnabled(player_.offersOwnRun());
     // A prediction would give the answer away, and a run in progress belongs to the present values.
     using enum LessonPlayer::Step;

@@ -7,6 +7,7 @@
 #include "ui/pages/course/player/lesson_player.h"
 
 class QBoxLayout;
+class QComboBox;
 class QLabel;
 class QPushButton;
 class QSlider;
@@ -26,11 +27,12 @@ class TrialControls final : public QWidget {
     void refresh();
 
   private:
-    /// It has either a slider with its value, or segments.
+    /// It has either a slider with its value, segments, or a list of choices that are too long for those.
     struct Row {
         QSlider* slider = nullptr;
         QLabel* value = nullptr;
         SegmentedControl* segments = nullptr;
+        QComboBox* list = nullptr;
     };
     QBoxLayout* addControl(const LessonControl& control, const Theme& theme);
 

@@ -13,7 +13,6 @@
 #include "ui/run/settings/run_name.h"
 #include "ui/run/sources/background_runs.h"
 #include "ui/run/store/run_forks.h"
-#include "ui/views/comparison/contrast_slides.h"
 
 namespace rondo::ui {
 
@@ -142,12 +141,12 @@ void ExampleAnswers::onRunEnded() {
     runNext();
 }
 
-/// A run in slow motion does not count, because its result is a long way off.
+/// A paused run or one in slow motion does not count, because its result is a long way off.
 bool ExampleAnswers::runsOnScreen(const RunSpec& spec) const {
     const RunController& controller = parts_.controller;
     return controller.busy() && controller.source() == RunController::Source::Live &&
-           controller.speed() <= 0 && isSameRun(parts_.starter.latest(), spec) &&
-           !question().measures(Metric::ReconstructionError);
+           controller.state() != RunController::State::Paused && controller.speed() <= 0 &&
+           isSameRun(parts_.starter.latest(), spec) && !question().measures(Metric::ReconstructionError);
 }
 
 void ExampleAnswers::runInBackground(const RunSpec& spec) {
@@ -247,26 +246,6 @@ AnswerGrid ExampleAnswers::grid() const {
     return grid;
 }
 
-std::optional<std::size_t> ExampleAnswers::contrastingAlternative() const {
-    std::pair now(parts_.page.alternatives(), parts_.document.validSpec());
-    if (now != contrastOf_) contrast_ = contrastIn(now.first, now.second, question());
-    contrastOf_ = std::move(now);
-    return contrast_;
-}
-
-bool ExampleAnswers::lacksSimulatedRuns() const {
-    return parts_.document.validSpec().runOn == RunOn::Virtual &&
-           std::ranges::any_of(validAlternatives(), [this](const RunSpec& spec) { return !resultOf(spec); });
-}
-
-QString ExampleAnswers::contrast() const {
-    const auto shown = shownSpec();
-    if (!shown || isDisturbed() || !isSameRun(*shown, parts_.document.validSpec())) return {};
-    const auto other = contrastingAlternative();
-    const Result* result = other ? resultOf(parts_.page.alternatives()[*other].value_or(*shown)) : nullptr;
-    return result ? result->recording : QString();
-}
-
 std::vector<RunSpec> ExampleAnswers::missingRuns() const {
     std::vector<RunSpec> runs;
     const auto add = [&](const Column& column) {
@@ -306,14 +285,9 @@ void ExampleAnswers::toggleRunAll() {
 
 void ExampleAnswers::runForPresentation() {
     if (!parts_.document.problems().empty() || !parts_.document.resolved().data().shapeKnown) return;
-    const bool startsNoWorkers = parts_.document.validSpec().runOn == RunOn::Virtual
-                                     ? !parts_.starter.usesPhones()
-                                     : question().measures(Metric::ReconstructionError);
-    Column alternatives = parts_.page.alternatives();
-    if (const auto first = contrastingAlternative()) std::swap(alternatives.front(), alternatives[*first]);
-    for (const auto& spec : alternatives)
-        if (spec && startsNoWorkers && spec->runOn == parts_.document.validSpec().runOn)
-            queue_.push_back(*spec);
+    if (parts_.document.validSpec().runOn != RunOn::Virtual || parts_.starter.usesPhones()) return;
+    for (const RunSpec& spec : validAlternatives())
+        if (spec.runOn == RunOn::Virtual) queue_.push_back(spec);
     runNext();
 }
 

@@ -52,7 +52,7 @@ class ExampleAnswers final : public QObject {
     void visit(const RunSpec& spec);
     /// Gets a result for settings whose run on the screen will not give one soon.
     void runInBackground(const RunSpec& spec);
-    /// Runs the missing alternatives if they are simulated, so that the last slide is ready in time.
+    /// Runs the missing alternatives if they are simulated, for the pages of the demo.
     void runForPresentation();
     bool isRunning() const;
 
@@ -65,9 +65,8 @@ class ExampleAnswers final : public QObject {
     /// True once there are two results for the large chart.
     bool hasChart() const;
     AnswerGrid grid() const;
-    /// The recording of the alternative that slides contrast with the present one; empty if there is none.
-    QString contrast() const;
-    bool lacksSimulatedRuns() const;
+    /// True if grid() has the results of a fair check.
+    bool isCheckedFairly() const;
     bool comparesRuns() const { return compares_; }
     /// The settings of the run on the screen; empty if there is none.
     std::optional<RunSpec> shownSpec() const;
@@ -88,7 +87,6 @@ class ExampleAnswers final : public QObject {
     bool runsOnScreen(const RunSpec& spec) const;
     /// The valid alternatives of the first control.
     std::vector<RunSpec> validAlternatives() const;
-    bool isCheckedFairly() const;
     /// That of the fair check, if these are the settings of a checked alternative. An exact prediction stands
     /// in for a run that is queued.
     std::optional<RunOutcome> outcomeOf(const std::optional<RunSpec>& spec) const;
@@ -108,7 +106,6 @@ class ExampleAnswers final : public QObject {
     void onRunEnded();
     void refresh();
     void wordAnswer();
-    std::optional<std::size_t> contrastingAlternative() const;
 
     const Parts parts_;
     BackgroundRuns* trainer_;
@@ -121,8 +118,6 @@ class ExampleAnswers final : public QObject {
     QString previousPhrase_;
     mutable std::vector<Column> columns_;
     mutable Column columnsOf_;
-    mutable std::pair<Column, RunSpec> contrastOf_;  ///< the alternatives and the chosen settings
-    mutable std::optional<std::size_t> contrast_;
     std::optional<RunSpec> visited_, reference_;
     ChangeOutcome answer_;
     bool owesChart_ = false, compares_ = false, hidesAttack_ = false;

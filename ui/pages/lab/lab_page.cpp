@@ -11,11 +11,8 @@
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/tab_stops.h"
-#include "ui/pages/lab/question_slide.h"
 #include "ui/pages/lab/view_switch.h"
-#include "ui/run/form/question_page.h"
 #include "ui/run/form/setup_form.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/panels/derivation_card.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/scrubber.h"
@@ -60,7 +57,7 @@ LabPage::LabPage(const Parts& parts, Session& session)
     for (QSplitter* splitter : {columns_, rows_})
         connect(splitter, &QSplitter::splitterMoved, this, &LabPage::onDragged);
     connect(parts_.panels, &PanelTabs::featureChanged, this, [this] {
-        enlarge(slide_ ? enlarged_ : std::nullopt);
+        enlarge(narrates_ ? enlarged_ : std::nullopt);
         Q_EMIT rebuilt();
     });
     connect(parts_.panels, &PanelTabs::curvesWanted, this, [this] {
@@ -122,12 +119,6 @@ void LabPage::makeCards() {
     stage_->setSpacing(kCardGap / 2);
     stage_->addWidget(strip_);
     stage_->addWidget(rows_, 1);
-    questionCard_ = cardAround("questionCard", questionSlide_ = new QuestionSlide);
-    contrastCard_ = cardAround("contrastCard", parts_.contrast);
-    for (QWidget* card : {questionCard_, contrastCard_}) {
-        card->hide();
-        stage_->addWidget(card, 1);
-    }
     stage_->addWidget(unfold_, 0, Qt::AlignLeft);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
@@ -317,16 +308,11 @@ void LabPage::showCards() {
     const auto allows = [alone](PanelPlace place) { return alone.value_or(place) == place; };
     updateCompactness();
     fillCards(curvesInCentre);
-    const bool asks = slide_ == NarratedStop::Shows::Question && !arranged_.cover;
-    const bool contrasts =
-        slide_ && NarratedStop{.text = {}, .shows = *slide_}.isOfContrast() && !arranged_.cover;
-    questionCard_->setVisible(asks);
-    contrastCard_->setVisible(contrasts);
-    strip_->setVisible(!arranged_.cover && !(slide_ && presents_));
-    rows_->setVisible(!arranged_.cover && !asks && !contrasts);
+    strip_->setVisible(!arranged_.cover && !(narrates_ && presents_));
+    rows_->setVisible(!arranged_.cover);
     const bool keepsForm = arranged_.cover ? arranged_.staysBesideCover
                                            : !enlarged_ || (presents_ && parts_.form->hasQuestion());
-    formCard_->setVisible(keepsForm && !asks && leftCardWidth() > 0);
+    formCard_->setVisible(keepsForm && leftCardWidth() > 0);
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
@@ -340,7 +326,7 @@ void LabPage::showCards() {
     bottomCard_->setVisible(allows(PanelPlace::Lower) && (!folds || unfold_->isChecked()));
     showNarration(
         !arranged_.cover &&
-        (presents_ || (enlarged_ == Picture && (slide_ || parts_.panels->featured().place == Picture))));
+        (presents_ || (enlarged_ == Picture && (narrates_ || parts_.panels->featured().place == Picture))));
     sizeCards();
 }
 
@@ -383,12 +369,8 @@ void LabPage::setPresenting(bool on) {
     Q_EMIT presentingChanged(on);
 }
 
-void LabPage::showSlide(std::optional<NarratedStop::Shows> slide, const Preset& demo) {
-    if (std::exchange(slide_, slide) == slide) return;
-    questionSlide_->present(QString::fromStdString(demo.question.text), demo.hint);
-    parts_.form->questionPage().setWithholdsAnswer(presents_ && slide &&
-                                                   slide != NarratedStop::Shows::Answer);
-    showCards();
+void LabPage::setNarrating(bool on) {
+    if (std::exchange(narrates_, on) != on) showCards();
 }
 
 bool LabPage::eventFilter(QObject* watched, QEvent* event) {

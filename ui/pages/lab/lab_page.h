@@ -9,7 +9,6 @@
 #include "ui/kit/themed.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/session.h"
-#include "ui/views/narration/narration.h"
 
 class QSplitter;
 class QToolButton;
@@ -17,10 +16,8 @@ class QVBoxLayout;
 
 namespace rondo::ui {
 
-class ContrastSlides;
 class DerivationCard;
 class MetricsCard;
-class QuestionSlide;
 class Scrubber;
 class SetupForm;
 class ViewSwitch;
@@ -41,7 +38,6 @@ class LabPage final : public Themed<QWidget> {
         QWidget* samples;            ///< some images with their predicted classes
         PanelTabs* panels;
         Scrubber* scrubber;
-        ContrastSlides* contrast;
         std::function<QWidget*()> makeNarration;  ///< for a picture that fills the Lab
     };
     LabPage(const Parts& parts, Session& session);
@@ -73,9 +69,8 @@ class LabPage final : public Themed<QWidget> {
     /// Leaves only the question, the main view and the narration.
     void setPresenting(bool on);
     bool isPresenting() const { return presents_; }
-    /// The question fills the Lab, and the slides between it and the answer do not give that away.
-    void showSlide(std::optional<NarratedStop::Shows> slide, const Preset& demo);
-    ContrastSlides& contrast() const { return *parts_.contrast; }
+    /// While a stop is narrated, the picture stays enlarged, also if the narration changes it.
+    void setNarrating(bool on);
     /// What the Lab's mode changes about the cards. The page adopts both widgets.
     struct Arrangement {
         QWidget* cover = nullptr;  ///< stands in for all cards
@@ -144,17 +139,14 @@ class LabPage final : public Themed<QWidget> {
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *samplesCard_ = nullptr, *bottomCard_ = nullptr;
-    QWidget *narrationCard_ = nullptr, *questionCard_ = nullptr, *contrastCard_ = nullptr,
-            *derivationCard_ = nullptr;
-    QuestionSlide* questionSlide_ = nullptr;
-    std::optional<NarratedStop::Shows> slide_;
+    QWidget *narrationCard_ = nullptr, *derivationCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.32, 0.31}, question_{0.32, 0.3}, learningQuestion_{0.44, 0.3},
         projected_{0.35, 0.27}, projectedQuestion_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
     bool compact_ = false, showsOtherRun_ = false, hadQuestion_ = false, predicts_ = true, presents_ = false,
-         unfoldedForRun_ = false, hadRun_ = false;
+         unfoldedForRun_ = false, hadRun_ = false, narrates_ = false;
     QAction formShown_, metricsShown_;
 };
 

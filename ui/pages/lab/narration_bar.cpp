@@ -11,30 +11,17 @@
 #include "ui/kit/widgets.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/panel_tabs.h"
-#include "ui/run/settings/settings_document.h"
-#include "ui/views/comparison/contrast_slides.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
 
-namespace {
-
-/// Gradient inversion takes no training.
-bool needsRun(const SettingsDocument& document) {
-    return !document.example().question.measures(Metric::ReconstructionError);
-}
-
-}  // namespace
-
-NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab,
-                           const SettingsDocument& document)
+NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab)
     : store_(store),
       focus_(focus),
       panels_(panels),
       lab_(lab),
-      document_(document),
       sentence_(styledLabel({}, TextStyle::Heading, this)),
       place_(styledLabel({}, TextStyle::Caption, this)) {
     sentence_->setObjectName(QStringLiteral("narration"));
@@ -57,8 +44,7 @@ NarrationBar::NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panel
     connect(&panels.get<TopologyView>(), &TopologyView::layoutChanged, this, &NarrationBar::refresh);
     connect(&focus, &Focus::instantChanged, this, &NarrationBar::refresh);
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset && (!shown_ || stops_[*shown_].isOfStep() || stops_[*shown_].isOfContrast()))
-            show({});
+        if (changes.reset) show({});
         refresh();
     });
 }
@@ -77,9 +63,6 @@ void NarrationBar::onPresenting(bool on) {
     on ? qApp->installEventFilter(this) : qApp->removeEventFilter(this);
     isTabbing_ = false;
     show({});
-    if (!on) return;
-    findStops();
-    if (!stops_.empty() && stops_.front().shows == Shows::Question) show(0);
 }
 
 std::optional<bool> NarrationBar::stepsForwards(const QKeyEvent& key, const QWidget& receiver) const {
@@ -102,9 +85,8 @@ bool NarrationBar::eventFilter(QObject* watched, QEvent* event) {
     const auto forwards = stepsForwards(key, *receiver);
     if (!forwards) return false;
     // Until there is a finished run to step through, Space starts and pauses one.
-    const bool isAtQuestion = shown_ && stops_[*shown_].shows == Shows::Question;
     const bool hasEnded = panels_.get<TopologyView>().showsRun() && store_.over();
-    const bool runs = key.key() == Qt::Key_Space && !isAtQuestion && !hasEnded && needsRun(document_);
+    const bool runs = key.key() == Qt::Key_Space && !hasEnded;
     event->setAccepted(!runs);
     if (!asks && !runs) step(*forwards);
     return true;
@@ -128,10 +110,6 @@ void NarrationBar::findStops() {
         stepName_ = stepTitle(store_.spec(), step->step);
         window_ = narratedWindow(store_, *step, stops_);
     }
-    if (!lab_.isPresenting() || !lab_.isCompact()) return;
-    const Preset& demo = document_.example();
-    stops_ = storyOfDemo(
-        demo, lab_.contrast().story(std::move(stops_), demo.question, chosenPicture(), focus_.liarsHidden()));
 }
 
 void NarrationBar::step(bool forwards) {
@@ -139,56 +117,39 @@ void NarrationBar::step(bool forwards) {
     if (!shown_) {
         findStops();
         const double from = heldSeconds().value_or(-1);
-        next = std::ranges::count_if(stops_, [&](const NarratedStop& stop) {
-            return stop.shows == Shows::Question || (stop.isOfStep() && stop.seconds <= from);
-        });
+        next = std::ranges::count_if(stops_, [&](const NarratedStop& stop) { return stop.seconds <= from; });
         if (!forwards) --next;
-    } else if (const Shows shows = stops_[*shown_].shows;
-               !stops_[*shown_].isOfStep() && !stops_[*shown_].isOfContrast()) {
-        findStops();  // the run may have changed behind this slide
-        next = std::ranges::find(stops_, shows, &NarratedStop::shows) - stops_.begin() + (forwards ? 1 : -1);
     }
     if (stops_.empty() && !store_.steps().empty() && !serves(store_.spec()))
         return sentence_->setText(tr("The events of this step are no longer in memory."));
     if (next >= 0 && !stops_.empty())
         return show(static_cast<std::size_t>(std::min(next, std::ssize(stops_) - 1)));
-    if (!stops_.empty() && stops_.front().shows == Shows::Question) return show(0);
     show({});
     focus_.setPlayhead({});
 }
 
-QString NarrationBar::chosenPicture() const {
-    const QString picture = picture_.value_or(QLatin1String(panels_.featured().name));
-    return picture == u"answer" ? document_.example().picture : picture;
-}
-
-QString NarrationBar::pictureFor(const NarratedStop& stop) const {
-    if (stop.shows == Shows::Answer) return QStringLiteral("answer");
-    if (stop.shows == Shows::Picture) return document_.example().picture;
+QString NarrationBar::pictureOfStops() const {
     // A network that the user has enlarged stays, also for a pipeline.
     const bool staysOnNetwork = !lab_.isPresenting() && picture_ == u"topology";
-    return !staysOnNetwork && isNarratedOnTimeline(store_.spec(), chosenPicture())
-               ? QStringLiteral("timeline")
-               : QString();
+    const bool isOnTimeline =
+        !staysOnNetwork && isNarratedOnTimeline(store_.spec(), picture_.value_or(QString()));
+    return isOnTimeline ? QStringLiteral("timeline") : QString();
 }
 
 void NarrationBar::show(std::optional<std::size_t> stop) {
     shown_.reset();  // so that moving the playhead does not end the narration
     const NarratedStop* next = stop ? &stops_[*stop] : nullptr;
-    const bool isOfStep = next && next->isOfStep();
     if (next && !picture_) picture_ = QLatin1String(panels_.featured().name);
-    lab_.showSlide(next ? std::optional(next->shows) : std::nullopt, document_.example());
-    if (next && next->isOfContrast())
-        lab_.contrast().present(*next);
-    else if (next && next->shows != Shows::Question)
-        panels_.feature(pictureFor(*next));
-    if (!next && picture_) panels_.feature(*std::exchange(picture_, std::nullopt));
-    if (next) focus_.setCursor({});
-    if (next)
-        focus_.setPlayhead(isOfStep ? std::optional(Playhead{next->seconds, Playhead::Mode::Held})
-                                    : std::nullopt);
-    panels_.get<TimelineView>().narrate(isOfStep ? std::optional(window_) : std::nullopt,
-                                        next && next->shows == Shows::Bubble);
+    lab_.setNarrating(next != nullptr);
+    if (next) {
+        panels_.feature(pictureOfStops());
+        focus_.setCursor({});
+        focus_.setPlayhead(Playhead{next->seconds, Playhead::Mode::Held});
+    } else if (picture_) {
+        panels_.feature(*std::exchange(picture_, std::nullopt));
+    }
+    panels_.get<TimelineView>().narrate(next ? std::optional(window_) : std::nullopt,
+                                        next && next->marksBubble);
     shown_ = stop;
     refresh();
 }
@@ -196,27 +157,22 @@ void NarrationBar::show(std::optional<std::size_t> stop) {
 void NarrationBar::refresh() {
     if (!isVisible()) return;
     const bool showsRun = panels_.get<TopologyView>().showsRun();
-    if (shown_ && stops_[*shown_].isOfStep() && (!showsRun || heldSeconds() != stops_[*shown_].seconds))
+    if (shown_ && (!showsRun || heldSeconds() != stops_[*shown_].seconds))
         shown_.reset();  // the user has moved on
     QString text = tr("Press Page Down to step through the algorithm");
     if (store_.steps().empty()) text = tr("No step has been completed");
     if (serves(store_.spec())) text = tr("Drag the playhead to follow the requests");
     if (!showsRun) text = tr("Press Space to start the run");
-    const NarratedStop* stop = shown_ ? &stops_[*shown_] : nullptr;
-    if (stop && stop->shows == Shows::Question) text = tr("Press Page Down to find out");
-    const bool hasResult = showsRun || !needsRun(document_);
-    if (stop && stop->shows == Shows::Picture && hasResult) text = tr("Press Page Down for the answer");
-    if (stop && stop->shows == Shows::Answer && hasResult) text = tr("Change a control to ask again");
-    const bool narrates = stop && (stop->isOfStep() || stop->isOfContrast());
-    if (narrates) text = stop->text;
+    if (!showsRun && QLatin1String(panels_.featured().name) == u"curious") text.clear();  // it needs no run
+    const bool narrates = shown_.has_value();
+    if (narrates) text = stops_[*shown_].text;
     restyle(*sentence_, "muted", !narrates);
     const bool fits =
         wrappedHeight(text, fontOf(theme(), TextStyle::Heading), sentence_->width()) <= sentence_->height();
     restyle(*sentence_, "textStyle", fits ? "heading" : "title");
     sentence_->setText(text);
-    const QString place = stop ? tr("%1 / %2").arg(*shown_ + 1).arg(stops_.size()) : QString();
-    const QString where = stop && stop->isOfStep() ? tr("%1 · %2").arg(stepName_, place) : place;
-    place_->setText(narrates ? where : tr("Esc returns to the Lab"));
+    place_->setText(narrates ? tr("%1 · %2 / %3").arg(stepName_).arg(*shown_ + 1).arg(stops_.size())
+                             : tr("Esc returns to the Lab"));
 }
 
 }  // namespace rondo::ui

@@ -13,22 +13,18 @@ namespace rondo::ui {
 
 class LabPage;
 class PanelTabs;
-class SettingsDocument;
 
 /// The line of narration below a picture that fills the Lab, with the playhead's stepper. While it is
-/// visible, Page Down and Page Up go from stop to stop. In a presentation the arrow keys and Space do too,
-/// and a demo's question, second alternative and answer come before and after the stops. Thread: GUI only.
+/// visible, Page Down and Page Up go from stop to stop. In a presentation the arrow keys and Space do too.
+/// Thread: GUI only.
 class NarrationBar final : public Themed<QWidget> {
     Q_OBJECT
   public:
-    NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab,
-                 const SettingsDocument& document);
+    NarrationBar(const RunStore& store, Focus& focus, PanelTabs& panels, LabPage& lab);
     /// It stays at the last stop. Going back from the first stop restores the picture from before it.
     void step(bool forwards);
 
   private:
-    using Shows = NarratedStop::Shows;
-
     void themeChanged() override;
     void showEvent(QShowEvent* /*event*/) override { refresh(); }
     void hideEvent(QHideEvent* event) override;
@@ -40,16 +36,13 @@ class NarrationBar final : public Themed<QWidget> {
     std::optional<double> heldSeconds() const;
     void findStops();
     void show(std::optional<std::size_t> stop);
-    /// The panel that the user had featured, or else the demo's own.
-    QString chosenPicture() const;
-    QString pictureFor(const NarratedStop& stop) const;
+    QString pictureOfStops() const;
     void refresh();
 
     const RunStore& store_;
     Focus& focus_;
     PanelTabs& panels_;
     LabPage& lab_;
-    const SettingsDocument& document_;
     QLabel *sentence_, *place_;
     std::vector<NarratedStop> stops_;
     std::optional<std::size_t> shown_;

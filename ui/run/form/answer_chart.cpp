@@ -40,8 +40,10 @@ class AlternativeRow final : public Themed<QAbstractButton> {
     void paintEvent(QPaintEvent* /*event*/) override {
         QPainter painter(this);
         painter.setRenderHint(QPainter::Antialiasing);
-        painter.setPen(QPen(isChecked() || hasFocus() ? theme().accent : theme().border, hasFocus() ? 2 : 1));
-        painter.setBrush(isChecked() ? theme().accentSoft : underMouse() ? theme().raised : theme().panel);
+        const QColor edge = isChecked() || hasFocus() ? theme().accent : theme().border;
+        painter.setPen(QPen(edge, hasFocus() ? 2 : 1));
+        const QColor ground = underMouse() ? theme().raised : theme().panel;
+        painter.setBrush(isChecked() ? theme().accentSoft : ground);
         painter.drawRoundedRect(QRectF(rect()).adjusted(1, 1, -1, -1), kControlRadius, kControlRadius);
         const QRectF inside =
             rect().adjusted(theme().space(2), theme().space(1), -theme().space(2), -theme().space(1));
@@ -100,17 +102,17 @@ class AlternativeRow final : public Themed<QAbstractButton> {
 
 std::optional<double> AnswerChart::value(std::size_t entry, Metric metric) const {
     const auto& outcome = entries[entry].outcome;
-    return outcome && !isWithheld ? (*outcome)[metric] : std::nullopt;
+    return outcome ? (*outcome)[metric] : std::nullopt;
 }
 
 std::optional<double> AnswerChart::previousValue(std::size_t entry, Metric metric) const {
     const auto& outcome = entries[entry].previous;
-    return outcome && !isWithheld ? (*outcome)[metric] : std::nullopt;
+    return outcome ? (*outcome)[metric] : std::nullopt;
 }
 
 std::optional<MetricRange> AnswerChart::range(std::size_t entry, Metric metric) const {
     const auto& outcome = entries[entry].outcome;
-    const auto range = outcome && !isWithheld ? outcome->rangeOf(metric) : std::nullopt;
+    const auto range = outcome ? outcome->rangeOf(metric) : std::nullopt;
     return range && range->min < range->max ? range : std::nullopt;
 }
 
@@ -122,7 +124,7 @@ std::optional<double> AnswerChart::theory(std::size_t entry, Metric metric) cons
 
 bool AnswerChart::hasFlaw(std::size_t entry) const {
     const auto& outcome = entries[entry].outcome;
-    return outcome && !isWithheld && outcome->flawFor(measure) != RunOutcome::Flaw::None;
+    return outcome && outcome->flawFor(measure) != RunOutcome::Flaw::None;
 }
 
 QString AnswerChart::valueText(std::size_t entry, Metric metric) const {
@@ -143,7 +145,6 @@ double AnswerChart::largest(Metric metric) const {
 
 QString AnswerChart::note(std::size_t entry) const {
     const auto& [outcome, running, previous] = entries[entry];
-    if (isWithheld) return {};
     if (outcome && !hasFlaw(entry) && !value(entry, measure.front())) return tr("not measured");
     if (outcome) return QString::fromStdString(labelOf(outcome->flawFor(measure)));
     return running ? tr("Running…") : tr("Not run yet");
@@ -265,7 +266,6 @@ void AlternativePoints::paintPlot(QPainter& painter, const QRectF& box, Metric m
     marks.line(chart_, &AnswerChart::value, pointOf, QPen(theme().line, 1), 0);
     for (const std::size_t entry : labelOrder()) {
         marks.point(chart_, entry, pointOf, radius, answerColour(chart_, entry, theme()));
-        if (!chart_.isWithheld)
             marks.valueLabel(chart_, entry, pointOf, radius,
                              chart_.chosen == entry ? theme().accent : theme().text);
     }

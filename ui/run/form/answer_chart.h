@@ -24,7 +24,6 @@ struct AnswerChart {
     std::vector<Entry> entries;
     std::optional<std::size_t> chosen;
     QStringList names = {};   ///< of the alternatives
-    bool isWithheld = false;  ///< no results are shown, because they would give the answer away
 
     std::optional<double> value(std::size_t entry, Metric metric) const;
     std::optional<double> previousValue(std::size_t entry, Metric metric) const;

@@ -7,8 +7,7 @@
 
 namespace rondo::ui {
 
-/// Draws the bars, lines, points and values of one metric, for the small chart of an answer and the large
-/// one.
+/// Draws the bars, lines, points and values of one metric, for the small chart of an answer.
 class AnswerMarks {
   public:
     using PointOf = std::function<QPointF(std::size_t entry, double value)>;

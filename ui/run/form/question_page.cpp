@@ -107,13 +107,6 @@ void QuestionPage::explain() {
     if (!std::exchange(explains_, true)) showTexts();
 }
 
-void QuestionPage::setWithholdsAnswer(bool on) {
-    if (std::exchange(chart_.isWithheld, on) == on) return;
-    showTexts();
-    showCaption();
-    update();
-}
-
 void QuestionPage::setNextQuestion(const QString& question) {
     nextQuestion_ = question;
     showTexts();
@@ -122,7 +115,7 @@ void QuestionPage::setNextQuestion(const QString& question) {
 /// A projector has room for the hint or the explanation.
 void QuestionPage::showTexts() {
     const bool hasWhy = explains_ && !isRefuted_ && !example_.why.isEmpty();
-    whyBox_->setVisible(hasWhy && !chart_.isWithheld);
+    whyBox_->setVisible(hasWhy);
     next_->setText(explains_ ? tr("Try next: %1").arg(nextQuestion_)
                              : tr("Try next: move one of the controls."));
     next_->setVisible(!nextQuestion_.isEmpty() && !theme().sparse && (explains_ || example_.goals.isEmpty()));
@@ -180,8 +173,7 @@ void QuestionPage::setCaption(const QString& text) {
 }
 
 QString QuestionPage::previousLegend() const {
-    if (previousPhrase_.isEmpty() || chart_.isWithheld || chart_.entries.empty() || chart_.measure.empty())
-        return {};
+    if (previousPhrase_.isEmpty() || chart_.entries.empty() || chart_.measure.empty()) return {};
     if (example_.question.controls.front().isSlider()) return tr("Small dots: %1. ").arg(previousPhrase_);
     QStringList values;
     for (std::size_t entry = 0; entry < chart_.entries.size(); ++entry)
@@ -208,7 +200,7 @@ void QuestionPage::showCaption() {
         note = tr("Each has the settings that suit it best. ");
     QStringList tuned;
     for (const AnswerChart::Entry& entry : chart_.entries)
-        if (entry.outcome && entry.outcome->tunedFrom && !chart_.isWithheld)
+        if (entry.outcome && entry.outcome->tunedFrom)
             tuned << QString::number(configuredRate(entry.outcome->spec), 'g', 3);
     if (!tuned.isEmpty())
         note =

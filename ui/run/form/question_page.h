@@ -38,8 +38,6 @@ class QuestionPage final : public FormPage {
                      const QString& progress);
     /// Shows why the answer is what it is, until the next example, unless the results contradict it.
     void explain();
-    /// Hides the results and their explanation, while a presentation is on its way to them.
-    void setWithholdsAnswer(bool on);
     /// Offers the example that asks this question as the next one; empty for none.
     void setNextQuestion(const QString& question);
     /// Says below the controls what a change does. A problem with the settings takes its place.

@@ -169,19 +169,10 @@ std::vector<NarratedStop> narrationOf(const RunStore& store, const StepPoint& st
     narrateCompression(story);
     std::vector<NarratedStop> stops;
     for (const auto& [moment, text] : story.stops) stops.push_back({secondsOf(Nanoseconds{moment}), text});
-    if (story.endsWithBubble) stops.back().shows = NarratedStop::Shows::Bubble;
+    if (story.endsWithBubble) stops.back().marksBubble = true;
     if (stops.size() <= kMaxNarratedStops) return stops;
     const auto next = stops.erase(stops.begin() + kMaxNarratedStops / 2, stops.end() - kMaxNarratedStops / 2);
     next->text = tr("Later in the step. %1").arg(next->text);
-    return stops;
-}
-
-std::vector<NarratedStop> storyOfDemo(const Preset& demo, std::vector<NarratedStop> stops) {
-    using enum NarratedStop::Shows;
-    if (stops.empty() || !QStringList{"", "topology", "map", "timeline", "stepPair"}.contains(demo.picture))
-        stops.push_back({0, {}, Picture});
-    stops.insert(stops.begin(), {0, {}, Question});
-    stops.push_back({0, {}, Answer});
     return stops;
 }
 

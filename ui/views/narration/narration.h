@@ -3,22 +3,16 @@
 #include <QString>
 #include <vector>
 
-#include "ui/run/settings/presets.h"
 #include "ui/run/store/run_store.h"
 #include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {
 
-/// An instant of a run, with a sentence about what the algorithm does then, or a demo's slide around these.
+/// An instant of a run, with a sentence about what the algorithm does then.
 struct NarratedStop {
-    /// `OtherRun` is an instant of a demo's second alternative, and `BothRuns` a step of each.
-    enum class Shows : std::uint8_t { Instant, Bubble, Question, OtherRun, BothRuns, Picture, Answer };
     double seconds = 0;
     QString text;
-    Shows shows = Shows::Instant;
-
-    bool isOfStep() const { return shows == Shows::Instant || shows == Shows::Bubble; }
-    bool isOfContrast() const { return shows == Shows::OtherRun || shows == Shows::BothRuns; }
+    bool marksBubble = false;
 };
 
 inline constexpr std::size_t kMaxNarratedStops = 48;
@@ -28,10 +22,6 @@ const StepPoint* stepToNarrate(const RunStore& store);
 /// The stops of one step in the order of time, which end with its result. A long step loses stops from its
 /// middle. Empty if the store does not have the step's events.
 std::vector<NarratedStop> narrationOf(const RunStore& store, const StepPoint& step);
-
-/// The question, the stops of a step, the demo's own picture if that is neither network nor timeline, and the
-/// answer.
-std::vector<NarratedStop> storyOfDemo(const Preset& demo, std::vector<NarratedStop> stops);
 
 /// A pipeline's story is its schedule. Other steps are shown on the network, unless the timeline is the
 /// chosen `picture`.

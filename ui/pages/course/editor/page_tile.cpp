@@ -52,7 +52,8 @@ void PageTile::paintEvent(QPaintEvent* /*event*/) {
     const QRectF tile = QRectF(rect()).adjusted(1, 1, -1, -1);
     QPainter painter(this);
     painter.setRenderHint(QPainter::Antialiasing);
-    painter.setPen(QPen(isChecked() ? look.accent : look.border, hasFocus() ? 2 : 1));
+    const QColor edge = isChecked() ? look.accent : look.border;
+    painter.setPen(QPen(edge, hasFocus() ? 2 : 1));
     painter.setBrush(isChecked() ? look.accentSoft : look.panel);
     painter.drawRoundedRect(tile, kControlRadius, kControlRadius);
     paintSketch(painter, sketchBox(tile));

@@ -34,7 +34,7 @@ LessonPlayer::LessonPlayer(const Parts& parts, Lesson lesson, LessonProgress pro
     connect(&runner_, &LessonRunner::failed, this, &LessonPlayer::problem);
     connect(&runner_, &LessonRunner::finished, this,
             [this](const std::string& name, const boost::json::value& report, const QString& recording) {
-                if (const LessonRun* run = lesson_.run(name)) {
+                if (const LessonRun* run = lesson_.run(name); run && run->page != kNone) {
                     const auto& task = lesson_.pages[static_cast<std::size_t>(run->page)].task;
                     if (task && task->kind == LessonTask::Kind::Fault && run->page == progress_.page &&
                         awaits(task->kind))

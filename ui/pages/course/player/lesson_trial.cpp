@@ -51,8 +51,9 @@ void LessonTrial::update() {
                     : tr("These values cannot be combined. %1").arg(QString::fromStdString(settings.error()));
             return runs_.clear();
         }
-        const std::string own =
-            name + " on line " + std::to_string(page_.line) + " with " + changes.toStdString();
+        std::string own = page_.controls.front().stops.at(stops_.front()).run;
+        if (own.empty())
+            own = name + " on line " + std::to_string(page_.line) + " with " + changes.toStdString();
         StageRun run = stageRunOf(needsRun() ? own : name, *settings, StageRun::State::Predicted);
         const auto store = std::make_shared<RunStore>();
         store->apply(preview->events);
@@ -83,7 +84,7 @@ void LessonTrial::applyTo(StageScene& scene) const {
         StageRun own = stageRunOf(changed.run.name, results_);
         own.changes = changed.run.changes;
         if (scene.runs.size() < viewKindNamed(scene.view.kind)->maxRuns) {
-            own.label = tr("Your run");
+            if (!lesson_.run(own.name)) own.label = tr("Your run");
             scene.runs.push_back(std::move(own));
         } else {
             // The notes of the replaced run now describe this one.

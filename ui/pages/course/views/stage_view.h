@@ -52,6 +52,7 @@ class StageView : public Themed<QWidget> {
         double seconds = 0;
     };
     void narrate(std::optional<NarratedMoment> moment);
+    std::optional<NarratedMoment> narrated() const { return narrated_; }
 
   protected:
     /// The moment of this run of the scene that is narrated, or else the one that the view names.

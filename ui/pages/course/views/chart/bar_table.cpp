@@ -20,6 +20,7 @@ BarTable::Series barSeriesOf(const StageScene& scene, const LessonView::Option& 
     for (const StageRun& run : scene.runs) {
         series.values.push_back(scene.value(option.value, run));
         series.theories.push_back(theory.empty() ? std::nullopt : scene.value(theory, run));
+        series.bands.push_back(chartBand(scene, option.argument, run));
     }
     return series;
 }
@@ -31,6 +32,9 @@ void fitBarAxis(BarTable::Column& column, bool stacked, const StageScene& scene)
         for (std::size_t run = 0; run < scene.runs.size(); ++run)
             for (const auto value : {stacked ? column.total(run) : series.values[run], series.theories[run]})
                 if (value) values.push_back(*value);
+    for (const BarTable::Series& series : column.series)
+        for (const std::optional<MetricRange>& band : series.bands)
+            if (band) values.insert(values.end(), {band->min, band->max});
     ChartAxis& axis = column.axis;
     axis.fit(values);
     const bool fraction = axis.quantity == Quantity::Percent && axis.high <= 1;

@@ -15,6 +15,7 @@ struct BarTable {
         std::string label;
         StageLegendEntry look;
         std::vector<std::optional<double>> values, theories;
+        std::vector<std::optional<MetricRange>> bands = {};
     };
     /// Series that share an axis.
     struct Column {

@@ -179,12 +179,13 @@ QRectF BarsView::plotOf(const BarTable::Column& column, const QRectF& area) cons
             const auto value = table_.stacked ? column.total(run) : series.values[run];
             if (!value) continue;
             const QString headline = headlineAfter(column, run);
-            const double text = stageTextWidth(look, StageText::Strong, column.axis.valueText(*value)) +
-                                stageTextWidth(look, StageText::Small, headline) +
-                                look.space(headline.isEmpty() ? 4 : 6) +
-                                (column.axis.log ? look.space(2) : 0);
+            const double text =
+                stageTextWidth(look, StageText::Strong, column.axis.valueText(*value, series.bands[run])) +
+                stageTextWidth(look, StageText::Small, headline) + look.space(headline.isEmpty() ? 4 : 6) +
+                (column.axis.log ? look.space(2) : 0);
             const double end =
-                column.axis.fractionOf(std::max({0.0, *value, series.theories[run].value_or(0)}));
+                column.axis.fractionOf(std::max({0.0, *value, series.theories[run].value_or(0),
+                                                 series.bands[run].value_or(MetricRange{}).max}));
             if (end > 0) width = std::min(width, (area.width() - text) / end);
         }
     return {area.left(), rows_.top, std::max(width, area.width() / 4),
@@ -271,7 +272,7 @@ void BarsView::addRun(const BarTable::Column& column, const QRectF& plot, std::s
                     QPen(stageTheme().line, 1, Qt::DotLine));
         addBar(bar, series.look, run, column.series.size() > 1);
         const QRectF anchor = addBarEnd(column, lane, bar, *series.values[run], series.theories[run],
-                                        i == 0 ? headlineAfter(column, run) : QString());
+                                        i == 0 ? headlineAfter(column, run) : QString(), series.bands[run]);
         anchors_[{shown.name, series.label}] = anchor;
         if (&column == &table_.columns.front()) anchors_[{shown.name, {}}] |= anchor;
     }
@@ -329,11 +330,17 @@ void BarsView::addValueText(const QRectF& box, const QString& text, StageText st
 }
 
 QRectF BarsView::addBarEnd(const BarTable::Column& column, const QRectF& lane, const QRectF& bar,
-                           double value, std::optional<double> theory, const QString& headline) {
+                           double value, std::optional<double> theory, const QString& headline,
+                           std::optional<MetricRange> band) {
     const Theme& look = stageTheme();
-    const QString text = column.axis.valueText(value);
+    const QString text = column.axis.valueText(value, band);
     const double y = lane.center().y();
-    QRectF label = boxAt({bar.right() + look.space(2), y}, Qt::AlignLeft, text, StageText::Strong);
+    double end = bar.right();
+    if (band) {
+        end = std::max(end, barEdgeAt(column.axis, lane, band->max));
+        addBand({barEdgeAt(column.axis, lane, band->min), y, barEdgeAt(column.axis, lane, band->max), y});
+    }
+    QRectF label = boxAt({end + look.space(2), y}, Qt::AlignLeft, text, StageText::Strong);
     if (theory) {
         const double half = look.fontPixels * 0.55;
         const QRectF mark(barEdgeAt(column.axis, lane, *theory) - half, y - half, 2 * half, 2 * half);

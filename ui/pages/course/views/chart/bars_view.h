@@ -52,7 +52,8 @@ class BarsView final : public StageChart {
     void addValueText(const QRectF& box, const QString& text, StageText style, const QColor& colour);
     /// Adds what follows a bar, and returns the area that a note on the bar points at.
     QRectF addBarEnd(const BarTable::Column& column, const QRectF& lane, const QRectF& bar, double value,
-                     std::optional<double> theory, const QString& headline);
+                     std::optional<double> theory, const QString& headline,
+                     std::optional<MetricRange> band = {});
 
     BarTable table_;
     Rows rows_;

@@ -18,6 +18,7 @@ void ChartAxis::fit(const std::vector<double>& values) {
     if (!known) shown = {1};
     low = log ? std::ranges::min(shown) : std::min(0.0, std::ranges::min(shown));
     high = log ? std::ranges::max(shown) : std::max(0.0, std::ranges::max(shown));
+    if (!names.isEmpty()) low = 0.7;
     if (high <= low) high = log ? 10 * low : 1;
 }
 
@@ -48,7 +49,8 @@ std::vector<double> ChartAxis::ticks(int maxTicks) const {
     maxTicks = std::max(1, maxTicks);
     if (log) return logTicks(low * 0.999, high * 1.001, maxTicks + 1);
     const double step = tickStep(high - low, maxTicks);
-    return ticksBetween(low, high, quantity == Quantity::Count ? std::max(1.0, step) : step);
+    return ticksBetween(low, high,
+                        quantity == Quantity::Count || !names.isEmpty() ? std::max(1.0, step) : step);
 }
 
 QString ChartAxis::tickText(double tick) const {
@@ -59,7 +61,15 @@ QString ChartAxis::tickText(double tick) const {
     return valueText(tick);
 }
 
+QString ChartAxis::valueText(double value, std::optional<MetricRange> band) const {
+    if (!band) return valueText(value);
+    if (metric) return QString::fromStdString(measureText(*metric, *band));
+    return tr("%1–%2").arg(valueText(band->min), valueText(band->max));
+}
+
 QString ChartAxis::valueText(double value) const {
+    if (!names.isEmpty()) return names.value(qRound(value) - 1);
+    if (metric) return QString::fromStdString(measureText(*metric, value));
     return quantityLabel(value, quantity).remove(QStringLiteral("percentage "));
 }
 

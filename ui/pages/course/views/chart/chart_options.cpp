@@ -25,9 +25,15 @@ std::string chartOption(const LessonView& view, std::string_view key, const std:
 
 ChartAxis chartAxisOf(const LessonView& view, std::string_view quantityKey, std::string_view scaleKey,
                       const std::string& label) {
-    return {
+    ChartAxis axis{
         .quantity = rondo::quantityNamed(chartOption(view, quantityKey, label)).value_or(Quantity::Number),
         .log = chartOption(view, scaleKey, label) == "log"};
+    if (quantityKey == "quantity")
+        axis.metric = metricWithKey(view.option("metric"));
+    else
+        for (const LessonView::Option& name : chartOptions(view, "x_name"))
+            axis.names << QString::fromStdString(name.value);
+    return axis;
 }
 
 std::string chartLabelOf(const LessonNote& note) {
@@ -40,6 +46,12 @@ std::optional<double> chartSetting(const StageScene& scene, const std::string& e
                                    const StageRun& run) {
     const auto value = figureOf(expression, scene.reports.at(run.name));
     return value && std::isfinite(*value) ? std::optional(*value) : std::nullopt;
+}
+
+std::optional<MetricRange> chartBand(const StageScene& scene, const std::string& label, const StageRun& run) {
+    const auto low = scene.value(chartOption(scene.view, "low", label), run),
+               high = scene.value(chartOption(scene.view, "high", label), run);
+    return low && high && *low < *high ? std::optional(MetricRange{*low, *high}) : std::nullopt;
 }
 
 std::vector<ChartLevel> chartLevels(const StageScene& scene, std::string_view key, const ChartAxis& axis) {

@@ -12,7 +12,8 @@
 
 namespace rondo::ui {
 
-// Reads the options of a chart (engine/lessons/views/chart_kinds.cpp).
+// Reads the options of a chart (engine/lessons/views/chart_kinds.cpp). The chart of an answer also has
+// `metric`, and an `x_name` for each alternative.
 
 std::vector<LessonView::Option> chartOptions(const LessonView& view, std::string_view key);
 /// The value of "key LABEL:", or else that of "key:"; empty if there is neither.
@@ -26,6 +27,9 @@ std::string chartLabelOf(const LessonNote& note);
 /// An expression that may follow from the run's settings alone, so that a missing run can have it too.
 std::optional<double> chartSetting(const StageScene& scene, const std::string& expression,
                                    const StageRun& run);
+
+/// The run's band from the options `low` and `high`; empty unless both are known and differ.
+std::optional<MetricRange> chartBand(const StageScene& scene, const std::string& label, const StageRun& run);
 
 /// A line at a fixed value: a `reference` or a `level`.
 struct ChartLevel {

@@ -66,6 +66,17 @@ void StageChart::addLine(const QLineF& line, const QPen& pen) {
     });
 }
 
+void StageChart::addBand(const QLineF& line) {
+    const double half = 0.35 * stageTheme().fontPixels;
+    const QPointF cap = line.dy() == 0 ? QPointF(0, half) : QPointF(half, 0);
+    const auto paint = [=, this](QPainter& painter) {
+        painter.setPen(QPen(stageTheme().text, 1.5));
+        painter.drawLines(
+            {line, QLineF(line.p1() - cap, line.p1() + cap), QLineF(line.p2() - cap, line.p2() + cap)});
+    };
+    addShapeOnTop(paint, QRectF(line.p1() - cap, line.p2() + cap).normalized());
+}
+
 void StageChart::reserveAlong(const QPolygonF& line) {
     const double spacing = stageTheme().fontPixels * 0.8, half = stageTheme().lineWidth;
     QPointF last(-spacing, -spacing);

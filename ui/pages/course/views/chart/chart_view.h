@@ -31,6 +31,8 @@ class StageChart : public StageView {
     /// One line of text that starts, ends or is centred at `point`, and stays inside the view.
     QRectF boxAt(QPointF point, Qt::Alignment alignment, const QString& text, StageText style) const;
     void addLine(const QLineF& line, const QPen& pen);
+    /// A band around a value: a line with a cap at each end.
+    void addBand(const QLineF& line);
     /// These keep notes and labels off an area or a line.
     void reserve(const QRectF& area) { covered_.push_back(area); }
     void reserveAlong(const QPolygonF& line);

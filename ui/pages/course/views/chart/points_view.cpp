@@ -35,7 +35,8 @@ std::vector<PointsView::Dot> PointsView::dotsOf(const Group& group, const Lesson
     std::vector<Dot> dots;
     for (const StageRun* run : group.runs) {
         const auto across = scene().value(scene().view.option("x"), *run), up = scene().value(y.value, *run);
-        if (across && up) dots.push_back({run, y.argument, {*across, *up}, colour});
+        if (across && up)
+            dots.push_back({run, y.argument, {*across, *up}, colour, chartBand(scene(), y.argument, *run)});
     }
     std::ranges::stable_sort(dots, {}, [](const Dot& dot) { return dot.value.x(); });
     return dots;
@@ -65,6 +66,13 @@ std::vector<PointsView::Line> PointsView::collectLines() {
             lines.push_back({label, both ? scene().text(y.argument) : QString(), colour, valuesOf(dots)});
         }
     for (const LessonView::Option& theory : theories) {
+        // A theory with the label of a series belongs to that series.
+        const auto own = std::ranges::find(all, theory.argument, &Group::label);
+        if (!theory.argument.empty() && own != all.end()) {
+            const QColor colour = lines[static_cast<std::size_t>(own - all.begin()) * ys.size()].colour;
+            lines.push_back({{}, {}, colour, valuesOf(dotsOf(*own, theory, {})), true});
+            continue;
+        }
         const QString label = theory.argument.empty() ? tr("Theory") : scene().text(theory.argument);
         if (const auto points = valuesOf(dotsOf(all.front(), theory, {})); points.size() > 1)
             lines.push_back({label, {}, stageTheme().backwardInput, points, true});
@@ -85,6 +93,8 @@ PointsView::Axes PointsView::axesFor(const std::vector<Line>& lines) const {
     std::vector<double> values;
     for (const Line& line : lines)
         for (const QPointF point : line.points) values.push_back(point.y());
+    for (const Dot& dot : dots_)
+        if (dot.band) values.insert(values.end(), {dot.band->min, dot.band->max});
     fitYAxis(axes.y, values);
     axes.xTicks.assign(xs.begin(), xs.end());
     axes.x.fit(axes.xTicks);
@@ -112,11 +122,14 @@ void PointsView::layOut() {
     addMissingRuns();
     for (const Dot& dot : dots_)
         addDot(pixelOf(dot.value), dot.colour, dot.run->state == StageRun::State::Predicted);
+    for (const Dot& dot : dots_)
+        if (dot.band)
+            addBand({pixelOf({dot.value.x(), dot.band->min}), pixelOf({dot.value.x(), dot.band->max})});
     for (const StageNote& note : scene().notes) reserve(anchorOf(note.note));
     // From the right, where the values usually differ most.
     for (auto dot = dots_.rbegin(); dot != dots_.rend(); ++dot) {
         const QString value =
-            dot->run->headline.isEmpty() ? axes.y.valueText(dot->value.y()) : dot->run->headline;
+            dot->run->headline.isEmpty() ? axes.y.valueText(dot->value.y(), dot->band) : dot->run->headline;
         const bool named = !joined || scene().view.option("labels") == "runs";
         if (!named || !addDotText(*dot, tr("%1: %2").arg(dot->run->label, value)))
             addDotText(*dot, named ? dot->run->label : value);

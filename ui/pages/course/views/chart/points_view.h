@@ -23,6 +23,7 @@ class PointsView final : public StageLineChart {
         std::string label;  ///< of its `y`
         QPointF value;
         QColor colour;
+        std::optional<MetricRange> band;
     };
     struct Group {
         std::string label;

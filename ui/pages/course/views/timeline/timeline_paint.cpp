@@ -4,6 +4,7 @@
 #include <set>
 
 #include "engine/base/quantity.h"
+#include "engine/base/ticks.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
@@ -13,14 +14,6 @@
 namespace rondo::ui {
 
 namespace {
-
-/// The smallest of 1, 2 and 5 times a power of ten that is at least `least`.
-double timelineTickStep(double least) {
-    const double power = std::pow(10, std::floor(std::log10(least)));
-    for (const double factor : {1.0, 2.0, 5.0})
-        if (factor * power >= least) return factor * power;
-    return 10 * power;
-}
 
 /// Paints one run.
 class TimelineRunPainter {
@@ -79,8 +72,8 @@ class TimelineRunPainter {
         painter_.fillRect(QRectF(run_.tracks.left(), std::round(axis.top()), run_.tracks.width(), 1),
                           theme_.line);
         if (run_.seconds <= 0) return;
-        const double step = timelineTickStep(run_.seconds * 5 * theme_.fontPixels / run_.tracks.width());
-        for (int i = 0; i * step <= run_.seconds * 1.0001; ++i) {
+        const double step = tickStep(run_.seconds * 5 * theme_.fontPixels / run_.tracks.width(), 1);
+        for (int i = 0; step > 0 && i * step <= run_.seconds * 1.0001; ++i) {
             const double x = std::min(std::round(run_.xOf(i * step)), run_.tracks.right() - 1);
             painter_.fillRect(QRectF(x, std::round(axis.top()), 1, tick), theme_.line);
             const QString text = i == 0 ? QStringLiteral("0") : timeText(i * step, step);

@@ -7,7 +7,7 @@
 #include "tests/support/window/keep_picture.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/html/packed_page.h"
-#include "ui/views/comparison/answer_view.h"
+#include "ui/pages/lab/answer_view.h"
 
 namespace tst_answer_view {
 

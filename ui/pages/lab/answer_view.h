@@ -12,6 +12,7 @@ namespace rondo::ui {
 class FittingLabel;
 class LearningPlots;
 class SegmentedControl;
+class StageView;
 
 /// The answer as a large chart below its sentence: a plot for each metric, with theory and the range of the
 /// seeds beside the measured values. An answer about learning has its curves first. Thread: GUI only.
@@ -24,8 +25,7 @@ class AnswerView final : public Themed<QWidget> {
     void invalidate();
     const AnswerFigure& figure() const;
 
-    /// Leaves out the controls, for a slide.
-    void showOnly(const AnswerFigure& figure);
+    /// Leaves out the controls.
     void mirror(const AnswerView& shown);
     QSize pictureSize() const { return {54 * theme().fontPixels, 30 * theme().fontPixels}; }
     Sheet sheet() const;
@@ -43,6 +43,7 @@ class AnswerView final : public Themed<QWidget> {
     void resizeEvent(QResizeEvent* /*event*/) override { showSentence(); }
     void paintEvent(QPaintEvent* event) override;
     void present();
+    void showResults();
     void showSentence();
 
     std::function<AnswerFigure()> source_;
@@ -52,10 +53,10 @@ class AnswerView final : public Themed<QWidget> {
     QPushButton* save_;
     SegmentedControl* choice_;  ///< of curves or final values
     LearningPlots* curves_;
+    QWidget* results_;
+    FittingLabel* key_;
+    std::vector<StageView*> charts_;  ///< one for each measure
     bool isCopy_ = false;  ///< for a picture, so it has no controls
 };
-
-/// The plots of a figure with their legend, without its sentence.
-void paintAnswerPlots(QPainter& painter, QRectF box, const AnswerFigure& figure, const Theme& theme);
 
 }  // namespace rondo::ui

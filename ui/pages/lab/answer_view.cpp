@@ -1,4 +1,4 @@
-#include "ui/views/comparison/answer_view.h"
+#include "ui/pages/lab/answer_view.h"
 
 #include <QAction>
 #include <QBoxLayout>
@@ -9,6 +9,8 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/course/views/stage_views.h"
+#include "ui/pages/lab/answer_scene.h"
 #include "ui/views/comparison/learning_plots.h"
 #include "ui/views/panels/fitting_label.h"
 
@@ -19,7 +21,9 @@ AnswerView::AnswerView()
       detail_(new FittingLabel(this)),
       save_(styledButton(tr("Save image…"), ButtonStyle::Link, this)),
       choice_(new SegmentedControl(tr("Chart"), {tr("Curves"), tr("Results")}, this)),
-      curves_(new LearningPlots(this)) {
+      curves_(new LearningPlots(this)),
+      results_(new QWidget(this)),
+      key_(new FittingLabel(this)) {
     setAccessibleName(tr("Chart of the answer"));
     sentence_->setObjectName(QStringLiteral("answerSentence"));
     sentence_->setWordWrap(true);
@@ -36,7 +40,12 @@ AnswerView::AnswerView()
     column->addLayout(head);
     column->addWidget(detail_);
     column->addWidget(curves_, 1);
+    column->addWidget(results_, 1);
+    column->addWidget(key_);
     column->addStretch(0);
+    (new QHBoxLayout(results_))->setContentsMargins({});
+    key_->setObjectName(QStringLiteral("answerKey"));
+    key_->setProperty("textStyle", "caption");
     column->setSpacing(0);
     connect(choice_, &SegmentedControl::chosen, this, &AnswerView::present);
     connect(curves_, &LearningPlots::rowUsed, this, &AnswerView::rowUsed);
@@ -61,19 +70,15 @@ const AnswerFigure& AnswerView::figure() const {
     return *figure_;
 }
 
-void AnswerView::showOnly(const AnswerFigure& figure) {
+void AnswerView::mirror(const AnswerView& shown) {
     isCopy_ = true;
-    curves_->setCountsRounds(curves_->countsRounds(), false);
-    AnswerFigure copy = figure;
+    choice_->setCurrent(shown.choice_->current());
+    curves_->setCountsRounds(shown.curves_->countsRounds(), false);
+    AnswerFigure copy = shown.figure();
     for (LearningFigure::Row& row : copy.curves.rows) row.use.clear();
     setSource([copy] { return copy; });
     layout()->activate();
-}
-
-void AnswerView::mirror(const AnswerView& shown) {
-    choice_->setCurrent(shown.choice_->current());
-    curves_->setCountsRounds(shown.curves_->countsRounds(), false);
-    showOnly(shown.figure());
+    results_->layout()->activate();
 }
 
 bool AnswerView::showsCurves() const {
@@ -88,7 +93,23 @@ void AnswerView::present() {
     choice_->setVisible(!isCopy_ && !figure().curves.rows.empty() && !figure().series.empty());
     curves_->setVisible(showsCurves());
     if (showsCurves()) curves_->present(figure().curves);
+    showResults();
     showSentence();
+}
+
+void AnswerView::showResults() {
+    for (const StageView* chart : std::exchange(charts_, {})) delete chart;
+    const bool isShown = !showsCurves() && !figure().series.empty();
+    for (std::size_t measure = 0; isShown && measure < figure().series.front().measure.size(); ++measure) {
+        StageScene scene = sceneOfAnswer(figure(), measure);
+        StageView* chart = charts_.emplace_back(makeChartView(scene.view.kind));
+        results_->layout()->addWidget(chart);
+        applyTheme(*chart);
+        chart->setScene(std::move(scene));
+        chart->show();
+    }
+    if (isShown) key_->setWordings(keyOfAnswer(figure()));
+    for (QWidget* part : std::initializer_list<QWidget*>{results_, key_}) part->setVisible(isShown);
 }
 
 void AnswerView::themeChanged() {
@@ -123,19 +144,17 @@ void AnswerView::showSentence() {
 }
 
 void AnswerView::paintEvent(QPaintEvent* /*event*/) {
-    if (showsCurves()) return;
+    if (showsCurves() || !figure().series.empty()) return;
     QPainter painter(this);
     int top = theme().space(3) + std::max(sentence_->height(), choice_->isHidden() ? 0 : choice_->height());
     if (!detail_->isHidden()) top += detail_->height();
     const QRectF box = QRectF(rect()).adjusted(theme().space(4), top + theme().space(1), -theme().space(4),
                                                -theme().space(2));
     const QString& placeholder = figure().placeholder;
-    if (figure().series.empty())
-        return paintPlaceholder(
-            painter, box,
-            {placeholder.isEmpty() ? tr("The chart appears once two runs can be compared.") : placeholder},
-            theme());
-    paintAnswerPlots(painter, box, figure(), theme());
+    paintPlaceholder(
+        painter, box,
+        {placeholder.isEmpty() ? tr("The chart appears once two runs can be compared.") : placeholder},
+        theme());
 }
 
 Sheet AnswerView::sheet() const {
