@@ -38,6 +38,7 @@ void PageNarration::reset(StageView* view, std::string told) {
     told_ = std::move(told);
     shown_.reset();
     clear();
+    update();
 }
 
 void PageNarration::findStops() {
@@ -75,6 +76,7 @@ void PageNarration::show(std::optional<std::size_t> stop) {
     view_->narrate(stop ? std::optional(stops_[*stop].moment) : std::nullopt);
     setText(stop ? stops_[*stop].text : QString());
     setAccessibleDescription(stop ? tr("%1 / %2").arg(*stop + 1).arg(stops_.size()) : QString());
+    update();  // a label repaints only its contents, and the counter is in the margin
     const auto fits = [this](TextStyle style) {
         return wrappedHeight(text(), fontOf(theme(), style), contentsRect().width()) <= height();
     };
