@@ -43,8 +43,9 @@ std::vector<std::string> testLine(const DataOverview& overview, const CsvData& t
     std::string value = schema.testSet == TestSet::Latest ? "the latest rows" : "random rows";
     if (schema.testSet == TestSet::Groups)
         value =
-            "whole groups by " +
+            std::string("whole groups by ") + (schema.testNameParts != 0 ? "the leading part of " : "") +
             plainCell(std::ranges::find(schema.columns, schema.testColumn, &ColumnSchema::position)->title());
+    if (schema.testsEachClass) value = "the last rows of each class";
     if (table.holdOut == HoldOut::Auto && table.group.empty()) {
         // The run's note gives the reason for any other choice.
         const char* const why = schema.testSet == TestSet::Random ? "no subjects or series found" : "guessed";

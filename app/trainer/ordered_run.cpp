@@ -54,8 +54,12 @@ OrderedRun::OrderedRun(RunOrder order, DeviceChoice device)
 Report OrderedRun::train(const DataSource& source) {
     std::shared_ptr<const Dataset> data;
     TrainingOptions options{.source = [&](const RunSpec& spec, const LoadWatch& watch) {
-        data = source(spec, watch);
-        if (order_.purpose != RunPurpose::Tuning) return data;
+        if (order_.purpose != RunPurpose::Tuning) return data = source(spec, watch);
+        RunSpec tuning = spec;
+        DataUse use = useOf(spec.data);
+        use.validates = true;
+        setUse(tuning.data, use);
+        data = source(tuning, watch);
         if (auto parted = withValidationSet(*data, spec.data, static_cast<std::uint64_t>(spec.seed)))
             data = std::make_shared<const Dataset>(*std::move(parted));
         return data;

@@ -12,6 +12,7 @@
 #include "app/trainer/gloo_ranks.h"
 #include "app/trainer/run_files.h"
 #include "app/trainer/scheduled_pause.h"
+#include "app/trainer/stored_reading.h"
 #include "engine/explanation/ablation.h"
 #include "engine/results/run_again.h"
 #include "engine/training/coordinator/training_run.h"
@@ -78,6 +79,12 @@ int runCommand(const RunOptions& options) {
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
     training.deviceNote = deviceNote;
+    if (const Study* stored = runsToRepeat(options.settings); stored && !resumed) {
+        const Report& earlier = stored->runs.front().report;
+        if (earlier.spec.data == spec.data && earlier.spec.seed == spec.seed && isFromFiles(spec.data) &&
+            !earlier.data.fingerprint.empty())
+            training.source = readingAsStored(training.source, earlier.data);
+    }
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));

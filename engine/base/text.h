@@ -19,7 +19,9 @@ std::string counted(T count, std::string_view thing) {
 }
 
 /// Of text files that are not Unicode, unless a setting names another one.
-inline constexpr const char* kDefaultEncoding = "windows-1252";
+inline constexpr const char* kDefaultEncoding = "auto";
+/// What kDefaultEncoding takes a file for that is not Unicode.
+inline constexpr const char* kGuessedEncoding = "windows-1252";
 
 /// Stands for bytes that aren't UTF-8.
 inline constexpr char32_t kNoCharacter = 0xFFFD;

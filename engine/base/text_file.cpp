@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "engine/base/text.h"
+#include "engine/base/typed_input.h"
 
 namespace rondo {
 
@@ -38,7 +39,11 @@ const ByteOrderMark* byteOrderMarkOf(std::string_view bytes) {
 
 /// Null if the system does not know the encoding.
 std::unique_ptr<void, int (*)(iconv_t)> converterFrom(const std::string& encoding) {
-    const iconv_t opened = iconv_open("UTF-8", encoding.c_str());
+    std::string name = encoding == kDefaultEncoding ? kGuessedEncoding : encoding;
+    // These are Python's names.
+    if (sameName(name, "latin-1")) name = "ISO-8859-1";
+    if (sameName(name, "utf-8-sig")) name = "UTF-8";
+    const iconv_t opened = iconv_open("UTF-8", name.c_str());
     return {reinterpret_cast<std::intptr_t>(opened) == -1 ? nullptr : opened, iconv_close};
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/quantity.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
 
@@ -89,7 +90,12 @@ void Copies::keepTogether(SampleChoice& choice) const {
 
 void Copies::describeIn(DataSchema& schema) const {
     schema.copiesTogether = stayTogether;
-    if (stayTogether)
+    schema.nearCopiesTogether = nearSets > 0;
+    if (nearSets > 0)
+        schema.notes.push_back("There are " + groupedDigits(static_cast<std::int64_t>(nearSets)) +
+                               " groups of nearly equal samples, and each stays on one side of the split. To "
+                               "split them, set data.group_copies to false");
+    else if (stayTogether)
         schema.notes.push_back(counted(count, "sample") +
                                (count == 1 ? " is a copy of another" : " are copies of others") +
                                ", and all copies of a sample stay on one side of the split");

@@ -34,6 +34,7 @@ struct Copies {
     bool stayTogether = false;  ///< `areReal`, unless `data.group_copies` or a saved run decides otherwise
     /// Draws a set of copies as often as it has members, as some saved runs did.
     bool favoursLargeSets = false;
+    std::size_t nearSets = 0;  ///< if joinNearCopies() has found any; `originals` then has one sample of each
 
     /// If they stay together, draws the test samples again so that none has a copy among the training
     /// samples. There may then be fewer. Throws BadInput if all samples are equal.

@@ -51,6 +51,8 @@ struct Dataset {
     /// Each test sample's index in the schema's clients, or a negative number; empty if the data has none.
     /// Unlike `writers`, it is not part of the fingerprint that checkpoints store.
     std::vector<std::int32_t> testClients = {};
+    /// The training samples that a tuning run holds out, if DataUse::validates and a seed cannot draw them.
+    std::vector<std::uint32_t> validation = {};
 };
 
 /// What the `load` function of every kind of data gets (spec/data_spec.h).

@@ -139,12 +139,14 @@ DataSpec withScalingOf(const ImageSchema& image, DataSpec data) {
 DataSpec withRandomTestSet(DataSpec data, bool groupCopies) {
     std::visit(
         [groupCopies](auto& kind) {
-            if constexpr (requires { kind.groupCopies; })
+            if constexpr (requires { kind.groupCopies; }) {
                 kind.groupCopies = kind.groupCopies.value_or(groupCopies);
+                if constexpr (requires { kind.group; })
+                    if (!kind.group.empty()) return;
+                if (kind.holdOut == HoldOut::Auto) kind.holdOut = HoldOut::Random;
+            }
         },
         data);
-    auto* table = std::get_if<CsvData>(&data);
-    if (table && table->holdOut == HoldOut::Auto && table->group.empty()) table->holdOut = HoldOut::Random;
     return data;
 }
 

@@ -29,6 +29,7 @@ void columnFields(auto& io, auto& column) {
     io.optional("category_count", column.withheldCategories, 0);
     io.optional("pools_rare_values", column.poolsRareValues);
     io.optional("date_order", column.dateOrder);
+    io.optional("first_year", column.firstYear, 0, 9900);
 }
 
 void imageFields(auto& io, auto& image) {
@@ -90,7 +91,11 @@ void schemaFields(auto& io, auto& schema) {
     io.optional("leaks", schema.leaks);
     io.optional("test_set", schema.testSet);
     io.optional("test_column", schema.testColumn, 0);
+    io.optional("test_array", schema.testArray);
+    io.optional("test_name_parts", schema.testNameParts, -1);
+    io.optional("tests_each_class", schema.testsEachClass);
     io.optional("copies_together", schema.copiesTogether);
+    io.optional("near_copies_together", schema.nearCopiesTogether);
     io.optional("encoding", schema.encoding);
     const auto eachFile = [](auto& item, auto& file) { fileFields(item, file); };
     if (io.has("files", !schema.files.empty())) io.objects("files", schema.files, eachFile);

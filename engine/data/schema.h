@@ -44,6 +44,7 @@ struct ColumnSchema {
     DateOrder dateOrder = DateOrder::Auto;  ///< how dates such as 01/02/2024 were read
     bool poolsRareValues = false;           ///< the data had values that are too rare for `categories`
     std::int64_t withheldCategories = 0;    ///< their number, if withoutCells() has emptied `categories`
+    std::int64_t firstYear = 0;  ///< of the hundred that a year of two digits can mean; 0 stands for 1969
 
     /// The name, or "column 3" if there is none.
     std::string title() const;
@@ -119,6 +120,12 @@ struct DataSchema {
     std::string encoding = {};    ///< `data.encoding`, unless it has its default
     /// What may inflate the score, to be shown beside it. A clause each: "alive gives the label away".
     std::vector<std::string> leaks = {};
+    std::string testArray =
+        {};  ///< takes the place of `testColumn` for an array beside the samples and labels
+    /// The groups are named by this many leading parts of a name; −1 for all but the last, and 0 for all.
+    std::int64_t testNameParts = 0;
+    bool testsEachClass = false;      ///< the latest samples were taken from each class
+    bool nearCopiesTogether = false;  ///< `copiesTogether` also holds for nearly equal features
 
     /// The class's name, or its number if the schema has no name for it. In regression, the decile's range.
     std::string className(std::int64_t label) const;

@@ -14,6 +14,11 @@ std::optional<Dataset> withValidationSet(const Dataset& data, const DataSpec& sp
     if (all.size() < 2)
         throw BadInput(Problem{"data.path", "one training sample leaves none for validation"});
     SampleChoice choice = drawSamples(all.size(), std::max<std::int64_t>(1, all.size() / 5), 0, seed);
+    if (!data.validation.empty()) {
+        std::vector<bool> isHeldOut(static_cast<std::size_t>(all.size()));
+        for (const std::uint32_t sample : data.validation) isHeldOut[sample] = true;
+        divideAnew(choice, [&](std::uint32_t sample) -> bool { return isHeldOut[sample]; });
+    }
     if (!all.writers.empty())
         keepOneRowPerClient(
             choice, static_cast<std::size_t>(std::ranges::max(all.writers)) + 1,

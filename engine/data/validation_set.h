@@ -7,6 +7,7 @@
 namespace rondo {
 
 /// The data for tuning a hyperparameter: a fifth of the training samples takes the place of the test set.
+/// They are Dataset::validation, or else random ones.
 ///
 /// Empty if the seed has generated the test set or drawn it from the user's samples. Another seed then gives
 /// a validation set by itself, which also keeps subjects and copies on one side.

@@ -116,8 +116,10 @@ std::vector<Trial> trialsToConfirm(const SearchSubject& subject, const SearchSta
         if (lead.tuned) trials.push_back(lead.tuned->trial);
     }
     if (state.last) trials.push_back(*state.last);
-    for (const SearchState::Acquittal& acquittal : state.acquittals)
+    for (const SearchState::Acquittal& acquittal : state.acquittals) {
+        trials.insert(trials.end(), {acquittal.without, acquittal.withIt});
         if (acquittal.removal) trials.insert(trials.end(), {subject.base, *acquittal.removal});
+    }
     if (!state.offers.empty()) trials.push_back(subject.base);
     trials.insert(trials.end(), state.offers.begin(), state.offers.end());
     return trials;

@@ -9,6 +9,7 @@
 #include "engine/explanation/ablation.h"
 #include "engine/results/example_question.h"
 #include "engine/results/learning_curves.h"
+#include "engine/results/without_network.h"
 #include "engine/settings/setting_words.h"
 
 namespace rondo {
@@ -87,9 +88,8 @@ class Ablation::Judge {
         found.variants.back().hasComparableTime = cluster.devices.empty() && !cluster.times.given();
         if (found.obstacle != Explanation::Obstacle::None) return found;
 
-        for (const SearchState::Acquittal& acquittal : state_.acquittals)
-            if (!mayHelp(acquittal)) found.harmless.push_back(acquittal.finding);
         found.untested = state_.untested;
+        for (const SearchState::Acquittal& acquittal : state_.acquittals) judge(acquittal, found);
         for (const Lead& lead : state_.leads) judge(lead, found);
         listVariants(found);
         found.trend = trendOf(all_.original_, found.score);
@@ -97,6 +97,9 @@ class Ablation::Judge {
             found.trend = trendOf(found.variants.front().outcome, found.score);
         if (state_.last && found.uncertain.empty()) judgeRemainder(*state_.last, found);
         found.notes = notesOn(found);
+        for (Explanation::Variant& variant : found.variants)
+            variant.hasPredictedTime =
+                !isSameRun(variant.outcome.spec, subject_.run.spec) && withoutNetwork(variant.outcome.spec);
         return found;
     }
 
@@ -129,6 +132,16 @@ class Ablation::Judge {
             gain.bySeed.push_back(boundedScoreOf(*a, subject_.score) - boundedScoreOf(*b, subject_.score));
         }
         return gain;
+    }
+
+    /// One seed acquits nobody.
+    void judge(const SearchState::Acquittal& acquittal, Explanation& found) const {
+        if (seeds_ < 2 || mayHelp(acquittal)) return;
+        const AccuracyGain removing = gain(acquittal.without, acquittal.withIt);
+        Explanation::Finding finding = acquittal.finding;
+        finding.cost = std::max(0.0, removing.mean());
+        if (removing.bySeed.empty()) return found.untested.push_back(finding.name);
+        (finding.cost < Explanation::kMinGap ? found.harmless : found.uncertain).push_back(finding);
     }
 
     void judge(const Lead& lead, Explanation& found) const {

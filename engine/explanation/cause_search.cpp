@@ -283,7 +283,7 @@ class CauseSearch {
         if (state_.leads.size() == leads) return false;
         for (Lead& lead : std::span(state_.leads).subspan(leads)) lead.finding.overlaps = true;
         for (std::size_t i = 0; i < removed.size(); ++i)
-            if (std::erase(open_, removed[i]) > 0) judge(*removed[i], scoreOf(tuned), scoreOf(putBack[i]));
+            if (std::erase(open_, removed[i]) > 0) judge(*removed[i], tuned, putBack[i]);
         current_ = tuned;
         isRateTuned_ = true;
         return true;
@@ -300,14 +300,14 @@ class CauseSearch {
     }
 
     /// A suspect is acquitted only where the model learns with it.
-    void judge(const Suspect& suspect, double without, double withIt) {
-        const double cost = without - withIt;
+    void judge(const Suspect& suspect, const MaybeTrial& without, const MaybeTrial& withIt) {
+        const double cost = scoreOf(without) - scoreOf(withIt);
         const bool twinLearns = twinScore_ >= subject_.guessScore + 2 * Explanation::kMinGap;
-        if (!std::isfinite(cost) || !twinLearns || withIt < learningScore()) {
+        if (!std::isfinite(cost) || !twinLearns || scoreOf(withIt) < learningScore()) {
             if (!suspect.isOrdinary) state_.untested.push_back(suspect.name);
         } else if (cost < Explanation::kMinGap && !isAccomplice(suspect)) {
-            SearchState::Acquittal& acquittal = state_.acquittals.emplace_back(findingOf(suspect));
-            acquittal.finding.cost = std::max(0.0, cost);
+            SearchState::Acquittal& acquittal =
+                state_.acquittals.emplace_back(findingOf(suspect), without.value(), withIt.value());
             // The user cannot remove some causes, such as non-IID data, and a setting may matter only with
             // them.
             const bool isHypothetical = std::ranges::any_of(
@@ -318,8 +318,7 @@ class CauseSearch {
     }
 
     void acquit() {
-        for (const Suspect* suspect : open_)
-            judge(*suspect, scoreOf(with(current_, suspect->removal)), scoreOf(current_));
+        for (const Suspect* suspect : open_) judge(*suspect, with(current_, suspect->removal), current_);
     }
 
     /// The best changes that the user can choose, applied to the run itself.

@@ -54,6 +54,7 @@ struct SearchState {
     /// without it, which has yet to show that it does not help there either.
     struct Acquittal {
         Explanation::Finding finding;
+        Trial without, withIt;  ///< they differ only in the suspect
         std::optional<Trial> removal = {};
     };
     std::vector<Acquittal> acquittals;

@@ -175,6 +175,9 @@ std::string Explanation::details() const {
     sentences.insert(sentences.end(), notes.begin(), notes.end());
     if (!uncertain.empty())
         sentences.push_back("The seeds disagree on the cost of " + listedNames(uncertain) + '.');
+    if (std::ranges::any_of(variants, &Variant::hasPredictedTime))
+        sentences.emplace_back(
+            "Times with ≈ are predicted, because those runs were trained without their network.");
     if (isProvisional) return asText(sentences);
     if (causes.empty()) sentences.push_back(trendSentence(*this));
     if (!untested.empty()) sentences.push_back("Rondo could not judge " + joinedWithAnd(untested) + '.');
@@ -205,7 +208,7 @@ std::vector<std::vector<std::string>> Explanation::table() const {
     std::vector<std::vector<std::string>> lines{
         {"Trained again with " + counted(seeds, "seed"), infoOf(score).label, "Simulated time"}};
     if (level) lines.front().push_back("Time to " + targetTitle(score, *level));
-    for (const auto& [label, outcome, remedy, hasComparableTime] : variants) {
+    for (const auto& [label, outcome, remedy, hasComparableTime, hasPredictedTime] : variants) {
         const auto range = outcome.rangeOf(score);
         const char* const flaw = outcome.ending.diverged ? "diverged" : "failed";
         std::string accuracy = range ? boundedText(score, meanScoreOf(outcome, score)) : flaw;
@@ -216,23 +219,25 @@ std::vector<std::vector<std::string>> Explanation::table() const {
             lines.back().resize(lines.front().size(), "–");
             continue;
         }
-        lines.back().push_back(measureText(Metric::Seconds, meanOverSeeds(outcome, Metric::Seconds)));
+        const std::string mark = hasPredictedTime ? "≈ " : "";
+        lines.back().push_back(mark + measureText(Metric::Seconds, meanOverSeeds(outcome, Metric::Seconds)));
         if (!level) continue;
         const auto seconds = neededToReach(outcome, *level, CurveAxis::Seconds);
-        lines.back().push_back(seconds ? measureText(Metric::Seconds, *seconds) : "not reached");
+        lines.back().push_back(seconds ? mark + measureText(Metric::Seconds, *seconds) : "not reached");
     }
     return lines;
 }
 
 boost::json::object toJson(const Explanation& explanation) {
     boost::json::array variants;
-    for (const auto& [label, outcome, remedy, hasComparableTime] : explanation.variants) {
+    for (const auto& [label, outcome, remedy, hasComparableTime, hasPredictedTime] : explanation.variants) {
         boost::json::array accuracies;
         for (const RunOutcome* seed : outcome.seeds())
             accuracies.push_back(jsonNumber((*seed)[explanation.score]));
         boost::json::object variant{{"label", label},
                                     {keyOfScores(explanation.score), std::move(accuracies)},
                                     {"seconds", meanOverSeeds(outcome, Metric::Seconds)}};
+        if (hasPredictedTime) variant["seconds_are_predicted"] = true;
         if (remedy) variant["set"] = boost::json::array(remedy->set.begin(), remedy->set.end());
         variants.push_back(std::move(variant));
     }

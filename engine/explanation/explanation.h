@@ -39,6 +39,7 @@ struct Explanation {
         RunOutcome outcome;                    ///< with its other seeds
         std::optional<RunRemedy> remedy = {};  ///< if it helps, and the user can choose it
         bool hasComparableTime = true;
+        bool hasPredictedTime = false;  ///< it was trained without its network
     };
     enum class Trend : std::uint8_t { Unknown, StillLearning, Overfits, Levelled };
     /// Why nothing is blamed.
@@ -49,7 +50,7 @@ struct Explanation {
     bool isProvisional = true;
     Obstacle obstacle = Obstacle::None;
     std::vector<Finding> causes;     ///< each is measured without those before it
-    std::vector<Finding> harmless;   ///< they cost nothing measurable with the first seed
+    std::vector<Finding> harmless;   ///< they cost nothing measurable, as the mean over the seeds
     std::vector<Finding> uncertain;  ///< the seeds disagree
     std::vector<std::string> untested;
     std::optional<double> remainder;  ///< the part of the gap that no change closes; empty if it is not known

@@ -274,6 +274,7 @@ int workersThatJoined(std::span<const WorldChanged> worlds) {
 RunOutcome RunOutcome::of(const Report& report) {
     const MetricValues measured = MetricValues::measuredIn(report);
     RunOutcome outcome{report.spec, measured, RunEnding::of(report), {}, theoryBeside(measured, report)};
+    outcome.jackknife = report.jackknife;
     constexpr std::size_t kMaxEntries = 100;
     const std::size_t all = report.history.size(), kept = std::min(all, kMaxEntries);
     for (std::size_t i = 1; i <= kept; ++i) outcome.history.push_back(report.history[i * all / kept - 1]);

@@ -39,6 +39,7 @@ struct RunOutcome {
     std::vector<HistoryEntry> history = {};  ///< thinned
     std::optional<double> tunedFrom = {};    ///< the learning rate of its settings, if a fair check tuned it
     double significance = 0.05;              ///< what is left of a fair check's error rate for these seeds
+    TestJackknife jackknife = {};
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.

@@ -4,6 +4,7 @@
 #include <boost/math/distributions/students_t.hpp>
 #include <cmath>
 #include <numeric>
+#include <ranges>
 
 #include "engine/base/mean_and_deviation.h"
 
@@ -21,10 +22,44 @@ std::vector<std::vector<std::optional<double>>> valuesBySeed(Metric metric,
     return values;
 }
 
+/// Higher is better. Other scores of the classes follow the macro F1.
+std::vector<double> jackknifeOfMetric(Metric metric, const TestJackknife& all) {
+    if (metric == Metric::TestAccuracy || metric == Metric::TestR2) return all.score;
+    if (metric == Metric::Auc) return all.auc;
+    if (metric >= Metric::MacroPrecision && metric <= Metric::LowestF1) return all.macroF1;
+    if (metric != Metric::TestLoss && infoOf(metric).unit != MetricUnit::Target) return {};
+    return all.loss | std::views::transform(std::negate()) | std::ranges::to<std::vector>();
+}
+
+std::vector<double> meanJackknife(Metric metric, const RunOutcome& run) {
+    std::vector<double> sums = jackknifeOfMetric(metric, run.jackknife);
+    for (const RunOutcome& repeat : run.repeats) {
+        const std::vector<double> values = jackknifeOfMetric(metric, repeat.jackknife);
+        if (values.size() != sums.size()) return {};
+        std::ranges::transform(sums, values, sums.begin(), std::plus());
+    }
+    for (double& sum : sums) sum /= static_cast<double>(run.repeats.size() + 1);
+    return sums;
+}
+
 }  // namespace
 
 PairedRace::PairedRace(Metric metric, std::span<const RunOutcome* const> runs)
-    : PairedRace(metric, valuesBySeed(metric, runs)) {}
+    : PairedRace(metric, valuesBySeed(metric, runs)) {
+    for (const RunOutcome* run : runs) jackknives_.push_back(meanJackknife(metric, *run));
+}
+
+bool PairedRace::beatsOnOtherSamples(std::size_t first, std::size_t other, double significance) const {
+    if (jackknives_.empty() || jackknives_[first].size() < 2 ||
+        jackknives_[first].size() != jackknives_[other].size())
+        return true;
+    std::vector<double> gains(jackknives_[first].size());
+    std::ranges::transform(jackknives_[first], jackknives_[other], gains.begin(), std::minus());
+    const auto [mean, deviation] = MeanAndDeviation::of(gains);
+    const auto parts = static_cast<double>(gains.size());
+    const double error = deviation * (parts - 1) / std::sqrt(parts);
+    return mean > error * quantile(complement(boost::math::students_t(parts - 1), significance));
+}
 
 PairedRace::PairedRace(Metric metric, const std::vector<std::vector<std::optional<double>>>& values)
     : metric_(metric), isRatio_(infoOf(metric).better != MetricInfo::Better::Higher), order_(values.size()) {
@@ -63,7 +98,8 @@ bool PairedRace::beats(std::size_t first, std::size_t other, double significance
     const auto [mean, deviation] = MeanAndDeviation::of(gains);
     const auto seeds = static_cast<double>(gains.size());
     const double t = mean * std::sqrt(seeds) / std::max(deviation, kMinDeviation);
-    return cdf(complement(boost::math::students_t(seeds - 1), t)) <= significance;
+    return cdf(complement(boost::math::students_t(seeds - 1), t)) <= significance &&
+           beatsOnOtherSamples(first, other, significance);
 }
 
 std::vector<std::size_t> PairedRace::leaders(double significance) const {

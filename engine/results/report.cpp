@@ -168,6 +168,10 @@ struct ReportFields {
         ifSet(io, "test_r2", r.testR2);
         ifSet(io, "auc", r.auc);
         ifSet(io, "exact_test_loss", r.exactTestLoss);
+        io.optional("jackknife_score", r.jackknife.score);
+        io.optional("jackknife_loss", r.jackknife.loss);
+        io.optional("jackknife_macro_f1", r.jackknife.macroF1);
+        io.optional("jackknife_auc", r.jackknife.auc);
         if (io.has("class_scores", !r.classes.empty())) classScores(io, r);
         io("seconds", r.seconds);
         io("wall_seconds", r.wallSeconds);

@@ -27,6 +27,14 @@ namespace rondo {
 struct OutsideReport;
 struct Prediction;
 
+/// The final scores, each time without another part of the test set. Their scatter gives the error that comes
+/// from the choice of the test samples (Tukey's jackknife). A list is empty if the run lacks that score.
+struct TestJackknife {
+    std::vector<double> score = {};  ///< the accuracy, or R²
+    std::vector<double> loss = {}, macroF1 = {}, auc = {};
+    bool operator==(const TestJackknife&) const = default;
+};
+
 struct HistoryEntry {
     std::int64_t step = 0, round = 0, payloadBytes = 0;
     double seconds = 0;
@@ -124,6 +132,7 @@ struct Report {
     std::optional<double> testRmse, testR2;  ///< in regression, instead of the accuracy
     std::optional<double> auc;               ///< the area under the ROC curve, for two classes
     std::optional<double> exactTestLoss;     ///< of the least-squares solution, beside a linear regression
+    TestJackknife jackknife;                 ///< only if every seed has the same test samples
     std::vector<ClassCounts> classes;        ///< at the last evaluation; see class_scores.h
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;
     std::optional<double> slowestStepSeconds;  ///< only in simulated time

@@ -55,14 +55,26 @@ void nameListSetting(SpecVisitor& v, Field field, std::vector<std::string>& name
 }
 void copiesOfSamples(SpecVisitor& v, std::optional<bool>& groupCopies) {
     v.optionalBoolean({"group_copies", "Keep copies together",
-                       "When test samples are held out, keep samples with equal features on one side of the "
+                       "When test samples are held out, keep samples with equal or nearly equal features on "
+                       "one side of the "
                        "split; auto does so unless they repeat by chance"},
                       groupCopies);
+}
+void testSetOfSamples(SpecVisitor& v, HoldOut& holdOut) {
+    choose(
+        v,
+        {.key = "hold_out",
+         .label = "Test set",
+         .help = "Unless the files have a test set: random holds out samples at random; latest holds out the "
+                 "last ones; groups holds out whole subjects; auto chooses among them",
+         .unset = holdOut == HoldOut::Auto},
+        holdOut);
 }
 void textEncoding(SpecVisitor& v, std::string& encoding) {
     v.text({.key = "encoding",
             .label = "Encoding",
-            .help = "The encoding of files that are not Unicode, such as windows-1250 or shift_jis",
+            .help = "The encoding of files that are not Unicode, such as windows-1250 or shift_jis; auto "
+                    "takes windows-1252",
             .unset = encoding == kDefaultEncoding},
            encoding);
 }
@@ -272,6 +284,7 @@ void ImagesData::describe(SpecVisitor& v) {
                .unset = !clientFolders},
               clientFolders);
     ownSamples(v, test, train);
+    testSetOfSamples(v, holdOut);
     whiteLevel(v, pixelMax);
     copiesOfSamples(v, groupCopies);
     v.unlistedSwitch("earlier_names", earlierNames);
@@ -282,6 +295,13 @@ void NpyData::describe(SpecVisitor& v) {
     v.file({"path", "File", "NumPy arrays named x_train, y_train, x_test and y_test, or x and y"}, path);
     classOrNumber(v, target);
     ownSamples(v, test, train);
+    testSetOfSamples(v, holdOut);
+    v.text({.key = "group",
+            .label = "Group array",
+            .help = "The array beside x and y that names each sample's subject; detected if empty",
+            .applies = holdOut == HoldOut::Groups || !group.empty(),
+            .unset = group.empty()},
+           group);
     v.boolean({.key = "standardise",
                .label = "Standardise",
                .help = "Scale each feature, and a regression target, to mean 0 and variance 1; images are "

@@ -155,7 +155,7 @@ enum class TargetKind : std::uint8_t { Auto, Class, Number };
 constexpr auto namesOf(TargetKind) {
     return nameList("auto", "class", "number");
 }
-/// Which rows of a table become the test set, unless it has a test file.
+/// Which of the user's own samples become the test set, unless their files have one.
 enum class HoldOut : std::uint8_t { Auto, Random, Latest, Groups };
 constexpr auto namesOf(HoldOut) {
     return nameList("auto", "random", "latest", "groups");
@@ -177,6 +177,7 @@ struct DataUse {
     bool recordsDecisions = true;  ///< false for a reading that a schema cannot express
     /// The schema of a model that will get the samples. A table keeps that model's categories.
     std::shared_ptr<const DataSchema> ofModel = {};
+    bool validates = false;  ///< asks for Dataset::validation
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell
@@ -239,6 +240,7 @@ struct ImagesData {
     bool earlierNames = false;    ///< see CsvData
     bool earlierReading = false;  ///< reduces 16-bit PGM and PPM files to 8 bits, and keeps stray folders
     std::optional<bool> groupCopies = {};  ///< see CsvData
+    HoldOut holdOut = HoldOut::Auto;
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -261,6 +263,8 @@ struct NpyData {
     std::optional<bool> groupCopies = {};  ///< see CsvData
     bool earlierNames = false;             ///< likewise
     TargetKind target = TargetKind::Auto;
+    HoldOut holdOut = HoldOut::Auto;
+    std::string group = {};  ///< the array that names each sample's subject, for HoldOut::Groups
     /// Of a file that isn't there: pictures, as for tables.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;

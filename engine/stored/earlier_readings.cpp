@@ -145,6 +145,17 @@ DataSpec withoutRecord(DataSpec data) {
     return data;
 }
 
+/// Up to 0.9, a UTF-8 file with a stray byte was read with the guessed encoding.
+DataSpec withFormerEncoding(DataSpec data) {
+    std::visit(
+        [](auto& kind) {
+            if constexpr (requires { kind.encoding; })
+                if (kind.encoding == kDefaultEncoding) kind.encoding = kGuessedEncoding;
+        },
+        data);
+    return data;
+}
+
 /// Up to 0.8, test samples were drawn at random unless a setting said otherwise, and `latest` parted copies.
 DataSpec withFormerSplit(DataSpec data) {
     data = withRandomTestSet(std::move(data), false);
@@ -239,7 +250,8 @@ std::shared_ptr<const Dataset> readAsTrained(
         }
     };
     if (schema->testSet) {
-        const auto followed = readIfSame([&] { return asRecorded(data, *schema); });
+        auto followed = readIfSame([&] { return asRecorded(data, *schema); });
+        if (!followed) followed = readIfSame([&] { return asRecorded(withFormerEncoding(data), *schema); });
         return followed ? followed : read(data);
     }
     if (!isFromFiles(data)) return read(data);
@@ -253,6 +265,9 @@ std::shared_ptr<const Dataset> readAsTrained(
     // rows, samples with many copies were held out more often, and a settings file took time series in arrays
     // for images.
     if (auto earlier = readIfSame([&] { return withoutRecord(asRecorded(data, *schema)); })) return earlier;
+    if (auto earlier =
+            readIfSame([&] { return withoutRecord(asRecorded(withFormerEncoding(data), *schema)); }))
+        return earlier;
     for (const DataSpec& layout : withEarlierLayouts(data))
         if (auto earlier = readIfSame([&] { return withoutRecord(layout); })) return earlier;
     return read(asToday);

@@ -14,6 +14,7 @@
 #include "engine/data/arrays/array_files.h"
 #include "engine/data/arrays/array_values.h"
 #include "engine/data/arrays/npy.h"
+#include "engine/data/arrays/side_arrays.h"
 #include "engine/data/class_coverage.h"
 #include "engine/data/copies.h"
 #include "engine/data/data_memory.h"
@@ -22,6 +23,7 @@
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
 #include "engine/data/held_back.h"
+#include "engine/data/hold_out/test_choice.h"
 #include "engine/data/kind_readers.h"
 #include "engine/data/numeric_target.h"
 #include "engine/data/sample_summary.h"
@@ -240,9 +242,10 @@ void takeTargets(std::vector<ArrayLabels> labels, ArraySet& set) {
     }
 }
 
-/// A schema that has the target of a regression, as measured on these rows, and is otherwise empty.
-DataSchema schemaWithTarget(const ArraySet& set, const NpyData& data, std::span<const ArrayRow> reference) {
-    DataSchema schema{.fromTestRows = data.use.privateRows};
+/// Adds the target of a regression, as measured on these rows.
+DataSchema schemaWithTarget(const ArraySet& set, const NpyData& data, std::span<const ArrayRow> reference,
+                            DataSchema schema = {}) {
+    schema.fromTestRows = data.use.privateRows;
     if (set.targets.empty()) return schema;
     const bool isGuess = data.target == TargetKind::Auto;
     if (isGuess && data.use.privateRows &&
@@ -436,11 +439,43 @@ Copies copiesInArrays(const ArraySet& set, const std::vector<ArrayRow>& all, con
     return findCopies(view, data.groupCopies, data.use);
 }
 
+LabelledSamples samplesOfArrays(const ArraySet& set, const std::vector<ArrayRow>& all) {
+    const auto read = [&](std::size_t i, std::span<double> values) {
+        set.samples[all[i].pair].read(all[i].row * values.size(), values);
+    };
+    LabelledSamples::Parts parts{
+        .columns = featureColumnsOf(all.size(), {set.layout.dims}, set.layout.channelsLast, read),
+        .numbers = SampleNumbers(all.size()),
+        .labels = {},
+        .classes = set.classes,
+        .areImages = !set.layout.flat};
+    std::ranges::iota(parts.numbers, 0U);
+    for (const ArrayRow& row : all) {
+        parts.labels.push_back(set.labels[row.pair][row.row]);
+        parts.clients.push_back(static_cast<std::uint32_t>(std::max(0, set.pairs[row.pair].client)));
+    }
+    std::vector<double> labels =
+        set.targets.empty() ? std::vector<double>(std::from_range, parts.labels) : set.targetsOf(all);
+    parts.columns.push_back(columnOfNumbers({.role = ColumnRole::Label}, std::move(labels)));
+    LabelledSamples samples(std::move(parts));
+    if (all.back().pair == 0) addArraysBeside(set.pairs.front(), samples);
+    return samples;
+}
+
+std::optional<std::size_t> arrayOfGroups(const LabelledSamples& samples, const NpyData& data) {
+    if (data.group.empty()) return std::nullopt;
+    for (std::size_t i = 0; i < samples.columns.size(); ++i)
+        if (samples.columns[i].about.name == data.group) return i;
+    throw BadInput(Problem{"data.group", data.path + " has no array " + plainCell(data.group) +
+                                             " with one value for each sample"});
+}
+
 struct ArrayDivision {
     std::vector<ArrayRow> train, test;
-    Copies copies = {};
+    SampleNumbers validation = {};
 };
-ArrayDivision chooseRows(const ArraySet& set, const NpyData& data, std::uint64_t seed) {
+/// Records its choice in `schema`.
+ArrayDivision chooseRows(const ArraySet& set, const NpyData& data, std::uint64_t seed, DataSchema& schema) {
     const std::vector<ArrayRow> all = set.rows(false);
     const std::int64_t count = std::ssize(all);
     const bool hasClients = !set.clients.empty(), limited = data.train > 0 && data.train < count;
@@ -449,22 +484,42 @@ ArrayDivision chooseRows(const ArraySet& set, const NpyData& data, std::uint64_t
             Problem{"data.path",
                     "under differential privacy, one client's size must not decide which samples of the "
                     "others are used; give the .npz files test arrays, and set data.train to 0"});
-    if (set.hasTest() && !limited) return {all, set.rows(true)};
     SampleChoice chosen =
         drawSamples(count, set.hasTest() ? 0 : heldBackOf(count, data.test, data.path, "sample"), 0, seed);
-    Copies copies = set.hasTest() ? Copies() : copiesInArrays(set, all, data);
-    copies.keepTogether(chosen);
+    if (set.hasTest() && !limited) std::ranges::sort(chosen.train);
+    if (!set.hasTest()) schema.testSet = TestSet::Random;
+    if (!set.hasTest() && data.use.privateRows) {
+        requireRandomTestSet(data.holdOut, data.group);
+        requireUngroupedCopies(data.groupCopies);
+    }
+    std::optional<LabelledSamples> samples;
+    HoldOutRules rules{data.holdOut, data.groupCopies, data.use};
+    TestChoice choice{.set = TestSet::Files};
+    if (!data.use.privateRows && (!set.hasTest() || data.use.validates)) {
+        samples = samplesOfArrays(set, all);
+        rules.group = arrayOfGroups(*samples, data);
+        choice.copies = copiesInArrays(set, all, data);
+    }
+    if (samples && !set.hasTest()) {
+        choice = chooseTestSet(*samples, std::move(choice.copies), rules, chosen.test.size());
+        drawTestSet(chosen, choice, *samples, seed);
+        choice.describeIn(schema, *samples);
+    }
     if (limited) chosen.train.resize(std::min(chosen.train.size(), static_cast<std::size_t>(data.train)));
     if (hasClients && !set.hasTest())
         keepOneRowPerClient(chosen, set.clients.size(), [&](std::uint32_t i) {
             return static_cast<std::size_t>(set.pairs[all[i].pair].client);
         });
+    SampleNumbers validation;
+    if (samples && data.use.validates)
+        validation = validationAmong(chosen.train, std::move(choice), *samples, rules, seed);
     const auto rowsAt = [&](const SampleNumbers& numbers) {
         std::vector<ArrayRow> rows;
         for (const std::uint32_t i : numbers) rows.push_back(all[i]);
         return rows;
     };
-    return {rowsAt(chosen.train), set.hasTest() ? set.rows(true) : rowsAt(chosen.test), std::move(copies)};
+    return {rowsAt(chosen.train), set.hasTest() ? set.rows(true) : rowsAt(chosen.test),
+            std::move(validation)};
 }
 
 }  // namespace
@@ -475,8 +530,10 @@ Dataset NpyData::load(const LoadOptions& options) const {
     const std::string expected(expectedPath);
     const ArraySet set =
         forDataPath(path, expected, [&] { return readSet(*this, true, kWholeArrays, options.watch); });
-    const auto rows = chooseRows(set, *this, options.seed);
-    const DataSchema schema = schemaWithTarget(set, *this, use.privateRows ? rows.test : rows.train);
+    DataSchema chosen;
+    const auto rows = chooseRows(set, *this, options.seed, chosen);
+    const DataSchema schema =
+        schemaWithTarget(set, *this, use.privateRows ? rows.test : rows.train, std::move(chosen));
     return forDataPath(path, expected, [&] {
         Dataset data{samplesFrom(set, rows.train, schema, options.watch),
                      samplesFrom(set, rows.test, schema, options.watch), schema};
@@ -486,8 +543,7 @@ Dataset NpyData::load(const LoadOptions& options) const {
             data.schema.clientFolders = set.clients;
             data.schema.notes.push_back("The files are read as the clients " + listOfNames(set.clients));
         }
-        if (!set.hasTest()) data.schema.testSet = TestSet::Random;
-        rows.copies.describeIn(data.schema);
+        data.validation = rows.validation;
         data.schema.files = set.record;
         std::ranges::copy(set.notes, std::back_inserter(data.schema.notes));
         std::ranges::copy(set.warnings, std::back_inserter(data.schema.warnings));

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cmath>
 #include <sstream>
 #include <string>
 #include <unordered_map>
@@ -22,10 +23,12 @@ struct DateFormat {
     char mark;  ///< the separator that a date must have to be tried; a space for the name of a month
     DayPlace day;
 };
-// Version numbers and codes look like dates with a short year, so that needs slashes or a month's name.
+// Version numbers and codes look like dates with a short year, so that needs slashes, a month's name, or
+// two digits in each place.
 constexpr auto kDateFormats = std::to_array<DateFormat>({{"%Y-%m-%d", '-', DayPlace::Plain},
                                                          {"%Y/%m/%d", '/', DayPlace::Plain},
                                                          {"%d.%m.%Y", '.', DayPlace::Plain},
+                                                         {"%d.%m.%y", '.', DayPlace::Named},
                                                          {"%d/%m/%Y", '/', DayPlace::First},
                                                          {"%m/%d/%Y", '/', DayPlace::Second},
                                                          {"%d/%m/%y", '/', DayPlace::First},
@@ -73,7 +76,9 @@ LocalDate dayIn(std::string text) {
     const char mark = hasName ? ' ' : text.at(text.find_first_of(kDateMarks));
     LocalDate found;
     for (const DateFormat& format : kDateFormats) {
-        if (format.mark != mark) continue;
+        const bool hasShortYear = std::string_view(format.pattern).ends_with('y');
+        if (format.mark != mark || (mark == '.' && hasShortYear && text.size() != std::size("31.01.24") - 1))
+            continue;
         date::year_month_day day{};
         std::istringstream& stream = streamOver(text);
         if (!date::from_stream(stream, format.pattern, day) || stream.rdbuf()->in_avail() > 0 ||
@@ -82,6 +87,7 @@ LocalDate dayIn(std::string text) {
         const auto days = static_cast<double>(date::sys_days(day).time_since_epoch().count());
         if (format.day != DayPlace::Second) found.dayFirst = days;
         if (format.day != DayPlace::First) found.monthFirst = days;
+        if (hasShortYear) found.shortYear = static_cast<int>(day.year()) % 100;
         found.isPlain = format.day == DayPlace::Plain;
         if (found.dayFirst && found.monthFirst) break;
     }
@@ -111,11 +117,34 @@ std::chrono::minutes zoneIn(std::string text) {
 
 }  // namespace
 
-std::optional<double> LocalDate::read(DateOrder order) const {
-    if (order == DateOrder::DayFirst) return dayFirst;
-    if (order == DateOrder::MonthFirst) return monthFirst;
-    if (dayFirst && monthFirst && *dayFirst != *monthFirst) return std::nullopt;
-    return dayFirst ? dayFirst : monthFirst;
+std::optional<double> LocalDate::read(DateOrder order, std::int64_t firstYear) const {
+    if (order == DateOrder::Auto && dayFirst && monthFirst && *dayFirst != *monthFirst) return std::nullopt;
+    const bool takesMonthFirst = order == DateOrder::MonthFirst || (order == DateOrder::Auto && !dayFirst);
+    const std::optional<double> days = takesMonthFirst ? monthFirst : dayFirst;
+    if (!days || !shortYear || firstYear == 0) return days;
+    const date::sys_days posix{date::days(static_cast<int>(std::floor(*days)))};
+    const date::year_month_day day(posix);
+    const date::year year(static_cast<int>(firstYear + (*shortYear - firstYear % 100 + 100) % 100));
+    return *days + (date::sys_days(year / day.month() / day.day()) - posix).count();
+}
+
+std::int64_t firstYearOf(const std::bitset<100>& shortYears) {
+    constexpr std::size_t kPosixBegin = 69, kYears = 100;
+    if (shortYears.none()) return 0;
+    // The years begin after their longest gap. Later files get half of it on either side.
+    const auto gapBefore = [&](std::size_t year) {
+        std::size_t gap = 0;
+        while (!shortYears[(year + kYears - gap - 1) % kYears]) ++gap;
+        return gap;
+    };
+    std::optional<std::size_t> posix, best;
+    for (std::size_t year = kPosixBegin; year < kPosixBegin + kYears; ++year) {
+        if (!shortYears[year % kYears]) continue;
+        if (!posix) posix = year;
+        if (!best || gapBefore(year) > gapBefore(*best)) best = year;
+    }
+    if (!best || best == posix) return 0;
+    return static_cast<std::int64_t>(1900 + *best % kYears - gapBefore(*best) / 2);
 }
 
 LocalDate localDate(std::string_view cell) {

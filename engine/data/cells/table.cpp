@@ -135,7 +135,7 @@ class ColumnReader {
     void addNumber(std::string_view text, std::size_t line) {
         if (!wanted_.dateOrder) return column_.numbers.push_back(numberOf(text, line));
         const LocalDate date = localDate(text);
-        const std::optional<double> days = date.read(*wanted_.dateOrder);
+        const std::optional<double> days = date.read(*wanted_.dateOrder, wanted_.firstYear);
         column_.numbers.push_back(days ? *days : numberOf(text, line));
         column_.moments.push_back(column_.numbers.back() + (days ? date.toExactTime : 0));
     }
@@ -290,6 +290,7 @@ class Table::Survey {
             column.numbers = seen.numbers, column.words = seen.words, column.bytes = seen.bytes;
             column.dates = seen.dates, column.localDates = seen.localDates;
             column.dateOrder = seen.dateOrder();
+            column.firstYear = firstYearOf(seen.shortYears);
             column.wordsAreExceptions =
                 seen.someNumbers.size() == kManyNumbers && seen.someWords.size() < kManyWords;
             // A program separates by commas only what has decimal points, and by semicolons where commas are
@@ -319,6 +320,7 @@ class Table::Survey {
         std::int64_t dates = 0, localDates = 0;
         bool dayFirst = false, monthFirst = false, eitherOrder = false;  ///< what some local date requires
         bool bytes = true;
+        std::bitset<100> shortYears;
         std::vector<double> someNumbers;
         std::vector<std::string_view> someWords, currencies;
 
@@ -332,6 +334,7 @@ class Table::Survey {
             const LocalDate date = localDate(text);
             if (!date.valid()) return;
             ++localDates;
+            if (date.shortYear) shortYears.set(static_cast<std::size_t>(*date.shortYear));
             dayFirst = dayFirst || !date.monthFirst;
             monthFirst = monthFirst || !date.dayFirst;
             eitherOrder = eitherOrder || !date.read(DateOrder::Auto);
@@ -523,9 +526,10 @@ std::vector<TableColumn> Table::read(std::span<const Wanted> wanted, const LoadW
     Decoding decoding{"columns of " + decoding_.key, decoding_.stamp};
     for (const Wanted& one : wanted) {
         const Marks marks = one.marks.value_or(columns_[one.column].marks);
-        decoding.key += std::format("\n{} {} {} {} {} {}", one.column, one.asWords, one.maxWords,
-                                    one.dateOrder ? static_cast<int>(*one.dateOrder) : -1,
-                                    static_cast<int>(marks.point), static_cast<int>(marks.comma));
+        decoding.key +=
+            std::format("\n{} {} {} {} {} {} {}", one.column, one.asWords, one.maxWords,
+                        one.dateOrder ? static_cast<int>(*one.dateOrder) : -1, static_cast<int>(marks.point),
+                        static_cast<int>(marks.comma), one.firstYear);
     }
     if (const auto kept = decoding.find<std::vector<TableColumn>>()) return *kept;
     std::vector<ColumnReader> readers;

@@ -79,6 +79,7 @@ class Table {
         Mark commaWithoutCurrency = Mark::Unknown;
         bool readsParentheses = true;              ///< ($1,200) is a negative amount
         std::vector<std::string> currencies = {};  ///< the first few that its amounts have
+        std::int64_t firstYear = 0;                ///< as in ColumnSchema
     };
 
     /// `text`: UTF-8 with "\n" at line ends. `cut`: it is the beginning of a longer one, so its last row may
@@ -123,6 +124,7 @@ class Table {
         std::size_t maxWords = SIZE_MAX;
         std::optional<DateOrder> dateOrder = {};  ///< if set, local dates are numbers
         std::optional<Marks> marks = {};          ///< replaces what this table's own numbers prove
+        std::int64_t firstYear = 0;               ///< as in ColumnSchema
     };
     /// Reads the comma in $58,633 by the other numbers alone, and ($5) as text, for CsvData::earlierReading.
     void ignoreCurrencies();

@@ -11,7 +11,6 @@
 #include "engine/base/shared_work.h"
 #include "engine/base/text.h"
 #include "engine/data/class_coverage.h"
-#include "engine/data/copies.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/data_words.h"
 #include "engine/data/dataset.h"
@@ -19,6 +18,7 @@
 #include "engine/data/file_problem.h"
 #include "engine/data/folders/folder_layout.h"
 #include "engine/data/held_back.h"
+#include "engine/data/hold_out/test_choice.h"
 #include "engine/data/kind_readers.h"
 #include "engine/data/sample_summary.h"
 
@@ -100,7 +100,7 @@ ImageFolder imagesOf(const ImagesData& spec) {
 }
 
 std::string summaryOfImages(const ImagePlan& plan, const ImagesData& spec) {
-    const bool isHeldOut = plan.data.schema.testSet == TestSet::Random;
+    const bool isHeldOut = plan.data.schema.testSet != TestSet::Files;
     return summaryOfSamples(plan.data.train.shape, plan.folder.classes,
                             {plan.found, plan.data.test.size(), isHeldOut, spec.train});
 }
@@ -111,45 +111,6 @@ void describeClientFolders(const ImageFolder& found, Dataset& data) {
     data.schema.clientFolders = found.clients;
     data.schema.notes.push_back("The folders " + listOfNames(found.clients) +
                                 " are read as clients. Turn off data.client_folders if they are the classes");
-}
-
-/// Copies are known only once the images are decoded, so they change sides afterwards.
-void keepImageCopiesTogether(Dataset& data, const ImagesData& spec) {
-    const auto tests = static_cast<std::uint32_t>(data.test.size());
-    const auto size = static_cast<std::size_t>(data.train.shape.features());
-    const auto sideOf = [&](std::uint32_t i) -> const Samples& { return i < tests ? data.test : data.train; };
-    const auto placeOf = [&](std::uint32_t i) -> std::size_t { return i < tests ? i : i - tests; };
-    const auto pixelsOf = [&](std::uint32_t i) {
-        return std::span(sideOf(i).pixels).subspan(placeOf(i) * size, size);
-    };
-    SampleView view{SampleNumbers(tests + data.train.labels.size()),
-                    [&](std::uint32_t i) { return hashOfBytes(std::as_bytes(pixelsOf(i))); }};
-    std::iota(view.numbers.begin(), view.numbers.end(), 0U);
-    const Copies copies = findCopies(view, spec.groupCopies, spec.use);
-    copies.describeIn(data.schema);
-    if (!copies.stayTogether) return;
-    const auto firstTraining = view.numbers.begin() + tests;
-    SampleChoice choice{{firstTraining, view.numbers.end()}, {view.numbers.begin(), firstTraining}};
-    copies.keepTogether(choice);
-    const auto clientOf = [&](std::uint32_t i) {
-        return (i < tests ? data.testClients : data.train.writers)[placeOf(i)];
-    };
-    if (spec.clientFolders)
-        keepOneRowPerClient(choice, data.schema.clientFolders.size(),
-                            [&](std::uint32_t i) { return static_cast<std::size_t>(clientOf(i)); });
-    const auto gathered = [&](const SampleNumbers& chosen) {
-        Samples samples{data.train.shape};
-        for (const std::uint32_t i : chosen) {
-            samples.pixels.insert(samples.pixels.end(), pixelsOf(i).begin(), pixelsOf(i).end());
-            samples.labels.push_back(sideOf(i).labels[placeOf(i)]);
-            if (spec.clientFolders) samples.writers.push_back(clientOf(i));
-        }
-        return samples;
-    };
-    Samples train = gathered(choice.train), test = gathered(choice.test);
-    data.testClients = std::exchange(test.writers, {});
-    data.train = std::move(train);
-    data.test = std::move(test);
 }
 
 std::uint64_t plannedPixelValues(const ImagePlan& plan) {
@@ -168,6 +129,8 @@ ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::si
     const auto count = static_cast<std::int64_t>(found.train.size());
     const SampleChoice chosen = drawSamples(
         count, hasTest ? 0 : heldBackOf(count, spec.test, spec.path, "image"), spec.train, options.seed);
+    plan.places = chosen;
+    if (!hasTest && spec.use.privateRows) requireRandomTestSet(spec.holdOut, {});
     if (!hasTest) found.test = pickImages(found.train, chosen.test);
     found.train = pickImages(found.train, chosen.train);
 
@@ -224,7 +187,7 @@ Dataset ImagesData::load(const LoadOptions& options) const {
         plan.data.test.pixels = readImages(*found.files, found.test, plan.format, options.threads,
                                            options.watch.part(learned, 1));
     });
-    if (plan.data.schema.testSet == TestSet::Random) keepImageCopiesTogether(plan.data, *this);
+    divideImages(plan, *this, options.seed);
     plan.data.schema.summary = summaryOfImages(plan, *this);
     return std::move(plan.data);
 }

@@ -6,9 +6,9 @@
 
 #include "engine/base/text.h"
 #include "engine/base/typed_input.h"
+#include "engine/data/cells/column_names.h"
 #include "engine/data/data_words.h"
 #include "engine/data/schema_text.h"
-#include "engine/data/tables/column_names.h"
 #include "engine/data/tables/counters.h"
 #include "engine/data/tables/pixel_guess.h"
 
@@ -148,6 +148,7 @@ void guessType(ColumnSchema& column, std::size_t index, const Table::Column& sur
     const bool isDate = 2 * (surveyed.dates + localDates) > numbers;
     column.type = isCategory ? ColumnType::Category : isDate ? ColumnType::Date : ColumnType::Number;
     if (column.type == ColumnType::Date && localDates > 0) column.dateOrder = *order;
+    if (column.type == ColumnType::Date) column.firstYear = surveyed.firstYear;
 }
 
 std::vector<std::size_t> guessRoles(DataSchema& schema, std::span<const TableColumn> cells,

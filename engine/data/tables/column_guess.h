@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/data/cells/column_names.h"
 #include "engine/data/numeric_target.h"
 #include "engine/data/schema.h"
 #include "engine/data/tables/label_guess.h"
@@ -19,13 +20,6 @@ namespace rondo {
 inline constexpr std::size_t kMaxClasses = 255;
 inline constexpr std::size_t kMaxGuessedCategories = 100;  ///< each category is an input of the model
 inline constexpr std::size_t kMaxCategories = 1000;        ///< in a column listed in data.categorical
-
-inline constexpr std::size_t kMinIdentifiers = 20;  ///< a column with fewer values is no identifier
-
-// The reasons for ignoring a column that later steps look for.
-inline constexpr const char* kRowNumbers = "row numbers";
-inline constexpr const char* kAmbiguousDates = "dates that need data.date_order";
-inline constexpr const char* kNamesGroups = "names the groups";
 
 /// What the settings say about the columns.
 struct ColumnChoices {

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "engine/data/cells/column_names.h"
 #include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
-#include "engine/data/tables/column_names.h"
 
 namespace rondo {
 

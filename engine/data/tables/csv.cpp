@@ -194,6 +194,7 @@ Dataset CsvData::load(const LoadOptions& options) const {
     Dataset data{tableSamples(reading, reading.train(), rows.train, options.watch),
                  tableSamples(reading, reading.test(), rows.test, options.watch),
                  summarised(reading, *this, 1)};
+    data.validation = reading.validation();
     const auto client = reading.clientColumn();
     if (!client) return data;
     for (const std::uint32_t row : rows.train)

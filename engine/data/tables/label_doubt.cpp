@@ -4,13 +4,14 @@
 #include <cmath>
 #include <map>
 #include <numeric>
+#include <set>
 #include <vector>
 
+#include "engine/data/cells/column_names.h"
 #include "engine/data/held_back.h"
+#include "engine/data/hold_out/labelled_samples.h"
 #include "engine/data/numeric_target.h"
 #include "engine/data/tables/column_guess.h"
-#include "engine/data/tables/column_names.h"
-#include "engine/data/tables/labelled_rows.h"
 
 namespace rondo {
 
@@ -19,8 +20,8 @@ namespace {
 /// A column as a model's target on some rows: one-hot for classes, and centred.
 class TrialTarget {
   public:
-    explicit TrialTarget(const TableColumn& cells) {
-        constexpr std::size_t kMaxScanned = 50'000, kMaxRows = 600;
+    explicit TrialTarget(const TableColumn& cells, std::size_t maxRows = 600) {
+        constexpr std::size_t kMaxScanned = 50'000;
         SampleNumbers all(cells.size());
         std::iota(all.begin(), all.end(), 0U);
         all = someOf(std::move(all), kMaxScanned);
@@ -31,13 +32,13 @@ class TrialTarget {
         if (cells.hasWords() || byValue.size() <= kFewClasses) {
             // Every class gets the same room, so that a rare one can show that it is predictable.
             for (const auto& [value, own] : byValue) {
-                const std::size_t count = std::min(own.size(), kMaxRows / byValue.size());
+                const std::size_t count = std::min(own.size(), maxRows / byValue.size());
                 for (std::vector<double>& output : outputs_) output.resize(rows.size() + count);
                 outputs_.emplace_back(rows.size()).resize(rows.size() + count, 1);
                 rows.insert(rows.end(), own.begin(), own.begin() + static_cast<std::ptrdiff_t>(count));
             }
         } else {
-            for (std::size_t i = 0; i < all.size() && rows.size() < kMaxRows; ++i)
+            for (std::size_t i = 0; i < all.size() && rows.size() < maxRows; ++i)
                 if (!std::isnan(keys[i])) rows.push_back(all[i]);
             outputs_ = {ranksOf(cells)};
         }
@@ -79,6 +80,27 @@ class TrialTarget {
             }
         const double chance = (squares_ - between) / static_cast<double>(rows.size() - bins.size());
         return (between - static_cast<double>(bins.size() - 1) * chance) / squares_;
+    }
+
+    /// A χ² statistic for how the target depends on this column, and its degrees of freedom.
+    std::pair<double, double> dependenceOn(const TableColumn& cells) const {
+        const auto count = static_cast<double>(rows.size());
+        const auto freedom = static_cast<double>(std::max<std::size_t>(2, outputs_.size()) - 1);
+        std::vector<double> ranks = ranksOf(cells);
+        if (cells.hasWords()) {
+            const auto words = static_cast<double>(std::set(std::from_range, ranks).size());
+            if (2 * words > count) return {};
+            return {freedom * (count * explainedByBins(ranks) + words - 1), freedom * (words - 1)};
+        }
+        const double mean = std::accumulate(ranks.begin(), ranks.end(), 0.0) / count;
+        for (double& rank : ranks) rank -= mean;
+        const double squares = std::inner_product(ranks.begin(), ranks.end(), ranks.begin(), 0.0);
+        if (!(squares > 1e-9)) return {};
+        double explained = 0;
+        for (const std::vector<double>& output : outputs_)
+            explained +=
+                std::pow(std::inner_product(ranks.begin(), ranks.end(), output.begin(), 0.0), 2) / squares;
+        return {freedom * count * explained / squares_, freedom};
     }
 
     /// The squared correlation between the target and its mean among each row's nearest neighbours.
@@ -151,6 +173,24 @@ double predictability(const DataSchema& schema, std::span<const TableColumn> cel
     return std::max(best, target.explainedByNeighbours(distances));
 }
 
+/// True if the features together say no more about the label than chance does, and if there are enough rows
+/// to have noticed an AUC of about 0.63.
+bool isShownUnpredictable(const DataSchema& schema, std::span<const TableColumn> cells, std::size_t label) {
+    constexpr std::size_t kMaxRows = 10'000, kMaxInputs = 500;
+    constexpr double kWeak = 0.05, kAboveChance = 3, kBelowWeak = 1.65;  // an R², and standard deviations
+    const TrialTarget target(cells[label], kMaxRows);
+    double statistic = 0, freedom = 0;
+    for (std::size_t input = 0; input < std::min(cells.size(), kMaxInputs); ++input) {
+        if (schema.columns[input].role != ColumnRole::Feature) continue;
+        const auto [own, ownFreedom] = target.dependenceOn(cells[input]);
+        statistic += own;
+        freedom += ownFreedom;
+    }
+    const double ofWeak = kWeak * static_cast<double>(target.rows.size());
+    return statistic <= freedom + kAboveChance * std::sqrt(2 * freedom) &&
+           statistic <= freedom + ofWeak - kBelowWeak * std::sqrt(2 * freedom + 4 * ofWeak);
+}
+
 }  // namespace
 
 std::optional<std::size_t> likelierLabel(const DataSchema& schema, std::span<const TableColumn> cells,
@@ -159,7 +199,8 @@ std::optional<std::size_t> likelierLabel(const DataSchema& schema, std::span<con
     constexpr double kPredictable = 0.2, kTimesChance = 3;
     if (rivals.empty()) return std::nullopt;
     const TrialTarget guessed(cells[label]);
-    if (!guessed.canBeJudged() || predictability(schema, cells, label, guessed) > guessed.chance())
+    if (!guessed.canBeJudged() || predictability(schema, cells, label, guessed) > guessed.chance() ||
+        !isShownUnpredictable(schema, cells, label))
         return std::nullopt;
     for (const std::size_t rival : rivals.first(std::min(rivals.size(), kMaxRivals))) {
         // A subject or a site can be told from its rows, but is rarely what a user wants to predict.

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "engine/data/cells/categories.h"
+#include "engine/data/cells/column_names.h"
 #include "engine/data/data_words.h"
 #include "engine/data/tables/column_guess.h"
-#include "engine/data/tables/column_names.h"
 #include "engine/data/tables/pixel_guess.h"
 
 namespace rondo {

@@ -10,11 +10,11 @@
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/data/cells/categories.h"
+#include "engine/data/cells/column_names.h"
 #include "engine/data/data_words.h"
 #include "engine/data/folders/file_tree.h"
 #include "engine/data/folders/path_words.h"
 #include "engine/data/tables/column_guess.h"
-#include "engine/data/tables/column_names.h"
 #include "engine/data/tables/table_file.h"
 
 namespace rondo {

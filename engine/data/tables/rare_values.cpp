@@ -6,10 +6,10 @@
 #include <set>
 
 #include "engine/data/cells/categories.h"
+#include "engine/data/cells/column_names.h"
 #include "engine/data/data_words.h"
+#include "engine/data/hold_out/labelled_samples.h"
 #include "engine/data/schema_text.h"
-#include "engine/data/tables/column_names.h"
-#include "engine/data/tables/labelled_rows.h"
 
 namespace rondo {
 
@@ -71,6 +71,18 @@ bool namesSubjectsByItsName(const ColumnSchema& column) {
     return isNamedLikeDataSubject(column.name) && column.categories.size() >= kMinNamedSubjects;
 }
 
+/// True if nearly all rows have a value that only their subject has, such as a name beside a number.
+bool identifiesSubjects(const ColumnSchema& column, std::size_t index, const CategoryEvidence& evidence) {
+    constexpr double kNearlyAll = 0.8;
+    if (!evidence.subjects || column.categories.size() < kMinNamedSubjects) return false;
+    double rows = 0, identified = 0;
+    for (const CategoryUse& use : usesOfCategories(column, index, evidence)) {
+        rows += static_cast<double>(use.rows);
+        identified += use.hasOneSubject ? static_cast<double>(use.rows) : 0;
+    }
+    return identified > kNearlyAll * rows;
+}
+
 /// The model's column of the same name, or else in the same place.
 const ColumnSchema* counterpartIn(const DataSchema* model, const ColumnSchema& column) {
     if (!model) return nullptr;
@@ -129,6 +141,7 @@ void decideOnColumn(ColumnSchema& column, std::size_t index, const CategoryEvide
     if (!isText) return;
     CommonValues common = commonValuesOf(column, index, evidence);
     if (!common.coverMostRows) return ignoreColumn(column, kRareValues);
+    if (identifiesSubjects(column, index, evidence)) return ignoreColumn(column, kNamesSubjects);
     keepCategories(column, std::move(common.names));
 }
 
@@ -152,14 +165,6 @@ void dropRareValues(DataSchema& schema, const CategoryEvidence& evidence) {
         schema.notes.push_back(
             "In " + listOfNames(pooled) +
             ", rare values share one unnamed category, so they are not stored with the model");
-}
-
-bool featureMayNameSubjects(const DataSchema& schema) {
-    return std::ranges::any_of(schema.columns, [](const ColumnSchema& column) {
-        return column.role == ColumnRole::Feature &&
-               (column.categories.size() >= kMinNamedSubjects || isNamedLikeSubject(column.name) ||
-                isNamedLikeId(column.name));
-    });
 }
 
 }  // namespace rondo

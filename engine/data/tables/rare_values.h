@@ -26,7 +26,4 @@ struct CategoryEvidence {
 /// mostly such values, or that name the subjects, and adds a note for each decision.
 void dropRareValues(DataSchema& schema, const CategoryEvidence& evidence);
 
-/// True if a guessed feature may turn out to name the subjects, so that the search for them is worthwhile.
-bool featureMayNameSubjects(const DataSchema& schema);
-
 }  // namespace rondo

@@ -9,12 +9,12 @@
 
 #include "engine/base/text.h"
 #include "engine/data/cells/categories.h"
+#include "engine/data/cells/column_names.h"
 #include "engine/data/class_coverage.h"
 #include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
 #include "engine/data/schema_text.h"
 #include "engine/data/tables/column_guess.h"
-#include "engine/data/tables/column_names.h"
 #include "engine/data/tables/rare_values.h"
 
 namespace rondo {

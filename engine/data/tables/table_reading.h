@@ -9,9 +9,9 @@
 
 #include "engine/data/cells/categories.h"
 #include "engine/data/held_back.h"
+#include "engine/data/hold_out/test_choice.h"
 #include "engine/data/tables/column_guess.h"
 #include "engine/data/tables/table_rows.h"
-#include "engine/data/tables/test_choice.h"
 
 namespace rondo {
 
@@ -35,7 +35,8 @@ class TableReading {
     bool hasTestInFolder() const { return hasTestInFolder_; }  ///< the folder at data.path has the test files
     std::optional<std::size_t> clientColumn() const { return client_; }
     /// Which rows are the test set, and why. A sentence without its full stop.
-    std::string testSetText() const;
+    const std::string& testSetText() const { return testSetText_; }
+    const SampleNumbers& validation() const { return validation_; }  ///< as in Dataset
     bool hasCopies() const { return hasCopies_; }
     /// A column that is more likely meant than the guessed label (label_doubt.h).
     std::optional<std::size_t> likelierLabel() const;
@@ -58,9 +59,16 @@ class TableReading {
     void countMissing(const SampleChoice& kept);
     void findClients(const SampleNumbers& kept);
     void chooseRows(SampleChoice kept, const ColumnChoices& choices);
-    void holdOutRows(const SampleNumbers& kept, const ColumnChoices& choices);
     SampleChoice drawRows(const SampleNumbers& kept, std::uint64_t seed) const;
-    std::optional<std::size_t> findSubjects(const SampleNumbers& kept) const;
+    LabelledSamples samplesOf(const SampleNumbers& kept) const;
+    /// The column of the schema that it is, or whose leading part it is.
+    std::size_t sourceOf(const SampleColumn& column) const;
+    Copies copiesAmong(const SampleNumbers& kept) const;
+    TestChoice holdOutRows(const LabelledSamples& samples, const HoldOutRules& rules,
+                           const ColumnChoices& choices);
+    void findSubjects(const LabelledSamples& samples, const Copies& copies);
+    void ignoreLateDates(const LabelledSamples& samples, const TestChoice& choice,
+                         const ColumnChoices& choices);
     void limitCategories(const SampleChoice& kept, const ColumnChoices& choices);
     bool ignoreGroupColumn(std::size_t column, const ColumnChoices& choices);
     void dropClientsWithoutTraining(std::size_t column);
@@ -79,7 +87,9 @@ class TableReading {
     std::optional<std::size_t> client_;
     std::vector<std::size_t> rivals_;  ///< of a guessed label
     bool hasTestInFolder_ = false, hasCopies_ = false;
-    TestChoice testChoice_;
+    std::optional<std::size_t> subjects_;  ///< the column that names them
+    std::string testSetText_ = "The test set has the rows of the test files";
+    SampleNumbers validation_;
     SampleChoice rows_;
     std::vector<Categories> spellings_;  ///< by column, before any value is dropped
     /// The training rows of the default seed. All seeds count categories in them, and so have the same

@@ -29,6 +29,7 @@ void takeRecordedTypes(DataSchema& schema, const DataSchema& recorded, const Tab
         const ColumnSchema& was = recorded.columns[i];
         schema.columns[i].type = was.type == ColumnType::Pixel ? ColumnType::Number : was.type;
         schema.columns[i].dateOrder = was.dateOrder;
+        schema.columns[i].firstYear = was.firstYear;
     }
 }
 
@@ -42,7 +43,7 @@ void takeRecordedRoles(DataSchema& schema, const DataSchema& recorded, const Tab
         if (isChosen && column.role != was.role) file.refuse("is read with other settings than before");
         column.type = was.type;
         // These columns were still features while the test set was drawn.
-        if (was.reason == kRareValues || was.reason == kNamesSubjects) continue;
+        if (was.reason == kRareValues || was.reason == kNamesSubjects || was.reason == kLateDates) continue;
         column.role = was.role, column.reason = was.reason;
         features += column.role == ColumnRole::Feature ? 1 : 0;
         pixels += column.role == ColumnRole::Feature && column.type == ColumnType::Pixel ? 1 : 0;

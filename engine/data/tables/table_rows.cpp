@@ -42,6 +42,7 @@ void TableRows::read(const DataSchema& schema, const LoadWatch& watch, std::size
         if (column.role != ColumnRole::Client) one.maxWords = maxWords;
         if (!reference.empty()) one.marks = reference[i].marks;
         if (column.type == ColumnType::Date) {
+            one.firstYear = column.firstYear;
             const bool ownOrder = column.dateOrder == DateOrder::Auto && reference.empty();
             one.dateOrder = ownOrder ? file_.table.columns()[*place].dateOrder.value_or(DateOrder::Auto)
                                      : column.dateOrder;

@@ -31,6 +31,10 @@ class TableRows {
     void read(const DataSchema& schema, const LoadWatch& watch, std::size_t maxWords = SIZE_MAX,
               std::span<const Table::Column> reference = {});
     const std::vector<TableColumn>& cells() const { return cells_; }
+    /// The cells of a column as they are written. The file must have it.
+    std::vector<std::string> textsOf(std::size_t column) const {
+        return file_.table.textsOf(places_[column].value());
+    }
     /// Throws BadInput for the first cell in a used column that is an ambiguous number or, if asked for, text
     /// among numbers or missing.
     struct Refused {

@@ -16,6 +16,7 @@
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/coordinator/client_baselines.h"
+#include "engine/training/coordinator/entered_scores.h"
 #include "engine/training/ranks/shared_run.h"
 #include "engine/training/tensors/evaluator.h"
 #include "engine/training/tensors/machine.h"
@@ -167,6 +168,7 @@ void TrainingFrame::scoreFinalModel() {
     monitor_->publish(log.flush());
     const Scores& scores = *log.at(step);
     if (!scores.predicted.empty()) report.classes = scores.confusion.byClass();
+    report.jackknife = jackknifeOf(scores, *data_);
     if (canScoreClients()) scoreClients(report, *data_, split_, scores.predicted, scores.outputs);
     // No noise protects the exact solution, and it knows only the host's samples.
     if (!report.data.fromTestRows && !usedPrivateData_)

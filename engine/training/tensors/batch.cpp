@@ -55,6 +55,12 @@ torch::Tensor sumOfMeans(const torch::Tensor& values, const torch::Tensor& count
 }
 }  // namespace
 
+torch::Tensor lossOfEach(ModelPlan::Loss loss, const torch::Tensor& outputs, const torch::Tensor& labels) {
+    if (loss != ModelPlan::Loss::SquaredError)
+        return -outputs.log_softmax(1).gather(1, labels.unsqueeze(1)).squeeze(1);
+    return (outputs - torch::one_hot(labels, outputs.size(1)).to(outputs.dtype())).square().sum(1).mul(0.5);
+}
+
 torch::Tensor lossSum(ModelPlan::Loss loss, const torch::Tensor& outputs, const torch::Tensor& targets) {
     if (loss == ModelPlan::Loss::Regression) return (outputs.squeeze(1) - targets).square().sum();
     if (loss == ModelPlan::Loss::SquaredError) {

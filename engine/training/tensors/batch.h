@@ -31,6 +31,9 @@ torch::Tensor inputsOf(const Samples& samples, std::span<const std::int64_t> cho
 /// kNotCounted). outputs: [B, classes] with targets [B], or [B, T, classes] with [B, T].
 torch::Tensor lossSum(ModelPlan::Loss loss, const torch::Tensor& outputs, const torch::Tensor& targets);
 
+/// The terms of that sum, for samples with one class each.
+torch::Tensor lossOfEach(ModelPlan::Loss loss, const torch::Tensor& outputs, const torch::Tensor& labels);
+
 /// The loss that training minimises: lossSum; or, if a trained model has answered the samples, with the
 /// outputs z and its answers v (Hinton, Vinyals and Dean 2015)
 ///     weight · T² · KL(softmax(v / T) ‖ softmax(z / T)) + (1 − weight) · lossSum

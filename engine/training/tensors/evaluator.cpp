@@ -49,7 +49,7 @@ Scores evaluateOutputs(ModelPlan::Loss loss, const Samples& samples, double seco
     const double n = static_cast<double>(samples.size());
     struct Part {
         double right = 0, loss = 0;
-        torch::Tensor labels, predicted, margins = {};
+        torch::Tensor labels, predicted, margins = {}, losses = {};
     };
     const bool isBinary = samples.shape.classes == 2 && !samples.shape.isSequence();
     std::vector<Part> sums(static_cast<std::size_t>((samples.size() + kAtOnce - 1) / kAtOnce));
@@ -68,10 +68,11 @@ Scores evaluateOutputs(ModelPlan::Loss loss, const Samples& samples, double seco
         sums[part] = {rightAnswers(logits, batch.targets),
                       lossSum(loss, logits, batch.targets).item<double>(), batch.targets.contiguous(),
                       logits.argmax(-1).contiguous()};
+        if (!samples.shape.isSequence())
+            sums[part].losses = lossOfEach(loss, logits, batch.targets).contiguous();
         // Probabilities would round to 0 or 1, and so tie samples that the model ranks.
         if (isBinary) sums[part].margins = (logits.select(1, 1) - logits.select(1, 0)).contiguous();
     });
-    std::vector<float> margins;
     Scores scores{.confusion = ConfusionMatrix(static_cast<int>(samples.shape.classes))};
     const int classes = scores.confusion.classes();
     for (const Part& sum : sums) {
@@ -84,7 +85,10 @@ Scores evaluateOutputs(ModelPlan::Loss loss, const Samples& samples, double seco
             continue;
         }
         if (isBinary)
-            std::copy_n(sum.margins.data_ptr<float>(), sum.margins.numel(), std::back_inserter(margins));
+            std::copy_n(sum.margins.data_ptr<float>(), sum.margins.numel(),
+                        std::back_inserter(scores.margins));
+        if (sum.losses.defined())
+            std::copy_n(sum.losses.data_ptr<float>(), sum.losses.numel(), std::back_inserter(scores.losses));
         const auto* labels = sum.labels.data_ptr<std::int64_t>();
         const auto* predicted = sum.predicted.data_ptr<std::int64_t>();
         for (std::int64_t i = 0, count = sum.labels.numel(); i < count; ++i) {
@@ -95,7 +99,7 @@ Scores evaluateOutputs(ModelPlan::Loss loss, const Samples& samples, double seco
                 scores.confusion.add(static_cast<int>(labels[i]), static_cast<int>(predicted[i]));
         }
     }
-    if (isBinary) scores.auc = rocAuc(margins, samples.labels);
+    if (isBinary) scores.auc = rocAuc(scores.margins, samples.labels);
     scores.accuracy /= n;
     scores.loss /= n;
     return scores;

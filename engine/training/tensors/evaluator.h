@@ -15,6 +15,8 @@ struct Scores {
     std::vector<std::uint8_t> predicted = {};       ///< by sample; empty for sequences
     std::vector<float> outputs = {};  ///< by sample in regression, which has only these and the loss
     std::optional<double> auc = {};   ///< for two classes
+    std::vector<float> margins = {};  ///< by sample, for two classes: by how much the second output leads
+    std::vector<float> losses = {};   ///< by sample, unless that is a sequence or has a target
 };
 
 /// Accuracy, mean loss and predictions over all samples. Leaves gradients unchanged. Cost: one forward pass

@@ -75,13 +75,13 @@ inline Report fullReport() {
 
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, testRmse,
-           testR2, auc, exactTestLoss, classes, seconds, wallSeconds, samplesPerSecond, slowestStepSeconds,
-           coreWait, device, libTorch, gpu, weightsSha256, weightsL2, updateL2, history, links, traffic,
-           rankTraffic, siteTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch,
-           memory, largeModel, outside, clients, clientScores, worstClientAccuracy, clientScoresAreEstimates,
-           compression, serving, faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds,
-           machinePrivacy, liars, leftOut, bottleneck, signs, measuredClass, deadlocked, predicted,
-           eventsDropped, notices] = report;
+           testR2, auc, exactTestLoss, jackknife, classes, seconds, wallSeconds, samplesPerSecond,
+           slowestStepSeconds, coreWait, device, libTorch, gpu, weightsSha256, weightsL2, updateL2, history,
+           links, traffic, rankTraffic, siteTraffic, phases, timeSplit, staleness, clockSpreadMax, stages,
+           batchSizes, branch, memory, largeModel, outside, clients, clientScores, worstClientAccuracy,
+           clientScoresAreEstimates, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
+           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs, measuredClass,
+           deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -97,7 +97,8 @@ inline Report fullReport() {
             .columns = {{.name = "picked",
                          .position = 1,
                          .type = ColumnType::Date,
-                         .dateOrder = DateOrder::DayFirst},
+                         .dateOrder = DateOrder::DayFirst,
+                         .firstYear = 1930},
                         {.name = "site",
                          .position = 2,
                          .role = ColumnRole::Ignored,
@@ -141,6 +142,7 @@ inline Report fullReport() {
         {{.rank = Rank{1}, .at = Nanoseconds{123'456'789}}, FaultKind::DegradeLink, Rank{0}, 2, 0.1, 4}};
     slowestStepSeconds = 0.125;
     auc = 0.95;
+    jackknife = {{0.9, 0.8}, {0.3, 0.4}, {0.7, 0.6}, {0.94, 0.96}};
     secondEigenvalue = 0.8, backdoorAccuracy = 0.3;
     epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;
@@ -178,6 +180,9 @@ inline Report fullRegressionReport() {
     Report report = fullReport();
     report.data.testSet = TestSet::Groups;
     report.data.testColumn = 2;
+    report.data.testArray = "patients";
+    report.data.testNameParts = 1;
+    report.data.testsEachClass = report.data.nearCopiesTogether = true;
     report.data.copiesTogether = true;
     report.data.encoding = "latin2";
     report.data.leaks = {"a leak"};

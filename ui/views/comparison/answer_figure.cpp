@@ -207,7 +207,8 @@ AnswerFigure figureOfExplanation(const Explanation& explanation) {
     const auto table = explanation.table();
     figure.curves.heads = listOf(table.front());
     figure.curves.metric = explanation.score;
-    for (std::size_t line = 1; const auto& [label, outcome, remedy, hasComparableTime] : explanation.variants)
+    for (std::size_t line = 1;
+         const auto& [label, outcome, remedy, hasComparableTime, hasPredictedTime] : explanation.variants)
         figure.curves.rows.push_back({QString::fromStdString(label), outcome, listOf(table[line++]).mid(1),
                                       remedy ? QString::fromStdString(remedy->title) : QString()});
     return figure;

@@ -1,16 +1,17 @@
-#include "engine/data/tables/table_series.h"
+#include "engine/data/hold_out/series.h"
 
 #include <algorithm>
 #include <cmath>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <unordered_set>
 #include <utility>
 
 #include "engine/base/random.h"
+#include "engine/data/cells/column_names.h"
 #include "engine/data/data_words.h"
 #include "engine/data/numeric_target.h"
-#include "engine/data/tables/column_names.h"
 
 namespace rondo {
 
@@ -18,7 +19,6 @@ namespace {
 
 /// Of a longer table, only the beginning is checked for neighbours that leak.
 constexpr std::size_t kMaxNeighbours = 20'000;
-constexpr std::size_t kMaxSeriesFeatures = 50;
 /// Neighbours are alike if they differ half as much as other rows.
 constexpr double kAlikeRatio = 0.5;
 
@@ -86,7 +86,7 @@ class NeighbourRatio {
 using NeighbourVisit = std::function<void(std::size_t client, std::uint32_t row, std::uint32_t previous)>;
 
 /// Returns the number of pairs.
-std::size_t visitNeighbours(const TableSeries& series, const NeighbourVisit& visit) {
+std::size_t visitNeighbours(const SampleSeries& series, const NeighbourVisit& visit) {
     std::size_t pairs = 0;
     for (std::size_t client = 0; client < series.byClient.size(); ++client) {
         const SampleNumbers& own = series.byClient[client];
@@ -97,18 +97,19 @@ std::size_t visitNeighbours(const TableSeries& series, const NeighbourVisit& vis
 }
 
 /// For classes, the same ratio for how often two rows have different labels. It is 1 if there are too few.
-double labelRatio(const LabelledRows& rows, const TableSeries& series) {
+double labelRatio(const LabelledSamples& rows, const SampleSeries& series) {
     constexpr std::size_t kMinPairs = 50;
+    const SampleColumn& label = rows.columns[rows.labelColumn];
     NeighbourRatio ratio;
     std::map<std::size_t, std::map<std::uint8_t, double>> counts;
     double changes = 0, expected = 0;
     const std::size_t pairs = visitNeighbours(series, [&](std::size_t client, auto row, auto previous) {
-        if (rows.schema.target) return ratio.add(client, rows.table.target(row), rows.table.target(previous));
+        if (rows.isRegression()) return ratio.add(client, label.number(row), label.number(previous));
         ++counts[client][rows.bins[row]];
         changes += rows.labelDistance(row, previous);
     });
     if (pairs < kMinPairs) return 1;
-    if (rows.schema.target) return ratio.value().value_or(1);
+    if (rows.isRegression()) return ratio.value().value_or(1);
     for (const auto& [client, own] : counts) {
         double all = 0, squares = 0;
         for (const auto& [label, count] : own) {
@@ -127,7 +128,7 @@ struct ColumnCourse {
     double turns = 0;                                     ///< from rising to falling, or back
     std::size_t values = 0;
 
-    ColumnCourse(const TableColumn& cells, const TableSeries& series) {
+    ColumnCourse(const TableColumn& cells, const SampleSeries& series) {
         std::unordered_set<double> all, ofClient;
         std::size_t present = SIZE_MAX;
         double lastStep = 0;
@@ -161,14 +162,13 @@ struct ColumnCourse {
 
 /// True if a value is closer to its neighbour's than to that of a row further back. In a sorted table, the
 /// features that go with the sort key are about as close to both.
-bool wanders(const TableColumn& cells, const TableSeries& series) {
+bool wanders(const SampleColumn& column, const SampleSeries& series) {
     constexpr std::size_t kLag = 8;
     constexpr double kMinLead = 0.3, kDeviations = 4;
     double lead = 0, count = 0;
     for (const SampleNumbers& own : series.byClient)
         for (std::size_t i = kLag; i < own.size() && count < kMaxNeighbours; ++i) {
-            const double gain =
-                cellDistance(cells, own[i], own[i - kLag]) - cellDistance(cells, own[i], own[i - 1]);
+            const double gain = column.distance(own[i], own[i - kLag]) - column.distance(own[i], own[i - 1]);
             if (!(std::abs(gain) > 0)) continue;
             lead += gain > 0 ? 1 : -1;
             ++count;
@@ -177,7 +177,7 @@ bool wanders(const TableColumn& cells, const TableSeries& series) {
 }
 
 /// Divides the beginning of a single series by a column. Empty unless that has only a few values.
-std::optional<TableSeries> seriesByValue(const TableSeries& whole, const TableColumn& cells) {
+std::optional<SampleSeries> seriesByValue(const SampleSeries& whole, const TableColumn& cells) {
     constexpr std::size_t kMinRowsPerSeries = 20;
     const SampleNumbers& rows = whole.byClient.front();
     const std::size_t count = std::min(rows.size(), kMaxNeighbours);
@@ -186,25 +186,66 @@ std::optional<TableSeries> seriesByValue(const TableSeries& whole, const TableCo
         if (!std::isnan(cells.key(rows[i]))) byValue[cells.key(rows[i])].push_back(rows[i]);
         if (kMinRowsPerSeries * byValue.size() > count) return std::nullopt;
     }
-    TableSeries apart = whole;
+    SampleSeries apart = whole;
     apart.byClient.clear();
     for (auto& [value, own] : byValue) apart.byClient.push_back(std::move(own));
     return apart;
 }
 
-bool hasDates(const LabelledRows& rows, const TableSeries& series) {
-    return series.timeColumn && holdsDates(rows.schema.columns[*series.timeColumn]);
+/// True if the features jump only a few times, and the order says nothing between the jumps.
+bool listsFewClusters(const LabelledSamples& rows, const SampleSeries& series) {
+    constexpr std::size_t kMaxClusters = 32;
+    constexpr double kJump = 9, kNoOrder = 0.8;  // of squared distances
+    std::vector<double> steps;
+    visitNeighbours(series, [&](std::size_t, auto row, auto previous) {
+        steps.push_back(rows.squaredDistance(row, previous));
+    });
+    if (steps.empty()) return false;
+    std::vector<double> sorted = steps;
+    std::ranges::sort(sorted);
+    // With few features, a step within a cluster is often far above the median.
+    const double limit =
+        std::max(kJump * sorted[sorted.size() / 2], kJump / 2 * sorted[sorted.size() * 4 / 5]);
+    std::vector<SampleNumbers> stretches;
+    std::size_t step = 0;
+    visitNeighbours(series, [&](std::size_t, std::uint32_t row, std::uint32_t previous) {
+        const bool jumps =
+            steps[step++] > limit || (!rows.isRegression() && rows.bins[row] != rows.bins[previous]);
+        if (jumps || stretches.empty() || stretches.back().back() != previous) stretches.emplace_back();
+        stretches.back().push_back(row);
+    });
+    if (stretches.size() < 2 || stretches.size() > std::max(kMaxClusters, 5 * rows.classes.size()))
+        return false;
+    double near = 0, far = 0;
+    for (const SampleNumbers& own : stretches)
+        for (std::size_t i = 1; i < own.size(); ++i) {
+            near += rows.squaredDistance(own[i], own[i - 1]);
+            far += rows.squaredDistance(own[i], own[(i + own.size() / 2) % own.size()]);
+        }
+    const auto drifts = [&](std::size_t feature) {
+        NeighbourRatio ratio;
+        for (std::size_t i = 0; i < stretches.size(); ++i)
+            for (const auto& [previous, row] : stretches[i] | std::views::pairwise)
+                ratio.add(i, rows.columns[feature].number(row), rows.columns[feature].number(previous));
+        return ratio.value().value_or(1) < kAlikeRatio;
+    };
+    const auto numeric = [&](std::size_t feature) { return !rows.cells(feature).hasWords(); };
+    return near > kNoOrder * far && std::ranges::none_of(rows.measured | std::views::filter(numeric), drifts);
+}
+
+bool hasDates(const LabelledSamples& rows, const SampleSeries& series) {
+    return series.timeColumn && holdsDates(rows.columns[*series.timeColumn].about);
 }
 
 }  // namespace
 
-std::optional<std::size_t> timeColumnOf(const LabelledRows& rows, bool byMinute) {
+std::optional<std::size_t> timeColumnOf(const LabelledSamples& rows, bool byMinute) {
     // Of several dates, such as those of a birth and a visit, the file tends to follow the one that counts.
     constexpr double kClearlyMore = 0.2;
     std::optional<std::size_t> found;
     double best = -kClearlyMore - 0.01;
-    for (std::size_t column = 0; column < rows.schema.columns.size(); ++column) {
-        const std::optional<double> needed = neededOrderliness(rows.schema.columns[column]);
+    for (std::size_t column = 0; column < rows.columns.size(); ++column) {
+        const std::optional<double> needed = neededOrderliness(rows.columns[column].about);
         if (!needed) continue;
         const double order = orderliness(datesOf(rows.cells(column), byMinute));
         if (order < *needed || order <= best + kClearlyMore) continue;
@@ -214,7 +255,7 @@ std::optional<std::size_t> timeColumnOf(const LabelledRows& rows, bool byMinute)
     return found;
 }
 
-TableSeries::TableSeries(const LabelledRows& rows, std::optional<std::size_t> column, bool byMinute)
+SampleSeries::SampleSeries(const LabelledSamples& rows, std::optional<std::size_t> column, bool byMinute)
     : timeColumn(column), byClient(rows.clientCount) {
     for (const std::uint32_t row : rows.numbers) byClient[rows.clients[row]].push_back(row);
     if (!column) return;
@@ -223,7 +264,29 @@ TableSeries::TableSeries(const LabelledRows& rows, std::optional<std::size_t> co
         std::ranges::stable_sort(own, {}, [&](std::uint32_t row) { return dates[row]; });
 }
 
-SampleNumbers TableSeries::latest(std::size_t count) const {
+SampleSeries SampleSeries::byClass(const LabelledSamples& rows) const {
+    SampleSeries apart = *this;
+    apart.byClient.clear();
+    for (const SampleNumbers& own : byClient) {
+        std::map<std::uint8_t, SampleNumbers> classes;
+        for (const std::uint32_t row : own) classes[rows.bins[row]].push_back(row);
+        apart.byClient.append_range(classes | std::views::values);
+    }
+    return apart;
+}
+
+bool listsClassByClass(const LabelledSamples& rows, const SampleSeries& series) {
+    if (rows.isRegression()) return false;
+    std::size_t stretches = 0, clients = 0;
+    for (const SampleNumbers& own : series.byClient) {
+        clients += own.empty() ? 0 : 1;
+        for (std::size_t i = 0; i < own.size(); ++i)
+            stretches += i == 0 || rows.bins[own[i]] != rows.bins[own[i - 1]] ? 1 : 0;
+    }
+    return stretches > clients && stretches <= 2 * series.byClass(rows).byClient.size();
+}
+
+SampleNumbers SampleSeries::latest(std::size_t count) const {
     std::size_t all = 0;
     for (const SampleNumbers& own : byClient) all += own.size();
     // Rounding the running total keeps the sum, even if every client has only a few rows.
@@ -239,33 +302,35 @@ SampleNumbers TableSeries::latest(std::size_t count) const {
     return test;
 }
 
-bool neighboursLeak(const LabelledRows& rows, const TableSeries& series) {
+bool neighboursLeak(const LabelledSamples& rows, const SampleSeries& series) {
     constexpr double kSomewhatAlike = 0.75;
     constexpr std::size_t kBinsPerClient = 256;
     const double ratioOfLabels = labelRatio(rows, series);
-    if (rows.schema.image || ratioOfLabels >= kSomewhatAlike) return false;
+    if (ratioOfLabels >= kSomewhatAlike) return false;
     const bool areLabelsAlike = ratioOfLabels < kAlikeRatio, isDated = hasDates(rows, series);
     if (areLabelsAlike && isDated) return true;
+    if (listsFewClusters(rows, series)) return false;
     const bool isSortedByLabel = ColumnCourse(rows.cells(rows.labelColumn), series).isSortKey();
     bool isSorted = isSortedByLabel;
     std::size_t features = 0, alike = 0, wandering = 0;
-    for (const std::size_t column : rows.features(kMaxSeriesFeatures)) {
-        const TableColumn& cells = rows.cells(column);
+    for (const std::size_t column : rows.measured) {
+        const SampleColumn& values = rows.columns[column];
+        const TableColumn& cells = *values.cells;
         const ColumnCourse course(cells, series);
         isSorted |= course.isSortKey();
-        const bool isClock = course.isSortKey() && isNamedLikeTime(rows.schema.columns[column].name);
-        if (isClock && areLabelsAlike && !isSortedByLabel && wanders(rows.cells(rows.labelColumn), series))
+        const bool isClock = course.isSortKey() && isNamedLikeTime(rows.columns[column].about.name);
+        if (isClock && areLabelsAlike && !isSortedByLabel && wanders(rows.columns[rows.labelColumn], series))
             return true;
         if (course.isSortKey() || cells.hasWords()) continue;
         // Rows with the same label may be alike for that reason alone.
         NeighbourRatio ratio;
         visitNeighbours(series, [&](std::size_t client, std::uint32_t row, std::uint32_t previous) {
-            ratio.add(client * kBinsPerClient + rows.bins[row], cells.number(row), cells.number(previous));
+            ratio.add(client * kBinsPerClient + rows.bins[row], values.number(row), values.number(previous));
         });
         features += ratio.value() ? 1 : 0;
         if (ratio.value().value_or(1) >= kAlikeRatio) continue;
         ++alike;
-        wandering += !course.mayFollowSortKey() && wanders(cells, series) ? 1 : 0;
+        wandering += !course.mayFollowSortKey() && wanders(values, series) ? 1 : 0;
     }
     if (isSorted && !isDated)
         return areLabelsAlike && wandering >= std::clamp<std::size_t>(features, 1, 2) &&
@@ -273,14 +338,15 @@ bool neighboursLeak(const LabelledRows& rows, const TableSeries& series) {
     return wandering > 0 || (areLabelsAlike && alike >= 2 && 3 * alike >= features);
 }
 
-std::optional<std::size_t> columnOfSeparateSeries(const LabelledRows& rows, const TableSeries& series,
+std::optional<std::size_t> columnOfSeparateSeries(const LabelledSamples& rows, const SampleSeries& series,
                                                   std::size_t min) {
     constexpr std::size_t kMaxTriedColumns = 30;
-    if (series.byClient.size() != 1 || rows.schema.image) return std::nullopt;
+    if (series.byClient.size() != 1 || rows.areImages) return std::nullopt;
     const double ratioOfWhole = labelRatio(rows, series);
-    for (std::size_t column = 0; column < std::min(rows.schema.columns.size(), kMaxTriedColumns); ++column) {
-        if (column == rows.labelColumn || column == series.timeColumn) continue;
-        const std::optional<TableSeries> apart = seriesByValue(series, rows.cells(column));
+    for (std::size_t column = 0; column < std::min(rows.columns.size(), kMaxTriedColumns); ++column) {
+        if (column == rows.labelColumn || column == series.timeColumn || rows.columns[column].nameParts != 0)
+            continue;
+        const std::optional<SampleSeries> apart = seriesByValue(series, rows.cells(column));
         if (apart && apart->byClient.size() >= min && labelRatio(rows, *apart) < ratioOfWhole &&
             neighboursLeak(rows, *apart))
             return column;
@@ -288,7 +354,7 @@ std::optional<std::size_t> columnOfSeparateSeries(const LabelledRows& rows, cons
     return std::nullopt;
 }
 
-bool continuesAcross(const LabelledRows& rows, const TableSeries& series, std::size_t column) {
+bool continuesAcross(const LabelledSamples& rows, const SampleSeries& series, std::size_t column) {
     constexpr std::size_t kMinCrossings = 5;
     struct Crossing {
         std::uint32_t row, previous, stranger;
@@ -297,7 +363,7 @@ bool continuesAcross(const LabelledRows& rows, const TableSeries& series, std::s
     Random random(1);
     visitNeighbours(series, [&](std::size_t client, std::uint32_t row, std::uint32_t previous) {
         const SampleNumbers& own = series.byClient[client];
-        if (cellDistance(rows.cells(column), row, previous) > 0)
+        if (rows.columns[column].distance(row, previous) > 0)
             crossings.push_back({row, previous, own[random.below(own.size())]});
     });
     const auto areAlike = [&](const auto& distance) {
@@ -312,10 +378,10 @@ bool continuesAcross(const LabelledRows& rows, const TableSeries& series, std::s
     if (crossings.size() < kMinCrossings ||
         !areAlike([&](auto a, auto b) { return rows.labelDistance(a, b); }))
         return false;
-    const std::vector<std::size_t> features = rows.features(kMaxSeriesFeatures);
+    const std::vector<std::size_t>& features = rows.measured;
     const auto alike = std::ranges::count_if(features, [&](std::size_t feature) {
         return feature != column &&
-               areAlike([&](auto a, auto b) { return cellDistance(rows.cells(feature), a, b); });
+               areAlike([&](auto a, auto b) { return rows.columns[feature].distance(a, b); });
     });
     // Subjects that are listed class by class continue only their label.
     const bool isSortedByLabel = ColumnCourse(rows.cells(rows.labelColumn), series).isSortKey();

@@ -1,4 +1,4 @@
-#include "engine/data/tables/column_names.h"
+#include "engine/data/cells/column_names.h"
 
 #include <algorithm>
 #include <array>

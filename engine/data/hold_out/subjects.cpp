@@ -1,4 +1,4 @@
-#include "engine/data/tables/subjects.h"
+#include "engine/data/hold_out/subjects.h"
 
 #include <algorithm>
 #include <cmath>
@@ -8,19 +8,23 @@
 #include <vector>
 
 #include "engine/base/random.h"
-#include "engine/data/tables/column_guess.h"
-#include "engine/data/tables/column_names.h"
+#include "engine/data/cells/column_names.h"
 
 namespace rondo {
 
 namespace {
 
 /// What a column's name and type suggest, the likeliest to name subjects first.
-enum class SubjectHint : std::uint8_t { Subject, Identifier, Text, Number };
+enum class SubjectHint : std::uint8_t { Subject, Identifier, LeadingPart, Text, Number };
 
-SubjectHint subjectHintOf(const ColumnSchema& column) {
+SubjectHint subjectHintOf(const SampleColumn& candidate) {
+    const ColumnSchema& column = candidate.about;
+    if (candidate.nameParts != 0) return SubjectHint::LeadingPart;
     if (isNamedLikeSubject(column.name)) return SubjectHint::Subject;
-    if (isNamedLikeId(column.name) && !isNamedLikeClient(column.name)) return SubjectHint::Identifier;
+    // An array is stored beside the features for a purpose such as this.
+    const bool isBeside = column.position == 0;
+    if (isBeside || (isNamedLikeId(column.name) && !isNamedLikeClient(column.name)))
+        return SubjectHint::Identifier;
     return column.type == ColumnType::Category || isNamedLikeClient(column.name) ? SubjectHint::Text
                                                                                  : SubjectHint::Number;
 }
@@ -89,19 +93,18 @@ struct Likeness {
     double deviations = 0;    ///< by which the features' likeness exceeds chance
 };
 
-void compareFeatures(const LabelledRows& rows, std::size_t column, const std::vector<RowTriple>& triples,
+void compareFeatures(const LabelledSamples& rows, std::size_t column, const std::vector<RowTriple>& triples,
                      Likeness& found) {
-    constexpr std::size_t kMaxFeatures = 40;
     constexpr double kMaxLikeness = 0.95;
     std::vector<double> leads(triples.size());
     double features = 0, measurements = 0;
-    for (const std::size_t feature : rows.features(kMaxFeatures)) {
+    for (const std::size_t feature : rows.measured) {
         if (feature == column) continue;
-        const TableColumn& cells = rows.cells(feature);
-        TripleDistances sum{.areSquared = cells.hasWords()};
+        const SampleColumn& values = rows.columns[feature];
+        TripleDistances sum{.areSquared = values.cells->hasWords()};
         for (std::size_t i = 0; i < triples.size(); ++i) {
-            const double near = cellDistance(cells, triples[i].row, triples[i].sibling);
-            const double far = cellDistance(cells, triples[i].row, triples[i].stranger);
+            const double near = values.distance(triples[i].row, triples[i].sibling);
+            const double far = values.distance(triples[i].row, triples[i].stranger);
             if (!(near + far > 0)) continue;
             sum.toSiblings += near;
             sum.toStrangers += far;
@@ -126,13 +129,13 @@ void compareFeatures(const LabelledRows& rows, std::size_t column, const std::ve
     if (total > 0) found.deviations = total / std::sqrt(std::max(scatter, 1e-9));
 }
 
-Likeness likenessBy(const LabelledRows& rows, std::size_t column, const SampleNumbers& some,
+Likeness likenessBy(const LabelledSamples& rows, std::size_t column, const SampleNumbers& some,
                     SubjectHint hint) {
     constexpr std::size_t kMinTriples = 8, kDecilesPerStratum = 4, kStrataPerClient = 256;
     std::vector<double> keys = keysOf(rows.cells(column), some);
     std::vector<KeyedRow> keyed;
     for (std::size_t i = 0; i < some.size(); ++i) {
-        const std::size_t bin = rows.bins[some[i]] / (rows.schema.target ? kDecilesPerStratum : 1);
+        const std::size_t bin = rows.bins[some[i]] / (rows.isRegression() ? kDecilesPerStratum : 1);
         if (!std::isnan(keys[i]))
             keyed.push_back({rows.clients[some[i]] * kStrataPerClient + bin, keys[i], some[i]});
     }
@@ -154,7 +157,7 @@ Likeness likenessBy(const LabelledRows& rows, std::size_t column, const SampleNu
         // Subjects are often numbered class by class, so the stranger must be any other subject.
         if (hint != SubjectHint::Number) one.key = Random(std::hash<double>()(one.key)).uniform();
     }
-    TripleDistances label{.areSquared = !rows.schema.target};
+    TripleDistances label{.areSquared = !rows.isRegression()};
     for (const RowTriple& triple : triplesAmong(std::move(keyed))) {
         label.toSiblings += rows.labelDistance(triple.row, triple.sibling);
         label.toStrangers += rows.labelDistance(triple.row, triple.stranger);
@@ -181,21 +184,26 @@ bool namesSubjects(const Likeness& alike, SubjectHint hint, const ColumnSchema& 
     const bool ownsLabel = areMany ? alike.label >= 0.8 : alike.label >= 0.99;
     if (ownsLabel && alike.information >= (hint == SubjectHint::Number ? 1 : 0.7)) return true;
     if (!areMany || isNamedLikeClient(column.name)) return false;
+    // The numbers of subjects may begin anew in each class, which hides that they own their labels.
+    if (hint == SubjectHint::LeadingPart &&
+        (alike.features >= 0.5 || (alike.information >= 0.4 && alike.label >= 0.5)))
+        return true;
     return (alike.measurements >= 0.7 && alike.label >= 0.2) ||
            (alike.measurements >= 0.5 && alike.label >= 0.5);
 }
 
 }  // namespace
 
-std::optional<std::size_t> subjectColumnOf(const LabelledRows& rows) {
+std::optional<std::size_t> subjectColumnOf(const LabelledSamples& rows) {
     constexpr std::size_t kMaxColumns = 30, kMaxRows = 20'000, kMaxRowsOfNumbers = 4000;
     std::vector<std::pair<SubjectHint, std::size_t>> candidates;
-    for (std::size_t i = 0; i < rows.schema.columns.size(); ++i) {
-        const ColumnSchema& column = rows.schema.columns[i];
+    for (std::size_t i = 0; i < rows.columns.size(); ++i) {
+        const ColumnSchema& column = rows.columns[i].about;
         const bool isFree = column.role == ColumnRole::Feature || column.role == ColumnRole::Ignored;
         const bool mayName = column.type == ColumnType::Category || column.type == ColumnType::Number;
-        if (isFree && mayName && !isNamedLikeDate(column.name))
-            candidates.emplace_back(subjectHintOf(column), i);
+        if (isFree && mayName && !isNamedLikeDate(column.name) &&
+            (column.position > 0 || !isNamedLikeTime(column.name)))
+            candidates.emplace_back(subjectHintOf(rows.columns[i]), i);
     }
     std::ranges::sort(candidates);
     candidates.resize(std::min(candidates.size(), kMaxColumns));
@@ -206,7 +214,7 @@ std::optional<std::size_t> subjectColumnOf(const LabelledRows& rows) {
         if (best && std::get<SubjectHint>(*best) < hint) break;
         const Likeness alike = likenessBy(rows, column, hint == SubjectHint::Number ? fewer : many, hint);
         const std::tuple rank(hint, alike.values, column);
-        if (namesSubjects(alike, hint, rows.schema.columns[column]) && (!best || rank < *best)) best = rank;
+        if (namesSubjects(alike, hint, rows.columns[column].about) && (!best || rank < *best)) best = rank;
     }
     return best ? std::optional(std::get<2>(*best)) : std::nullopt;
 }

@@ -1,10 +1,19 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 // What the name of a column suggests about its values.
 
 namespace rondo {
+
+inline constexpr std::size_t kMinIdentifiers = 20;  ///< a column with fewer values is no identifier
+
+// The reasons for ignoring a column that later steps look for.
+inline constexpr const char* kRowNumbers = "row numbers";
+inline constexpr const char* kAmbiguousDates = "dates that need data.date_order";
+inline constexpr const char* kNamesGroups = "names the groups";
+inline constexpr const char* kLateDates = "the test rows are later than all its training values";
 
 bool isNamedLikeId(const std::string& name);
 /// True for what is measured repeatedly: patient, user_id, "Engine no".

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "engine/training/ranks/data_source.h"
+
+namespace rondo::cli {
+
+/// Reads files as the run did that stored this schema, so that a repetition has the same test set even if
+/// today's guesses differ.
+DataSource readingAsStored(DataSource source, DataSchema stored);
+
+}  // namespace rondo::cli
