@@ -5,26 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "engine/results/metrics.h"
+#include "engine/results/metric_words.h"
+#include "engine/results/run_ending.h"
 
 namespace rondo {
-
-/// How a run ended, as far as that qualifies its metrics.
-struct RunEnding {
-    RunState state = RunState::Finished;
-    bool deadlocked = false, diverged = false, learntNothing = false, exceedsMemory = false;
-    bool overloaded = false;  ///< this PC could not keep up with the chosen speeds
-    int joined = 0;           ///< see workersThatJoined(); a report does not have it
-
-    static RunEnding of(const Report& report);
-};
-
-/// The workers that joined a run after its start, or came back to it.
-int workersThatJoined(std::span<const WorldChanged> worlds);
-
-struct MetricRange {
-    double min = 0, max = 0;
-};
 
 /// What a run contributes to a comparison.
 struct RunOutcome {
@@ -59,24 +43,6 @@ RunSpec repeatOf(RunSpec spec, int repeat);
 
 /// A word or two to put beside a value: "diverged". Empty for no flaw.
 std::string labelOf(RunOutcome::Flaw flaw);
-/// The metric above a column of values: "Test accuracy", "Rounds to 90%".
-std::string measureTitle(Metric metric, const RunSpec& spec);
-/// The main score of a run with these settings. It may look at the data files, as inspectData() does.
-Metric mainScoreOf(const RunSpec& spec);
-/// A main score within a sentence: "88% accuracy", "an R² of 0.9".
-std::string scoreText(Metric mainScore, double value);
-/// "88% test accuracy", "a test R² of 0.9"
-std::string testScoreText(Metric mainScore, double value);
-/// A target in a title: "90%", "R² 0.9".
-std::string targetTitle(Metric mainScore, double value);
-/// A value as an answer quotes it: "88%", "6.8 ms".
-std::string measureText(Metric metric, double value);
-/// "85–88%", or a single value if both ends read the same.
-std::string measureText(Metric metric, MetricRange range);
-/// True for accuracies, the AUC and R², which reach 1 at best.
-bool isScore(Metric metric);
-/// False if the two values are about the same.
-bool differsNotably(Metric metric, double a, double b);
 
 struct NamedOutcome {
     std::string phrase;  ///< follows "with": "the median"

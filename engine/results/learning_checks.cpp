@@ -8,8 +8,8 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/data/sources/data_files.h"
-#include "engine/results/answer.h"
 #include "engine/results/lost_updates.h"
+#include "engine/results/metric_words.h"
 
 namespace rondo {
 

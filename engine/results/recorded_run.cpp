@@ -9,7 +9,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_file.h"
 #include "engine/events/recording.h"
-#include "engine/results/answer.h"
+#include "engine/results/run_ending.h"
 #include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/stored_settings.h"
