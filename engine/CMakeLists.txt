@@ -9,7 +9,8 @@ foreach(folder ${RONDO_FOLDERS_WITH_TORCH})
     list(APPEND RONDO_TRAINING_SOURCES ${sources})
 endforeach()
 # These folders read settings and files, and write results. They are part of rondo_engine, but are optimised less.
-file(GLOB_RECURSE RONDO_COLD_SOURCES CONFIGURE_DEPENDS spec/*.cpp stored/*.cpp settings/*.cpp lessons/*.cpp results/*.cpp account/*.cpp diagnosis/*.cpp explanation/*.cpp preview/*.cpp exports/*.cpp
+file(GLOB_RECURSE RONDO_COLD_SOURCES CONFIGURE_DEPENDS spec/*.cpp stored/*.cpp settings/*.cpp lessons/*.cpp results/*.cpp studies/*.cpp
+    account/*.cpp diagnosis/*.cpp explanation/*.cpp preview/*.cpp exports/*.cpp
     estimate/memory/*.cpp training/branch/*.cpp training/checkpoint/*.cpp training/messages/*.cpp shared_cluster/report/*.cpp
     outside/exercise/*.cpp)
 list(REMOVE_ITEM RONDO_ENGINE_SOURCES ${RONDO_TRAINING_SOURCES} ${RONDO_COLD_SOURCES})

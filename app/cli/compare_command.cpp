@@ -8,8 +8,8 @@
 #include "engine/base/text_columns.h"
 #include "engine/results/run_comparison.h"
 #include "engine/results/run_names.h"
-#include "engine/results/study.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/study.h"
 
 namespace rondo::cli {
 

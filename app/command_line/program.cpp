@@ -20,12 +20,12 @@
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/results/memory_need.h"
-#include "engine/results/run_again.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/spec/data_paths.h"
 #include "engine/stored/stored_settings.h"
+#include "engine/studies/run_again.h"
 #include "engine/training/checkpoint/weights_file.h"
 
 namespace rondo::cli {

@@ -4,11 +4,11 @@
 
 #include "app/command_line/program.h"
 #include "engine/base/typed_input.h"
-#include "engine/results/study.h"
-#include "engine/results/sweep.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/released_names.h"
+#include "engine/studies/study.h"
+#include "engine/studies/sweep.h"
 
 namespace rondo::cli {
 

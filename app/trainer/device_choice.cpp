@@ -14,7 +14,7 @@
 #include "engine/base/platform/process.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/model/gpu_use.h"
-#include "engine/results/runs_at_once.h"
+#include "engine/studies/runs_at_once.h"
 
 namespace rondo::cli {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "app/command_line/options.h"
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 #include "engine/training/checkpoint/checkpoint.h"
 
 // Where a run trains. `device: auto` becomes `cuda` here or stays, which means the CPU.

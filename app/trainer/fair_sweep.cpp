@@ -7,8 +7,8 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
 #include "engine/model/learning_rates.h"
-#include "engine/results/rate_search.h"
-#include "engine/results/sweep.h"
+#include "engine/studies/rate_search.h"
+#include "engine/studies/sweep.h"
 
 namespace rondo::cli {
 

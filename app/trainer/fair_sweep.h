@@ -6,12 +6,12 @@
 
 #include "app/command_line/swept_runs.h"
 #include "app/trainer/terminal_runs.h"
-#include "engine/results/fair_check.h"
-#include "engine/results/study.h"
+#include "engine/studies/fair_check.h"
+#include "engine/studies/study.h"
 
 namespace rondo::cli {
 
-/// `run --sweep --fair`. The values of the first key race each other (engine/results/fair_check.h), once for
+/// `run --sweep --fair`. The values of the first key race each other (engine/studies/fair_check.h), once for
 /// each combination of the other keys. Swept seeds are the seeds of every race.
 class FairSweep {
   public:

@@ -5,7 +5,7 @@
 
 #include "app/trainer/gpu_child.h"
 #include "engine/results/report.h"
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 
 namespace rondo::cli {
 

@@ -9,7 +9,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/events/event_sink.h"
 #include "engine/events/recording.h"
-#include "engine/results/without_network.h"
+#include "engine/studies/without_network.h"
 #include "engine/training/gradient_inversion/invert_update.h"
 #include "engine/training/tensors/machine.h"
 

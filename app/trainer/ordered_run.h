@@ -6,7 +6,7 @@
 #include "app/trainer/device_choice.h"
 #include "app/trainer/gpu_runner.h"
 #include "engine/comm/control/run_control.h"
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 #include "engine/training/ranks/data_source.h"
 
 namespace rondo::cli {

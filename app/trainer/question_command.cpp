@@ -9,11 +9,11 @@
 #include "engine/data/sources/data_files.h"
 #include "engine/lessons/conclusions.h"
 #include "engine/model/learning_rates.h"
-#include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
-#include "engine/results/fair_check.h"
-#include "engine/results/learning_curves.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/answer.h"
+#include "engine/studies/fair_check.h"
+#include "engine/studies/learning_curves.h"
 
 namespace rondo::cli {
 

@@ -14,7 +14,7 @@
 #include "app/trainer/scheduled_pause.h"
 #include "app/trainer/stored_reading.h"
 #include "engine/explanation/ablation.h"
-#include "engine/results/run_again.h"
+#include "engine/studies/run_again.h"
 #include "engine/training/coordinator/training_run.h"
 
 namespace rondo::cli {

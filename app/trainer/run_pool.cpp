@@ -7,7 +7,7 @@
 #include "engine/base/platform/priority.h"
 #include "engine/base/shared_work.h"
 #include "engine/results/memory_need.h"
-#include "engine/results/runs_at_once.h"
+#include "engine/studies/runs_at_once.h"
 
 namespace rondo::cli {
 

@@ -8,7 +8,7 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/run_pool.h"
-#include "engine/results/runs_at_once.h"
+#include "engine/studies/runs_at_once.h"
 #include "engine/training/messages/runner_messages.h"
 
 namespace rondo::cli {

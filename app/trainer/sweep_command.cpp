@@ -8,8 +8,8 @@
 #include "app/trainer/fair_sweep.h"
 #include "app/trainer/terminal_runs.h"
 #include "engine/base/streamed_file.h"
-#include "engine/results/run_again.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/run_again.h"
 
 namespace rondo::cli {
 

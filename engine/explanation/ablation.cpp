@@ -12,9 +12,9 @@
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
 #include "engine/results/learning_checks.h"
-#include "engine/results/rate_search.h"
 #include "engine/results/suspects/plain_twin.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/rate_search.h"
 
 namespace rondo {
 

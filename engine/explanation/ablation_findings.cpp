@@ -8,9 +8,9 @@
 #include "engine/base/text.h"
 #include "engine/explanation/ablation.h"
 #include "engine/results/example_question.h"
-#include "engine/results/learning_curves.h"
-#include "engine/results/without_network.h"
 #include "engine/settings/setting_words.h"
+#include "engine/studies/learning_curves.h"
+#include "engine/studies/without_network.h"
 
 namespace rondo {
 

@@ -11,8 +11,8 @@
 #include "engine/explanation/ladder_search.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
-#include "engine/results/rate_search.h"
 #include "engine/settings/setting_words.h"
+#include "engine/studies/rate_search.h"
 
 namespace rondo {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "engine/explanation/explanation.h"
-#include "engine/results/run_order.h"
 #include "engine/results/suspects/learning_suspects.h"
+#include "engine/studies/run_order.h"
 
 // The search for what costs a run accuracy, with the run's own seed. README.md describes its course.
 

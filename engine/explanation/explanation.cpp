@@ -8,7 +8,7 @@
 #include "engine/base/text.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/learning_checks.h"
-#include "engine/results/learning_curves.h"
+#include "engine/studies/learning_curves.h"
 
 namespace rondo {
 

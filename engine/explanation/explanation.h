@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/results/answer.h"
 #include "engine/results/run_remedy.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -4,7 +4,7 @@
 #include "engine/base/text.h"
 #include "engine/exports/csv_lines.h"
 #include "engine/exports/study_export.h"
-#include "engine/results/learning_curves.h"
+#include "engine/studies/learning_curves.h"
 
 namespace rondo {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/base/names.h"
-#include "engine/results/study.h"
+#include "engine/studies/study.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 #include "engine/base/text_columns.h"
 #include "engine/exports/study_export.h"
 #include "engine/exports/svg_page.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

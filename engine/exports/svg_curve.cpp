@@ -9,7 +9,7 @@
 #include "engine/base/svg.h"
 #include "engine/base/ticks.h"
 #include "engine/exports/svg_page.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -7,8 +7,8 @@
 #include "engine/base/text_columns.h"
 #include "engine/exports/exported_shards.h"
 #include "engine/exports/svg_page.h"
-#include "engine/results/answer.h"
 #include "engine/settings/outside_settings.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "engine/lessons/claim.h"
-#include "engine/results/answer.h"
 #include "engine/results/example_question.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

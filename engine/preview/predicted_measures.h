@@ -4,7 +4,7 @@
 #include <span>
 
 #include "engine/model/resolved_run.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -2,7 +2,7 @@
 #include <QTest>
 
 #include "engine/estimate/predict.h"
-#include "engine/results/without_network.h"
+#include "engine/studies/without_network.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 

@@ -12,7 +12,7 @@
 #include "engine/base/text_file.h"
 #include "engine/lessons/answers/answers_file.h"
 #include "engine/lessons/lesson_settings.h"
-#include "engine/results/runs_at_once.h"
+#include "engine/studies/runs_at_once.h"
 #include "ui/html/lesson_page.h"
 #include "ui/html/lesson_slides.h"
 #include "ui/html/packed_page.h"

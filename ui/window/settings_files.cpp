@@ -11,11 +11,11 @@
 #include <utility>
 
 #include "engine/base/text_file.h"
-#include "engine/results/study.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/stored_settings.h"
+#include "engine/studies/study.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/toast.h"

@@ -11,8 +11,8 @@
 #include "engine/lessons/trimmed.h"
 #include "engine/lessons/view_kinds.h"
 #include "engine/preview/predicted_measures.h"
-#include "engine/results/learning_curves.h"
 #include "engine/settings/setting_words.h"
+#include "engine/studies/learning_curves.h"
 
 namespace rondo {
 

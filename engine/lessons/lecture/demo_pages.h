@@ -6,7 +6,7 @@
 #include "engine/lessons/lecture/page_draft.h"
 #include "engine/lessons/lecture/question_draft.h"
 #include "engine/lessons/lecture/run_files.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -10,7 +10,7 @@
 #include "engine/lessons/lecture/page_controls.h"
 #include "engine/lessons/trimmed.h"
 #include "engine/lessons/view_kinds.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -17,7 +17,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/lessons/view_kinds.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

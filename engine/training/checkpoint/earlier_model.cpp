@@ -8,7 +8,7 @@
 #include "engine/base/platform/cores.h"
 #include "engine/data/same_data.h"
 #include "engine/data/sources/data_files.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

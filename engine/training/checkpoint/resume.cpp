@@ -17,9 +17,9 @@
 #include "engine/base/user_path.h"
 #include "engine/comm/control/recovery.h"
 #include "engine/data/same_data.h"
-#include "engine/results/answer.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/earlier_readings.h"
+#include "engine/studies/answer.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/server_restart.h"
 

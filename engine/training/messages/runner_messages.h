@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 
 // `rondo-cli runner` makes sets of runs for the window and for the commands without LibTorch. It reads
 // requests from standard input and writes replies to standard output, each as one line of JSON. It ends with

@@ -9,10 +9,10 @@
 #include "engine/model/learning_rates.h"
 #include "engine/results/example_question.h"
 #include "engine/results/learning_checks.h"
-#include "engine/results/learning_curves.h"
 #include "engine/results/suspects/plain_twin.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/learning_curves.h"
 #include "tests/support/test_main.h"
 
 namespace tst_ablation {

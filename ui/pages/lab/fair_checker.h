@@ -3,13 +3,13 @@
 #include <QObject>
 #include <vector>
 
-#include "engine/results/fair_check.h"
+#include "engine/studies/fair_check.h"
 
 namespace rondo::ui {
 
 class BackgroundRuns;
 
-/// Runs a fair check (engine/results/fair_check.h) in the background. Its runs leave no recordings, and so
+/// Runs a fair check (engine/studies/fair_check.h) in the background. Its runs leave no recordings, and so
 /// stay out of Compare. Thread: GUI only.
 class FairChecker final : public QObject {
     Q_OBJECT

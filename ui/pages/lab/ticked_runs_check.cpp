@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/explanation/ablation.h"
-#include "engine/results/learning_curves.h"
+#include "engine/studies/learning_curves.h"
 #include "ui/views/comparison/outcome.h"
 
 namespace rondo::ui {

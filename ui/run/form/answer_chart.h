@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "engine/results/answer.h"
 #include "engine/results/example_question.h"
+#include "engine/studies/answer.h"
 #include "ui/run/form/setting_editor.h"
 
 class QButtonGroup;

@@ -7,7 +7,7 @@
 #include <QVBoxLayout>
 #include <map>
 
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"

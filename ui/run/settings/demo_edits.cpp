@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "engine/base/typed_input.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/form_sections.h"
 #include "ui/run/settings/large_models.h"

@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 
 namespace rondo {
 struct RunnerReply;

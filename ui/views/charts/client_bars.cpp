@@ -5,7 +5,7 @@
 #include <QToolTip>
 #include <algorithm>
 
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/widgets.h"

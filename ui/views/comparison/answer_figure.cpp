@@ -5,10 +5,10 @@
 
 #include "engine/base/phrases.h"
 #include "engine/lessons/conclusions.h"
-#include "engine/results/fair_check.h"
-#include "engine/results/learning_curves.h"
 #include "engine/settings/form.h"
 #include "engine/settings/setting_words.h"
+#include "engine/studies/fair_check.h"
+#include "engine/studies/learning_curves.h"
 #include "ui/run/form/key_editors.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/outcome.h"

@@ -8,7 +8,7 @@
 #include <limits>
 #include <utility>
 
-#include "engine/results/learning_curves.h"
+#include "engine/studies/learning_curves.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"

@@ -6,9 +6,9 @@
 
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/preview/step_preview.h"
-#include "engine/results/answer.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "engine/studies/answer.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/settings/adjustment.h"

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "engine/results/answer.h"
 #include "engine/results/example_question.h"
 #include "engine/results/run_names.h"
 #include "engine/spec/run_spec.h"
+#include "engine/studies/answer.h"
 #include "engine/training/branch/branch.h"
 #include "ui/run/store/run_store.h"
 #include "ui/views/curves/curve_points.h"

@@ -4,7 +4,7 @@
 #include <ranges>
 #include <set>
 
-#include "engine/results/sweep.h"
+#include "engine/studies/sweep.h"
 #include "ui/kit/run_style.h"
 #include "ui/tr.h"
 

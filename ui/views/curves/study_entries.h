@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "engine/results/study.h"
+#include "engine/studies/study.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {

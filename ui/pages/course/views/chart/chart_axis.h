@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/base/quantity.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo::ui {
 

@@ -1,4 +1,4 @@
-#include "engine/results/run_again.h"
+#include "engine/studies/run_again.h"
 
 #include <filesystem>
 

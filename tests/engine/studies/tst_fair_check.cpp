@@ -5,9 +5,9 @@
 #include <set>
 
 #include "engine/model/learning_rates.h"
-#include "engine/results/fair_check.h"
-#include "engine/results/paired_race.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/fair_check.h"
+#include "engine/studies/paired_race.h"
 #include "tests/support/test_main.h"
 
 namespace tst_fair_check {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/base/names.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

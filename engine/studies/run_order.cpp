@@ -1,4 +1,4 @@
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 
 #include <algorithm>
 #include <utility>

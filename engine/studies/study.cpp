@@ -1,4 +1,4 @@
-#include "engine/results/study.h"
+#include "engine/studies/study.h"
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
@@ -11,10 +11,10 @@
 #include "engine/base/text_file.h"
 #include "engine/base/version.h"
 #include "engine/results/example_question.h"
-#include "engine/results/learning_curves.h"
-#include "engine/results/sweep.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/stored_settings.h"
+#include "engine/studies/learning_curves.h"
+#include "engine/studies/sweep.h"
 
 namespace rondo {
 

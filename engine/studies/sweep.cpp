@@ -1,4 +1,4 @@
-#include "engine/results/sweep.h"
+#include "engine/studies/sweep.h"
 
 #include <algorithm>
 #include <charconv>

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 // How runs learnt over their course: their curves, and what they needed to reach an accuracy.
 

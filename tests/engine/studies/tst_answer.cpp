@@ -3,10 +3,10 @@
 #include <boost/json/parse.hpp>
 
 #include "engine/lessons/conclusions.h"
-#include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
 #include "engine/results/example_question.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/answer.h"
 #include "tests/support/places.h"
 #include "tests/support/test_main.h"
 

@@ -1,4 +1,4 @@
-#include "engine/results/sweep_table.h"
+#include "engine/studies/sweep_table.h"
 
 #include <algorithm>
 #include <boost/json/object.hpp>
@@ -10,7 +10,7 @@
 #include "engine/base/mean_and_deviation.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/results/sweep.h"
-#include "engine/results/sweep_table.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/studies/sweep.h"
+#include "engine/studies/sweep_table.h"
 #include "tests/support/test_main.h"
 
 namespace tst_sweep {

@@ -1,4 +1,4 @@
-#include "engine/results/paired_race.h"
+#include "engine/studies/paired_race.h"
 
 #include <algorithm>
 #include <boost/math/distributions/students_t.hpp>

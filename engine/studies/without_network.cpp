@@ -1,4 +1,4 @@
-#include "engine/results/without_network.h"
+#include "engine/studies/without_network.h"
 
 #include "engine/algorithms/run_size.h"
 #include "engine/data/sources/data_files.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 
 // A fair comparison gives each alternative its best learning rate, and then several seeds.
 

@@ -1,4 +1,4 @@
-#include "engine/results/runs_at_once.h"
+#include "engine/studies/runs_at_once.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "engine/results/rate_search.h"
+#include "engine/studies/rate_search.h"
 
 #include <algorithm>
 #include <cmath>

@@ -3,7 +3,7 @@
 #include <span>
 #include <vector>
 
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 namespace rondo {
 

@@ -1,4 +1,4 @@
-#include "engine/results/learning_curves.h"
+#include "engine/studies/learning_curves.h"
 
 #include <algorithm>
 #include <cmath>
@@ -6,7 +6,7 @@
 #include "engine/base/phrases.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
-#include "engine/results/paired_race.h"
+#include "engine/studies/paired_race.h"
 
 namespace rondo {
 

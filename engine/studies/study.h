@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/results/sweep_table.h"
+#include "engine/studies/sweep_table.h"
 
 namespace rondo {
 

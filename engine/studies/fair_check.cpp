@@ -1,4 +1,4 @@
-#include "engine/results/fair_check.h"
+#include "engine/studies/fair_check.h"
 
 #include <algorithm>
 #include <array>
@@ -6,9 +6,9 @@
 #include "engine/base/phrases.h"
 #include "engine/base/plain_number.h"
 #include "engine/model/learning_rates.h"
-#include "engine/results/paired_race.h"
-#include "engine/results/rate_search.h"
 #include "engine/settings/setting_differences.h"
+#include "engine/studies/paired_race.h"
+#include "engine/studies/rate_search.h"
 
 namespace rondo {
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "engine/results/study.h"
+#include "engine/studies/study.h"
 
 // Repeating runs from the settings that a report or a recording has stored.
 

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "engine/results/run_order.h"
+#include "engine/studies/run_order.h"
 
 namespace rondo {
 

@@ -1,4 +1,4 @@
-#include "engine/results/answer.h"
+#include "engine/studies/answer.h"
 
 #include <algorithm>
 #include <array>
@@ -10,9 +10,9 @@
 #include "engine/base/quantity.h"
 #include "engine/data/sources/data_files.h"
 #include "engine/estimate/predict.h"
-#include "engine/results/fair_check.h"
 #include "engine/results/learning_checks.h"
 #include "engine/settings/setting_words.h"
+#include "engine/studies/fair_check.h"
 
 namespace rondo {
 
