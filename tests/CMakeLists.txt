@@ -114,7 +114,7 @@ if(RONDO_UI)
     foreach(journey OwnRun Pipelines Convergence PhoneRehearsal)
         rondo_test(journeys/${journey} ${RONDO_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_walkthroughs.py ${PROJECT_BINARY_DIR} ${journey})
     endforeach()
-    rondo_scripts(journeys test_lecture test_own_demo test_client_tables test_own_model test_classroom test_this_pc test_sites test_map
+    rondo_scripts(journeys test_lecture test_own_demo test_study test_client_tables test_own_model test_classroom test_this_pc test_sites test_map
         test_dialogs test_browser test_own_schedule test_prices test_every_control test_kept_models test_private_class)
     rondo_scripts(scripts test_archive ARGUMENTS --verbose)
     rondo_scripts(web test_run_page test_own_lesson test_edited_lesson test_course test_slides ARGUMENTS --verbose)
@@ -138,7 +138,7 @@ rondo_scripts(outside test_launch test_script_mistakes test_script_fidelity test
     test_link_verdicts test_private_samples test_private_cells test_encrypted_class test_stated_epsilon test_grading_sandbox test_models test_running_statistics
     test_site_rounds test_local_steps test_studies test_table_choices test_honest_scores test_data_as_saved test_leaving test_lasting_numbers
     test_image_inputs test_regression test_gloo_check test_worker_threads test_stuck_workers test_stored_files test_good_models
-    test_best_model ARGUMENTS --verbose)
+    test_best_model test_hold_out test_durable_studies ARGUMENTS --verbose)
 rondo_scripts(web test_page test_phone_page test_phone_rounds ARGUMENTS --verbose)
 # One short trial, which checks the counts but not the speed.
 rondo_scripts(web voters ARGUMENTS --trials 1 --seconds 0.5)

@@ -273,13 +273,17 @@ std::optional<Study> sweepAmong(const std::vector<std::string>& files) {
     for (const std::string& file : files) studies.push_back(readStudy(file).value_or(Study{}));
     if (std::ranges::none_of(studies, &Study::isSweep)) return std::nullopt;
     if (files.size() == 1) return std::move(studies.front());
+    if (areParts(studies)) return joinedParts(files, std::move(studies));
     for (std::size_t i = 0; i < files.size(); ++i)
-        if (studies[i].runs.empty()) studies[i].runs.push_back({{}, readRun(files[i]).report});
+        if (studies[i].runs.empty() && !studies[i].isSweep())
+            studies[i].runs.push_back({{}, readRun(files[i]).report});
     return joinedStudies(files, studies);
 }
 
 int printSweep(const Study& sweep, bool asJson) {
     const SweepTable table = sweep.table();
+    if (sweep.missing > 0)
+        std::fprintf(stderr, "note: the study lacks %s\n", counted(sweep.missing, "run").c_str());
     if (asJson)
         print(prettyPrint(json::object{{"table", table.json()}, {"groups", table.groupsJson()}}) + "\n");
     else

@@ -41,13 +41,15 @@ Choice choiceOf(const std::string& option, const std::string& typed, const char*
     throw BadInput(Problem{option, typed + ", expected " + allowed + others});
 }
 
-enum class ExportFormat { Perfetto, Tensorboard, Csv, Svg };
+enum class ExportFormat { Perfetto, Tensorboard, Csv, Svg, Latex, Markdown };
 constexpr auto namesOf(ExportFormat) {
-    return nameList("perfetto", "tensorboard", "csv", "svg");
+    return nameList("perfetto", "tensorboard", "csv", "svg", "latex", "markdown");
 }
-constexpr auto kEndings = nameList(".pftrace", "", ".csv", ".svg");
-constexpr auto kOpenedBy = nameList("open it at https://ui.perfetto.dev", "open it with tensorboard --logdir",
-                                    "open it in a spreadsheet", "open it in a browser");
+constexpr auto kEndings = nameList(".pftrace", "", ".csv", ".svg", ".tex", ".md");
+constexpr auto kOpenedBy =
+    nameList("open it at https://ui.perfetto.dev", "open it with tensorboard --logdir",
+             "open it in a spreadsheet", "open it in a browser",
+             "include it with \\input, after \\usepackage{booktabs}", "paste it into a Markdown document");
 
 /// "3" or "3..5".
 std::optional<StepRange> stepsOf(const std::string& typed) {
@@ -68,12 +70,19 @@ std::optional<StepRange> stepsOf(const std::string& typed) {
     return steps;
 }
 
+ExportFormat formatOfRecording(const std::string& typed) {
+    for (const ExportFormat format :
+         {ExportFormat::Perfetto, ExportFormat::Tensorboard, ExportFormat::Csv, ExportFormat::Svg})
+        if (sameName(typed, nameOf(format))) return format;
+    throw BadInput(Problem{"--to", typed + ", expected perfetto, tensorboard, csv or svg for a recording; "
+                                           "onnx, torch, c or safetensors for a model"});
+}
+
 /// Makes the export anew for each run of a recording.
 class ExportMaker {
   public:
     explicit ExportMaker(const ExportOptions& options)
-        : format(choiceOf<ExportFormat>("--to", options.to,
-                                        " for a recording; onnx, torch, c or safetensors for a model")),
+        : format(formatOfRecording(options.to)),
           table(options.table.empty() ? CsvTable::Curve : choiceOf<CsvTable>("--table", options.table)),
           steps_(stepsOf(options.steps)) {}
     std::unique_ptr<RunExport> make() const {
@@ -85,6 +94,8 @@ class ExportMaker {
             case ExportFormat::Csv:
                 return csvExport(table);
             case ExportFormat::Svg:
+            case ExportFormat::Latex:
+            case ExportFormat::Markdown:
                 break;
         }
         return svgExport(steps_);
@@ -216,9 +227,30 @@ int exportJobs(const ExportOptions& options) {
     return printExported(options, format, file, history.segments.size() + history.activities.size(), cut);
 }
 
+StudyGrid gridToExport(const Study& study, const std::string& score) {
+    StudyGrid grid(study);
+    if (grid.metrics.empty())
+        throw BadInput(Problem{"--to", "no run has finished, so there is no table yet"});
+    if (score.empty()) return grid;
+    std::string known;
+    for (const Metric metric : grid.metrics) {
+        if (sameName(score, infoOf(metric).column)) return StudyGrid(study, metric);
+        known.append(known.empty() ? "" : ", ").append(infoOf(metric).column);
+    }
+    throw BadInput(Problem{"--score", score + ", expected one of " + known});
+}
+
+std::string studyExport(const Study& study, ExportFormat format, StudyTable table, const std::string& score) {
+    if (format == ExportFormat::Csv) return studyCsv(study, table);
+    if (format == ExportFormat::Svg) return studySvg(study);
+    const StudyGrid grid = gridToExport(study, score);
+    return format == ExportFormat::Latex ? studyLatex(grid) : studyMarkdown(grid);
+}
+
 int exportStudy(const Study& study, const ExportOptions& options) {
-    if (!sameName(options.to, "csv") && !sameName(options.to, "svg"))
-        throw BadInput(Problem{"--to", options.to + ", expected csv or svg for a report"});
+    const bool isTable = sameName(options.to, "latex") || sameName(options.to, "markdown");
+    if (!isTable && !sameName(options.to, "csv") && !sameName(options.to, "svg"))
+        throw BadInput(Problem{"--to", options.to + ", expected csv, svg, latex or markdown for a report"});
     if (!options.steps.empty())
         throw BadInput(Problem{"--steps", "this option needs the recording of a single run"});
     const auto format = choiceOf<ExportFormat>("--to", options.to);
@@ -228,10 +260,13 @@ int exportStudy(const Study& study, const ExportOptions& options) {
     if (format == ExportFormat::Svg && table == StudyTable::Summary)
         throw BadInput(Problem{"--table", "the summary is a table, so it needs --to csv"});
     ExportFile file = exportFileFor(options, format, table == StudyTable::Curve ? "" : nameOf(table));
-    file.write(format == ExportFormat::Svg ? studySvg(study) : studyCsv(study, table));
+    file.write(studyExport(study, format, table, options.score));
     file.finish();
+    if (study.missing > 0)
+        std::fprintf(stderr, "note: the study lacks %s\n", counted(study.missing, "run").c_str());
     const auto hasCurve = [](const Study::Run& run) { return run.report.history.size() > 1; };
-    if (table != StudyTable::Summary && std::ranges::none_of(study.runs, hasCurve))
+    if (!isTable && table != StudyTable::Summary && !study.runs.empty() &&
+        std::ranges::none_of(study.runs, hasCurve))
         std::fputs("note: the runs were evaluated only at their end; set evaluate_every for curves\n",
                    stderr);
     return printExported(options, format, file, study.runs.size(), std::nullopt, "run");
@@ -240,6 +275,11 @@ int exportStudy(const Study& study, const ExportOptions& options) {
 }  // namespace
 
 int exportCommand(const ExportOptions& options) {
+    if (!options.parts.empty()) {
+        std::vector<std::string> files{options.file};
+        files.append_range(options.parts);
+        return exportStudy(joinedParts(files), options);
+    }
     if (isJobsRecording(options.file)) return exportJobs(options);
     if (const auto study = readStudy(options.file)) return exportStudy(*study, options);
     const ExportMaker maker(options);

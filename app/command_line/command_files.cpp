@@ -8,7 +8,7 @@
 
 #include "app/command_line/jobs_command.h"
 #include "app/command_line/program.h"
-#include "app/command_line/swept_runs.h"
+#include "app/command_line/study_request.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/outside/live/record_sources.h"
@@ -47,9 +47,9 @@ CommandFiles filesOfTraining(const auto& options) {
     return files;
 }
 
-std::vector<InputFile> inputsOfSweep(const RunOptions& options) {
-    std::vector<InputFile> inputs{{"the preset", settingsFile(options.settings.file)}};
-    for (const RunSpec& spec : SweptRuns::of(options).specs)
+std::vector<InputFile> inputsOfStudy(const StudyPlan& plan) {
+    std::vector<InputFile> inputs;
+    for (const RunSpec& spec : plan.runs().specs)
         for (InputFile& input : inputsOf(spec))
             if (std::ranges::none_of(inputs, [&](const InputFile& known) {
                     return known.path == input.path && known.reads == input.reads;
@@ -61,7 +61,16 @@ std::vector<InputFile> inputsOfSweep(const RunOptions& options) {
 CommandFiles filesOf(const RunOptions& options) {
     CommandFiles files = filesOfTraining(options);
     files.outputs.push_back({"--csv", options.csv});
-    if (isSweep(options)) files.indirectInputs = [&options] { return inputsOfSweep(options); };
+    if (!isSweep(options)) return files;
+    const StudyRequest request = StudyRequest::of(options);
+    files.indirectInputs = [plan = request.plan] { return inputsOfStudy(plan); };
+    for (const std::string& part : options.parts) files.inputs.push_back({"a part of the study", part});
+    OutputFile& report = *std::ranges::find(files.outputs, "--report", &OutputFile::name);
+    report.path = request.file;
+    if (request.stored && request.stored->isSweep())
+        report.mayReplace = files.inputs.front().name;
+    else
+        files.inputs.push_back({"the preset", settingsFile(options.settings.file)});
     return files;
 }
 
@@ -180,7 +189,9 @@ CommandFiles filesOf(const ExportOptions& options) {
         if (!fs::is_directory(out, error)) return {};
         out += "/events.out.tfevents." + fs::path(options.file).stem().string();
     }
-    return {{{"--out", out}}, {{"the recording", options.file}}};
+    CommandFiles files{{{"--out", out}}, {{"the recording", options.file}}};
+    for (const std::string& part : options.parts) files.inputs.push_back({"a part of the study", part});
+    return files;
 }
 
 CommandFiles filesOf(const ExportModelOptions& options) {

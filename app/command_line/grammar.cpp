@@ -121,9 +121,15 @@ void addRun(Grammar& cli) {
     auto& run =
         cli.command<RunOptions>("run", "Train a model or serve inference, on real or simulated workers");
     addSettings(cli, run.settings);
+    cli.option("parts FILE", run.parts,
+               "Further shards of the study in the first file, which are joined with it")
+        ->required(false)
+        ->allow_extra_args();
     cli.option("--sweep PATH=VALUES", run.sweep,
                "Run once for each value of a setting, as in batch=16,32 or seed=1..5. Repeat the option for "
-               "a grid search");
+               "a grid search. With the report of a study, the values extend it");
+    cli.option("--shard K/N", run.shard,
+               "Make only every Nth run of a sweep, beginning with run K, counted from 1");
     cli.flag("--answer", run.answer,
              "Answer the question of an example or demo: run each alternative of its first control, and "
              "compare them");
@@ -504,6 +510,8 @@ Command exportCommandOf(const ExportOptions& recording, ExportModelOptions model
     requireFormat(!model.data.empty(), "--data", {"c"});
     requireFormat(!model.settings.empty(), "--settings", modelFormats);
     requireFormat(!recording.table.empty(), "--table", {"csv"});
+    requireFormat(!recording.score.empty(), "--score", {"latex", "markdown"});
+    requireFormat(!recording.parts.empty(), "a second file", {"csv", "svg", "latex", "markdown"});
     requireFormat(!recording.steps.empty(), "--steps", {"svg"});
     for (const std::string& format : modelFormats)
         if (sameName(recording.to, format)) model.to = format;
@@ -523,17 +531,21 @@ void addExport(Grammar& cli) {
     auto& options = cli.command<ExportOptions>(
         "export",
         "Export a model to ONNX, TorchScript, C or safetensors, a "
-        "recording to Perfetto, TensorBoard, CSV or SVG, or a sweep to CSV or SVG");
+        "recording to Perfetto, TensorBoard, CSV or SVG, or a study to CSV, SVG, LaTeX or Markdown");
     auto& model = cli.store<ExportModelOptions>();
     cli.option(
         "file FILE", options.file,
         "Weights, a checkpoint, a .rondo recording, or the report of a sweep or run. A damaged recording is "
         "exported up to the damage");
+    cli.option("parts FILE", options.parts,
+               "Further shards of the study in the first file, which are joined with it")
+        ->required(false)
+        ->allow_extra_args();
     cli.option(
            "--to FORMAT", options.to,
            "For a model: onnx, torch (TorchScript), c (a quantised model as one C file) or safetensors. For "
            "a recording: perfetto (a trace of all ranks), tensorboard, csv or svg (curves and timeline). "
-           "For a report: csv or svg (curves with bands)")
+           "For a report: csv, svg (curves with bands), latex or markdown (a table of one score)")
         ->required();
     cli.option("--out PATH", options.out,
                "The output file, or folder for tensorboard. For c and for recordings, - means standard "
@@ -558,6 +570,8 @@ void addExport(Grammar& cli) {
                "sweep: curve (each run; the default), bands (their mean and standard deviation) or summary");
     cli.option("--steps RANGE", options.steps,
                "For svg: the steps to draw in the timeline, such as 3..5. Default: three early steps");
+    cli.option("--score NAME", options.score,
+               "For latex and markdown: the metric in the table, such as test_loss. Default: the test score");
     cli.current().callback([&] { cli.chosen = exportCommandOf(options, model); });
 }
 

@@ -45,6 +45,8 @@ struct RunOptions {
     GlooRankOptions gloo;
     OutputOptions output;
     std::vector<std::string> sweep;  ///< key=v1,v2,… each; empty: one run
+    std::vector<std::string> parts;  ///< further reports of the study in `settings`
+    std::string shard;               ///< "2/8"
     std::string csv;                 ///< file for the table of a sweep
     bool answer = false;             ///< runs the alternatives of an example's first control
     std::optional<int> seeds;        ///< with `answer`: how many seeds each alternative runs with
@@ -170,6 +172,8 @@ struct ExportOptions {
     std::string out;    ///< file, or folder for TensorBoard; - for standard output
     std::string table;  ///< of csv
     std::string steps;  ///< of svg: "3..5"
+    std::string score;  ///< of a study's table or figure
+    std::vector<std::string> parts;  ///< further reports of the study in `file`
     bool json = false;
 };
 /// Writes a trained model for other programs.

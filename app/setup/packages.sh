@@ -147,3 +147,7 @@ download_sshd() {
     mapfile -t libraries < <(apt-cache "$@" depends openssh-server | sed -n 's/.*Depends: \(libwrap0\|libwtmpdb0\)$/\1/p')
     apt-get "$@" download -q openssh-server "${libraries[@]}"
 }
+
+download_parallel() {
+    apt-get "$@" download -q parallel
+}

@@ -4,7 +4,7 @@
 
 #include "app/command_line/command_files.h"
 #include "app/command_line/program.h"
-#include "app/command_line/swept_runs.h"
+#include "app/command_line/study_request.h"
 #include "app/room/fork_server.h"
 #include "app/trainer/gloo_ranks.h"
 #include "engine/base/functions.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/base/invariant.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
 #include "engine/model/learning_rates.h"
@@ -37,7 +36,7 @@ Metric measureOfSweep(const std::vector<RunSpec>& specs) {
 
 }  // namespace
 
-FairSweep::FairSweep(const SweptRuns& swept, std::optional<int> seeds)
+FairSweep::FairSweep(const PlannedRuns& swept, std::optional<int> seeds)
     : keys_(swept.keys), rules_{{measureOfSweep(swept.specs)}, seeds} {
     const auto seed = std::ranges::find(swept.keys, "seed");
     const bool sweepsSeeds = seed != swept.keys.end();
@@ -73,35 +72,43 @@ std::vector<std::string> FairSweep::keys() const {
     return keys;
 }
 
-std::pair<std::vector<RunOrder>, std::vector<std::string>> FairSweep::advance() {
-    std::vector<RunOrder> orders;
-    std::vector<std::string> names;
+StudyRow FairSweep::rowOf(const Race& race, std::size_t alternative, RunOrder order) {
+    std::vector<std::string> values = race.others;
+    values.insert(values.begin(), race.values.at(alternative));
+    values.insert(values.end(), {plainNumber(configuredRate(order.spec)), std::to_string(order.spec.seed)});
+    return {std::move(values), std::move(order)};
+}
+
+FairSweep::Stage FairSweep::advance(const KnownRuns& known) {
+    Stage stage;
     for (Race& race : races_) {
-        if (!race.outcomes.empty()) continue;
-        FairCheck check = checkFairly(race.alternatives, rules_, known_);
-        race.outcomes = std::move(check.outcomes);
-        for (RunOrder& order : check.missing) {
+        FairCheck& check = race.check;
+        if (check.outcomes.empty()) check = checkFairly(race.alternatives, rules_, known);
+        for (std::size_t alternative = 0; alternative < check.raced.size(); ++alternative)
+            for (const RunSpec& spec : check.raced[alternative])
+                stage.rows.push_back(rowOf(race, alternative, {spec}));
+        for (const RunOrder& order : check.missing) {
+            if (order.purpose == RunPurpose::Result) continue;
             const auto isItsAlternative = [&](RunSpec spec) {
                 spec.seed = order.spec.seed;
                 return withTunedRate(spec, configuredRate(order.spec)) == order.spec;
             };
             const auto place =
                 std::ranges::find_if(race.alternatives, isItsAlternative) - race.alternatives.begin();
-            std::vector<std::string> values = race.others;
-            values.insert(values.begin(), race.values.at(static_cast<std::size_t>(place)));
-            values.insert(values.end(),
-                          {plainNumber(configuredRate(order.spec)), std::to_string(order.spec.seed)});
-            names.push_back(nameOfSweptRun(keys(), values));
-            orders.push_back(std::move(order));
+            stage.tuning.push_back(rowOf(race, static_cast<std::size_t>(place), order));
         }
+        if (check.outcomes.empty())
+            stage.laterRuns += std::max<std::size_t>(1, check.runsLeft - check.missing.size());
+        else
+            stage.answer += (stage.answer.empty() ? "" : "\n") + answerOf(race);
     }
-    return {std::move(orders), std::move(names)};
+    return stage;
 }
 
 std::string FairSweep::answerOf(const Race& race) const {
     std::vector<NamedOutcome> runs;
-    runs.reserve(race.outcomes.size());
-    for (const RunOutcome& outcome : race.outcomes)
+    runs.reserve(race.check.outcomes.size());
+    for (const RunOutcome& outcome : race.check.outcomes)
         runs.push_back({keys_.front() + '=' + race.values[runs.size()], outcome});
     std::string answer = fairWinnerSentence(rules_.measure, runs);
     if (comparesRates(race.alternatives))
@@ -114,42 +121,6 @@ std::string FairSweep::answerOf(const Race& race) const {
     answer += flawSentences(rules_.measure, runs);
     return race.others.empty() ? answer
                                : nameOfSweptRun(std::span(keys_).subspan(1), race.others) + ": " + answer;
-}
-
-void FairSweep::addRuns(const Race& race, Study& study) const {
-    for (std::size_t i = 0; i < race.outcomes.size(); ++i)
-        for (const RunOutcome* seeded : race.outcomes[i].seeds()) {
-            std::vector<std::string> values = race.others;
-            values.insert(values.begin(), race.values[i]);
-            values.insert(values.end(),
-                          {plainNumber(configuredRate(seeded->spec)), std::to_string(seeded->spec.seed)});
-            const auto report = std::ranges::find(reports_, seeded->spec, &Report::spec);
-            checkInvariant(report != reports_.end(), "a fair sweep has the report of each of its runs");
-            study.runs.push_back({std::move(values), *report});
-        }
-}
-
-Study FairSweep::run(TerminalRuns& runs) {
-    for (bool goesOn = true;;) {
-        const auto [orders, names] = advance();
-        if (orders.empty() || !goesOn) break;
-        const auto keep = [&](std::size_t run, const OrderResult& result) {
-            if (result.report.status == RunState::Stopped) return;
-            known_.add(orders[run].purpose, result.outcome());
-            if (orders[run].purpose == RunPurpose::Result) reports_.push_back(result.report);
-        };
-        const std::size_t before = known_.size();
-        goesOn = runs.make(
-                     orders, [&](std::size_t run) { return names[run]; }, keep) &&
-                 known_.size() > before;
-    }
-    Study study{keys()};
-    for (const Race& race : races_) {
-        if (race.outcomes.empty()) continue;
-        addRuns(race, study);
-        study.answer += (study.answer.empty() ? "" : "\n") + answerOf(race);
-    }
-    return study;
 }
 
 }  // namespace rondo::cli

@@ -4,10 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "app/command_line/swept_runs.h"
-#include "app/trainer/terminal_runs.h"
 #include "engine/studies/fair_check.h"
-#include "engine/studies/study.h"
+#include "engine/studies/study_runs.h"
 
 namespace rondo::cli {
 
@@ -16,30 +14,33 @@ namespace rondo::cli {
 class FairSweep {
   public:
     /// Throws BadInput if these runs cannot race.
-    FairSweep(const SweptRuns& swept, std::optional<int> seeds);
+    FairSweep(const PlannedRuns& swept, std::optional<int> seeds);
     /// The swept keys, followed by the learning rate and the seed.
     std::vector<std::string> keys() const;
-    /// After Ctrl-C, it has only the races that are complete.
-    Study run(TerminalRuns& runs);
+
+    /// What the races need, as far as their results so far decide it.
+    struct Stage {
+        std::vector<StudyRow> rows = {};    ///< the runs on the test set, whether they are known or not
+        std::vector<StudyRow> tuning = {};  ///< the other runs that are needed next
+        std::size_t laterRuns = 0;          ///< an estimate; 0 only if all races are complete
+        std::string answer = {};            ///< of the complete races
+    };
+    Stage advance(const KnownRuns& known);
 
   private:
     struct Race {
         std::vector<std::string> others;       ///< the values of the other keys
         std::vector<std::string> values = {};  ///< of the first key, by alternative
         std::vector<RunSpec> alternatives = {};
-        std::vector<RunOutcome> outcomes = {};  ///< empty until it is complete
+        FairCheck check = {};
     };
     void enter(std::vector<std::string> values, const RunSpec& spec);
-    /// Updates the races, and returns the runs that they need next, with their names.
-    std::pair<std::vector<RunOrder>, std::vector<std::string>> advance();
+    static StudyRow rowOf(const Race& race, std::size_t alternative, RunOrder order);
     std::string answerOf(const Race& race) const;
-    void addRuns(const Race& race, Study& study) const;
 
     std::vector<std::string> keys_;  ///< without the seed
     std::vector<Race> races_;
     FairRules rules_;
-    KnownRuns known_;
-    std::vector<Report> reports_;  ///< of the runs on the test set
 };
 
 }  // namespace rondo::cli

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "app/room/room.h"
+#include "app/trainer/stored_reading.h"
 #include "app/trainer/trained_model.h"
 #include "engine/data/batches/client_split.h"
 #include "engine/data/validation_set.h"
@@ -51,7 +52,8 @@ OrderedRun::OrderedRun(RunOrder order, DeviceChoice device)
       trained_(settingsToTrain(order_)),
       control_(static_cast<int>(trained_.workers), ranksAreFibers(trained_)) {}
 
-Report OrderedRun::train(const DataSource& source) {
+Report OrderedRun::train(const DataSource& files) {
+    const DataSource source = order_.storedData ? readingAsStored(files, *order_.storedData) : files;
     std::shared_ptr<const Dataset> data;
     TrainingOptions options{.source = [&](const RunSpec& spec, const LoadWatch& watch) {
         if (order_.purpose != RunPurpose::Tuning) return data = source(spec, watch);

@@ -33,7 +33,7 @@ class OrderedRun {
     void stop() { control_.stop(); }
 
   private:
-    Report train(const DataSource& source);
+    Report train(const DataSource& files);
 
     const RunSpec ordered_;
     const RunOrder order_;  ///< with the chosen device

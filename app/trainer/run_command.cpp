@@ -3,7 +3,7 @@
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
-#include "app/command_line/swept_runs.h"
+#include "app/command_line/study_request.h"
 #include "app/command_line/table_choices.h"
 #include "app/command_line/terminal_progress.h"
 #include "app/room/room.h"
@@ -47,7 +47,7 @@ int runCommand(const RunOptions& options) {
     if (runsToRepeat(options.settings)) keepRecordedDevices();
     const bool answers = options.answer || options.fair;
     const std::string answerOption = options.answer ? "--answer" : "--fair";
-    if (options.seeds && !answers)
+    if (options.seeds && !answers && !isSweep(options))
         throw BadInput(Problem{
             "--seeds", "this option needs --answer or --fair; to repeat one run, use --sweep seed=1..3"});
     if (options.explain && (answers || isSweep(options)))
@@ -59,6 +59,7 @@ int runCommand(const RunOptions& options) {
         refuseOptionsOfOneRun(options, "--sweep");
         return sweepCommand(options);
     }
+    if (!options.shard.empty()) throw BadInput(Problem{"--shard", "this option needs --sweep"});
     if (!options.csv.empty()) throw BadInput(Problem{"--csv", "this option needs --sweep"});
     if (answers) {
         refuseOptionsOfOneRun(options, answerOption);
@@ -79,12 +80,12 @@ int runCommand(const RunOptions& options) {
     TrainingOptions training = trainingOptions(spec, options.checkpoints);
     training.resumeNote = resumeNote;
     training.deviceNote = deviceNote;
-    if (const Study* stored = runsToRepeat(options.settings); stored && !resumed) {
-        const Report& earlier = stored->runs.front().report;
-        if (earlier.spec.data == spec.data && earlier.spec.seed == spec.seed && isFromFiles(spec.data) &&
-            !earlier.data.fingerprint.empty())
-            training.source = readingAsStored(training.source, earlier.data);
-    }
+    const Study* const stored = resumed ? nullptr : runsToRepeat(options.settings);
+    std::vector<InputPrint> inputs;
+    if (stored || output.json || !output.report.empty()) inputs = WatchedInputs({&spec, 1}, false).prints();
+    if (stored) requireStoredInputs(*stored, inputs, options.settings);
+    if (stored && repeatsData(stored->runs.front().report, spec) && !isSetAnew(options.settings, "data.path"))
+        training.source = readingAsStored(training.source, stored->runs.front().report.data);
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
@@ -94,16 +95,11 @@ int runCommand(const RunOptions& options) {
         control.stop();
     });
     RunOutputs outputs(output, recorded(spec));
+    outputs.reportInputs(std::move(inputs));
     outputs.attachDemoOf(settingsFile(options.settings.file));
     const TrainingOptions watched = outputs.watching(training);
-    TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
-                                 : trainAsSet(spec, control, outputs.events(), watched);
-    if (const Study* stored = runsToRepeat(options.settings))
-        if (std::string warning = changedDataWarning(stored->runs.front().report, result.report);
-            !warning.empty()) {
-            std::fprintf(stderr, "warning: %s\n", warning.c_str());
-            result.report.notices.push_back(std::move(warning));
-        }
+    const TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
+                                       : trainAsSet(spec, control, outputs.events(), watched);
     if (options.explain) interrupt.reset();  // the variants handle Ctrl-C themselves
     return outputs.finish(result, options.explain);
 }

@@ -167,6 +167,7 @@ int RunOutputs::finish(const TrainingResult& result, bool explains) {
     if (options_.json || !options_.report.empty()) {
         boost::json::object json = toJson(result.report);
         json["notices"] = boost::json::array(notices.begin(), notices.end());
+        if (!inputs_.empty()) json["inputs"] = toJson(inputs_);
         if (explanation) json["explanation"] = toJson(*explanation);
         report = prettyPrint(json);
     }

@@ -7,6 +7,7 @@
 #include "app/command_line/options.h"
 #include "app/command_line/terminal_progress.h"
 #include "engine/events/recording.h"
+#include "engine/studies/input_prints.h"
 #include "engine/training/coordinator/training_run.h"
 
 namespace rondo::cli {
@@ -34,6 +35,8 @@ class RunOutputs {
     explicit RunOutputs(const OutputOptions& options, WhenFull whenFull = WhenFull::Drop);
     /// The recording keeps the demo of this settings file, if it has one.
     void attachDemoOf(const std::string& file);
+    /// The report lists them, so that a repetition can tell if they have changed.
+    void reportInputs(std::vector<InputPrint> inputs) { inputs_ = std::move(inputs); }
     EventSink& events() { return *events_; }
     /// `training`, changed so that finish() learns of a checkpoint that could not be written.
     TrainingOptions watching(TrainingOptions training);
@@ -51,6 +54,7 @@ class RunOutputs {
     std::unique_ptr<Recorder> recorder_;
     std::optional<FanOut> events_;
     std::string checkpointProblem_;
+    std::vector<InputPrint> inputs_;
 };
 
 }  // namespace rondo::cli

@@ -67,17 +67,35 @@ void TerminalRuns::warnOfUnusedSettings(std::span<const RunSpec> specs, std::spa
     }
 }
 
-std::optional<OrderResult> TerminalRuns::awaitResult(std::int64_t id) {
+TerminalRuns::Results TerminalRuns::takeEnded() {
     std::unique_lock lock(mutex_);
-    ended_.wait(lock, [&] { return results_.contains(id); });
-    return std::move(results_.extract(id).mapped());
+    ended_.wait_for(lock, std::chrono::milliseconds(100), [this] { return !results_.empty(); });
+    return std::exchange(results_, {});
 }
 
 bool TerminalRuns::make(std::span<const RunOrder> orders, FunctionRef<std::string(std::size_t)> nameOf,
-                        FunctionRef<void(std::size_t, const OrderResult&)> onResult) {
+                        FunctionRef<void(std::size_t, const OrderResult&)> onResult,
+                        const RunArrivals& arrivals) {
     const std::int64_t first = nextId_;
     const bool mayTakeGpu = mayShareGpu(orders);
     for (const RunOrder& order : orders) pool_.add(nextId_++, order, mayTakeGpu);
+    Results arrived;
+    bool isDropped = false;
+    const auto awaitResult = [&](std::int64_t wanted) {
+        while (!arrived.contains(wanted) ||
+               (arrivals.isSaved && !arrivals.isSaved(static_cast<std::size_t>(wanted - first)))) {
+            for (auto& [id, result] : takeEnded()) {
+                if (result && !isDropped && arrivals.onEnd &&
+                    !arrivals.onEnd(static_cast<std::size_t>(id - first), *result)) {
+                    isDropped = true;
+                    for (std::int64_t other = nextId_; other-- > first;) pool_.cancel(other);
+                }
+                arrived.emplace(id, isDropped ? std::nullopt : std::move(result));
+            }
+            if (arrivals.onTick) arrivals.onTick();
+        }
+        return std::move(arrived.extract(wanted).mapped());
+    };
     // The outcome then overwrites the status line, which only a terminal allows.
     const bool status = !quiet_ && isatty(STDERR_FILENO) != 0;
     for (std::size_t run = 0; run < orders.size(); ++run) {

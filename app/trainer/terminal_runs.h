@@ -11,6 +11,16 @@
 
 namespace rondo::cli {
 
+/// Hears of each run as soon as it ends, which need not be in order.
+struct RunArrivals {
+    /// If it returns false, that run and all others that have not ended are dropped.
+    std::function<bool(std::size_t run, const OrderResult&)> onEnd;
+    /// Called several times a second meanwhile.
+    std::function<void()> onTick;
+    /// A run's line waits until this holds, so that whatever is printed is safe.
+    std::function<bool(std::size_t run)> isSaved;
+};
+
 /// Makes all runs of one command until Ctrl-C, and tells of them on standard error. Thread: one.
 class TerminalRuns {
   public:
@@ -23,12 +33,14 @@ class TerminalRuns {
     /// `onResult` gets the runs in order, apart from those that Ctrl-C has kept from beginning. Returns false
     /// after Ctrl-C.
     bool make(std::span<const RunOrder> orders, FunctionRef<std::string(std::size_t)> nameOf,
-              FunctionRef<void(std::size_t, const OrderResult&)> onResult);
+              FunctionRef<void(std::size_t, const OrderResult&)> onResult, const RunArrivals& arrivals = {});
     /// Prints each different warning once.
     void warn(const std::string& warning);
 
   private:
-    std::optional<OrderResult> awaitResult(std::int64_t id);
+    using Results = std::map<std::int64_t, std::optional<OrderResult>>;
+    /// Waits a moment if no run has ended since the last call.
+    Results takeEnded();
 
     const bool quiet_;
     std::set<std::string> warned_;
@@ -37,7 +49,7 @@ class TerminalRuns {
     std::atomic<bool> isStopped_ = false;
     std::mutex mutex_;
     std::condition_variable ended_;
-    std::map<std::int64_t, std::optional<OrderResult>> results_;  ///< that wait for those before them
+    Results results_;
     RunPool pool_;
     Interrupt interrupt_;
 };

@@ -59,7 +59,7 @@ void writeBands(CsvLines& lines, const Study& study) {
     for (const SweepGroup& group : table.groups()) {
         std::map<std::int64_t, std::map<Metric, Study::BandPoint>> byStep;
         for (const Metric metric : metrics)
-            for (const Study::BandPoint& point : study.bandOf(group, metric))
+            for (const Study::BandPoint& point : study.bandOf(group.finished, metric))
                 byStep[point.step][metric] = point;
         for (const auto& [step, points] : byStep) {
             writeTexts(lines, group.values);

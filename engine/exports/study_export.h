@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/base/names.h"
-#include "engine/studies/study.h"
+#include "engine/studies/study_grid.h"
 
 namespace rondo {
 
@@ -20,5 +20,9 @@ std::string studyCsv(const Study& study, StudyTable table);
 /// The score by round or step, with a band of one standard deviation. The values of the first key are curves,
 /// and each combination of the others has a plot. Throws BadInput if there are no scores, or too many curves.
 std::string studySvg(const Study& study);
+
+/// A table with booktabs' rules, and a caption.
+std::string studyLatex(const StudyGrid& grid);
+std::string studyMarkdown(const StudyGrid& grid);
 
 }  // namespace rondo

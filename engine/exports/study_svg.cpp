@@ -22,12 +22,6 @@ struct StudyPanel {
     std::vector<StudyCurve> curves = {};
 };
 
-/// The place of a text in a list, to which it is added if need be.
-std::size_t placeAmongTexts(std::vector<std::string>& texts, const std::string& text) {
-    if (!std::ranges::contains(texts, text)) texts.push_back(text);
-    return static_cast<std::size_t>(std::ranges::find(texts, text) - texts.begin());
-}
-
 double deviationOrZero(const Study::BandPoint& point) {
     return std::isfinite(point.deviation) ? point.deviation : 0;
 }
@@ -35,27 +29,35 @@ double deviationOrZero(const Study::BandPoint& point) {
 class StudyFigure {
   public:
     explicit StudyFigure(const Study& study) : study_(study) {
-        const auto scored = std::ranges::find(study.runs, RunState::Finished,
-                                              [](const Study::Run& run) { return run.report.status; });
-        if (scored != study.runs.end()) score_ = judgedScoreOf(scored->report);
-        const SweepTable table = study.table();
-        for (const SweepGroup& group : table.groups()) add(table.keysButSeed(), group);
+        const StudyGrid grid(study);
+        if (grid.rows.size() > kMaxPanels || grid.columns.size() > kMaxCurves)
+            throw BadInput(Problem{"--to", "a figure has room for " + std::to_string(kMaxPanels) +
+                                               " plots of " + std::to_string(kMaxCurves) +
+                                               " curves; use --to csv --table bands"});
+        if (isScore(grid.metric)) score_ = grid.metric;
+        if (study.keys.size() > (std::ranges::contains(study.keys, "seed") ? 1U : 0U)) legend_ = grid.columns;
+        for (std::size_t row = 0; row < grid.rows.size(); ++row) {
+            panels_.push_back({grid.rows[row]});
+            for (std::size_t column = 0; column < grid.columns.size(); ++column)
+                add(column, grid.at(row, column));
+        }
         if (lastStep_ == 0)
             throw BadInput(Problem{"--to", "no finished run has a test score to draw; use --to csv"});
     }
 
     std::string draw() {
-        drawTitle(page_, study_.runs.front().report.spec.name == RunSpec().name
+        // The name of the settings may be that of only one of the methods.
+        const std::string& name = study_.runs.front().report.spec.name;
+        const auto changesSubject = [](const std::string& key) {
+            return key == "name" || key.starts_with("algorithm");
+        };
+        drawTitle(page_, name == RunSpec().name || std::ranges::any_of(study_.keys, changesSubject)
                              ? infoOf(score_).label
-                             : study_.runs.front().report.spec.name);
+                             : name);
         if (hasBands_) writeLine("Lines are means over the seeds, and bands span ± one standard deviation.");
         if (unfinished_ > 0)
             writeLine("The means leave out " + counted(unfinished_, "run") + " that did not finish.");
-        for (std::size_t style = 0; style < legend_.size() && !legend_[style].empty(); ++style) {
-            page_.y += 18;
-            page_.body += straight(12, page_.y - 4, 44, page_.y - 4, penOf(style)) +
-                          svg::words(52, page_.y, shortened(legend_[style], kMaxLetters));
-        }
+        drawLegend();
         for (const StudyPanel& panel : panels_) drawPanel(panel);
         page_.y += 12;
         return page_.whole();
@@ -63,33 +65,20 @@ class StudyFigure {
 
   private:
     static constexpr double kLeft = SvgPage::kLeft, kWidth = SvgPage::kWidth - kLeft - 24, kHeight = 170;
-    static constexpr std::size_t kMaxLetters = 68, kMaxCurves = 12, kMaxPanels = 48;
+    static constexpr std::size_t kMaxCurves = 12, kMaxPanels = 48;
     static constexpr const char* kInk = "#1A1A1A";
     /// They stay apart with the common kinds of colour blindness.
     static constexpr std::array kColours{"#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#555555"};
 
-    void add(const std::vector<std::string>& keys, const SweepGroup& group) {
-        std::string title;
-        for (std::size_t key = 1; key < keys.size(); ++key) {
-            // A fair sweep's tuned rate follows from the other keys.
-            if (!study_.answer.empty() && keys[key] == "optimizer.learning_rate") continue;
-            title += (title.empty() ? "" : ", ") + keys[key] + " = " + group.values[key];
-        }
-        const std::size_t panel = placeAmongTexts(titles_, title);
-        const std::size_t style =
-            placeAmongTexts(legend_, keys.empty() ? "" : keys.front() + " = " + group.values.front());
-        if (panel >= kMaxPanels || style >= kMaxCurves)
-            throw BadInput(Problem{"--to", "a figure has room for " + std::to_string(kMaxPanels) +
-                                               " plots of " + std::to_string(kMaxCurves) +
-                                               " curves; use --to csv --table bands"});
-        if (panel == panels_.size()) panels_.push_back({title});
-        const StudyCurve& curve = panels_[panel].curves.emplace_back(style, study_.bandOf(group, score_));
+    void add(std::size_t style, const StudyCell& cell) {
+        const StudyCurve& curve =
+            panels_.back().curves.emplace_back(style, study_.bandOf(cell.finished, score_));
         for (const Study::BandPoint& point : curve.band) {
             lastStep_ = std::max(lastStep_, point.step);
             lowest_ = std::min(lowest_, point.mean - deviationOrZero(point));
         }
-        hasBands_ |= group.finished.size() > 1;
-        unfinished_ += group.rows.size() - group.finished.size();
+        hasBands_ |= cell.finished.size() > 1;
+        unfinished_ += cell.planned - std::min(cell.planned, cell.finished.size());
     }
 
     static std::string penOf(std::size_t style) {
@@ -98,6 +87,23 @@ class StudyFigure {
                R"(" stroke-width="2" stroke-dasharray=")" + kDashes[style % kDashes.size()] + '"';
     }
     void writeLine(const std::string& text) { page_.body += svg::words(12, page_.y += 20, text); }
+
+    /// Short names share a line.
+    void drawLegend() {
+        constexpr double kMargin = 12, kSample = 32, kGap = 8, kWideLetter = 9.5;
+        double x = SvgPage::kWidth;
+        for (std::size_t style = 0; style < legend_.size(); ++style) {
+            const double width =
+                kSample + 2 * kGap + kWideLetter * static_cast<double>(charactersIn(legend_[style]));
+            if (x + width > SvgPage::kWidth) {
+                x = kMargin;
+                page_.y += 20;
+            }
+            page_.body += straight(x, page_.y - 4, x + kSample, page_.y - 4, penOf(style)) +
+                          svg::words(x + kSample + kGap, page_.y, legend_[style]);
+            x += width;
+        }
+    }
 
     /// All plots share their axes, which end at a perfect score.
     double floorOfScores() const { return std::clamp(std::floor(10 * lowest_) / 10, 0.0, 0.9); }
@@ -160,8 +166,7 @@ class StudyFigure {
 
     void drawPanel(const StudyPanel& panel) {
         if (!panel.title.empty())
-            page_.body +=
-                svg::words(12, page_.y += 28, shortened(panel.title, kMaxLetters), R"(font-weight="bold")");
+            page_.body += svg::words(12, page_.y += 28, panel.title, R"(font-weight="bold")");
         page_.y += 14;
         drawAxes();
         for (const StudyCurve& curve : panel.curves) drawCurve(curve);
@@ -170,7 +175,7 @@ class StudyFigure {
 
     const Study& study_;
     Metric score_ = Metric::TestAccuracy;
-    std::vector<std::string> legend_, titles_;
+    std::vector<std::string> legend_;
     std::vector<StudyPanel> panels_;
     std::int64_t lastStep_ = 0;
     double lowest_ = 1;

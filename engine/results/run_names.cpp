@@ -36,6 +36,41 @@ bool haveSameStrategy(const RunSpec& a, const RunSpec& b) {
     return a.task == b.task && (serves(a) || a.algorithm.index() == b.algorithm.index());
 }
 
+/// "FedAvg", "SCAFFOLD", "FedProx + FedAdam"
+std::string federatedMethodOf(const FederatedAlgorithm& algorithm) {
+    constexpr std::array kByCorrection{"", "SCAFFOLD", "FedNova"};
+    constexpr std::array kByServer{"", "FedAvgM", "FedAdagrad", "FedAdam", "FedYogi"};
+    static_assert(kByServer.size() == std::variant_size_v<ServerRuleSpec>);
+    std::string title;
+    for (const std::string_view part :
+         {algorithm.proximalMu > 0 ? "FedProx" : "",
+          kByCorrection.at(static_cast<std::size_t>(algorithm.correction)),
+          algorithm.buffer > 0 ? "FedBuff" : "", kByServer[algorithm.server.index()]})
+        if (!part.empty()) title.append(title.empty() ? "" : " + ").append(part);
+    return title.empty() ? "FedAvg" : title;
+}
+
+/// `other` with the federated method of `spec`, so that the name of that method stands for the settings which
+/// turn it on. Empty if both have the same method, or if the question has its own words for these settings.
+std::optional<RunSpec> withMethodOf(const RunSpec& spec, RunSpec other, const ExampleQuestion& question) {
+    constexpr std::array kPaths{"algorithm.proximal_mu", "algorithm.correction", "algorithm.buffer",
+                                "algorithm.server.kind"};
+    const auto* own = std::get_if<FederatedAlgorithm>(&spec.algorithm);
+    auto* theirs = std::get_if<FederatedAlgorithm>(&other.algorithm);
+    const auto choosesMethod = [&](const ExampleControl& control) {
+        return std::ranges::contains(kPaths, control.path);
+    };
+    if (!own || !theirs || serves(spec) || serves(other) ||
+        federatedMethodOf(*own) == federatedMethodOf(*theirs) ||
+        std::ranges::any_of(question.controls, choosesMethod))
+        return std::nullopt;
+    if ((own->proximalMu > 0) != (theirs->proximalMu > 0)) theirs->proximalMu = own->proximalMu;
+    if ((own->buffer > 0) != (theirs->buffer > 0)) theirs->buffer = own->buffer;
+    if (own->server.index() != theirs->server.index()) theirs->server = own->server;
+    theirs->correction = own->correction;
+    return other;
+}
+
 std::string strategyPhrase(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     const std::string title = strategyTitle(spec);
@@ -213,7 +248,7 @@ std::vector<SettingDifference> unusualOptions(const RunSpec& spec) {
     const auto differencesTo = [&](const AlgorithmSpec& algorithm) {
         RunSpec usual = spec;
         usual.algorithm = algorithm;
-        return settingDifferences(usual, spec);
+        return settingDifferences(withMethodOf(spec, usual, {}).value_or(usual), spec);
     };
     const auto fromFile = differencesTo(alternativeAt<AlgorithmSpec>(spec.algorithm.index()));
     auto options = differencesTo(usualAlgorithm(spec.algorithm.index(), spec.workers));
@@ -296,7 +331,8 @@ RunSpec withClusterOfSimulation(RunSpec real, const RunSpec& spec) {
 /// The strategy comes first, then the place, then unequal workers and faults, and then the other settings.
 std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& compared,
                                           const ExampleQuestion& question = {}) {
-    const RunSpec other = withClusterOfSimulation(compared, spec);
+    const std::optional<RunSpec> ofOtherMethod = withMethodOf(spec, compared, question);
+    const RunSpec other = withClusterOfSimulation(ofOtherMethod.value_or(compared), spec);
     std::vector<RunDifference> all;
     const auto add = [&](std::string path, std::string phrase, bool isAbsence = false) {
         const auto control = std::ranges::find(question.controls, path, &ExampleControl::path);
@@ -305,7 +341,7 @@ std::vector<RunDifference> runDifferences(const RunSpec& spec, const RunSpec& co
         const bool isAlternative = control != question.controls.end() && control == question.controls.begin();
         all.push_back({std::move(path), std::move(phrase), isAbsence && !isAlternative});
     };
-    if (!haveSameStrategy(spec, other)) {
+    if (!haveSameStrategy(spec, other) || ofOtherMethod) {
         add("algorithm.kind", strategyPhrase(spec));
         all.back().path = kStrategyPath;
     }
@@ -428,7 +464,7 @@ std::string strategyTitle(const RunSpec& spec) {
                    [&](const MapReduceAlgorithm&) { return withVariant("MapReduce"); },
                    [&](const PipelineAlgorithm&) { return variant + " pipeline"; },
                    [](const HybridAlgorithm&) { return std::string("3D parallelism"); },
-                   [](const FederatedAlgorithm&) { return std::string("FedAvg"); },
+                   [](const FederatedAlgorithm& federated) { return federatedMethodOf(federated); },
                    [](const LargeBatchAlgorithm&) { return std::string("FedSGD"); },
                    [](const ZeroAlgorithm& zero) { return "ZeRO-" + std::to_string(zero.stage); },
                    [&](const LargeModelAlgorithm&) {

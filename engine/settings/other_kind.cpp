@@ -145,9 +145,10 @@ void setKind(json::value& settings, std::string_view typedPath, std::string_view
     std::set<std::string> kept;
     for (const auto& [key, words] : Described::in(path, specOf(settings, unread))) {
         const auto known = described.find(key);
-        if (known == described.end() || known->second != words || (usual && usual->implies(key))) continue;
+        if (known == described.end() || known->second != words) continue;
         for (const std::string_view name : {std::string_view(key), aliasOf(stem, key)})
-            if (const json::value* given = common.if_contains(name)) {
+            if (const json::value* given = common.if_contains(name);
+                given && !(usual && usual->replaces(key, *given))) {
                 place->as_object()[name] = *given;
                 kept.emplace(name);
             }

@@ -26,8 +26,29 @@ constexpr AcceptedName kAcceptedNames[]{
     {kAlgorithmStem, "FedSGD", "large_batch"},
     {kAlgorithmStem, "FedAvg", "federated",
      R"({"server": {"kind": "average"}, "proximal_mu": 0, "correction": "none", "buffer": 0})"},
-    {kAlgorithmStem, "SCAFFOLD", "federated", R"({"correction": "scaffold"})"},
-    {kAlgorithmStem, "FedNova", "federated", R"({"correction": "fednova"})"},
+    {kAlgorithmStem, "FedProx", "federated",
+     R"({"server": {"kind": "average"}, "proximal_mu": 0.01, "correction": "none", "buffer": 0})", "{}",
+     "proximal_mu"},
+    {kAlgorithmStem, "SCAFFOLD", "federated",
+     R"({"server": {"kind": "average"}, "proximal_mu": 0, "correction": "scaffold", "buffer": 0})"},
+    {kAlgorithmStem, "FedNova", "federated",
+     R"({"server": {"kind": "average"}, "proximal_mu": 0, "correction": "fednova", "buffer": 0})"},
+    {kAlgorithmStem, "FedBuff", "federated",
+     R"({"server": {"kind": "average"}, "proximal_mu": 0, "correction": "none", "buffer": 2})", "{}",
+     "buffer"},
+    {kAlgorithmStem, "FedAvgM", "federated",
+     R"({"server": {"kind": "momentum"}, "proximal_mu": 0, "correction": "none", "buffer": 0})", "{}",
+     "server"},
+    {kAlgorithmStem, "FedAdagrad", "federated",
+     R"({"server": {"kind": "adagrad"}, "proximal_mu": 0, "correction": "none", "buffer": 0})", "{}",
+     "server"},
+    {kAlgorithmStem, "FedAdam", "federated",
+     R"({"server": {"kind": "adam"}, "proximal_mu": 0, "correction": "none", "buffer": 0})", "{}", "server"},
+    {kAlgorithmStem, "FedYogi", "federated",
+     R"({"server": {"kind": "yogi"}, "proximal_mu": 0, "correction": "none", "buffer": 0})", "{}", "server"},
+    {kAlgorithmStem, "GPipe", "pipeline", R"({"schedule": "gpipe"})"},
+    {kAlgorithmStem, "1F1B", "pipeline", R"({"schedule": "1f1b"})"},
+    {kAlgorithmStem, "PipeDream", "pipeline", R"({"schedule": "pipedream"})"},
     {kPipelineStem, "AFAB", "gpipe"},
     {kPipelineStem, "ZB1P", "zb_h1"},
     {kPipelineStem, "ScheduleGPipe", "gpipe"},
@@ -62,16 +83,7 @@ constexpr SuggestedName kSuggestedNames[]{
     {kAlgorithmStem, "ring_all_reduce", "algorithm.kind=all_reduce algorithm.collective=ring"},
     {kAlgorithmStem, "SSP", "algorithm.kind=parameter_server algorithm.mode=stale",
      ", and choose algorithm.staleness"},
-    {kAlgorithmStem, "FedProx", "algorithm.kind=federated", ", and choose algorithm.proximal_mu"},
-    {kAlgorithmStem, "FedBuff", "algorithm.kind=federated", ", and choose algorithm.buffer"},
     {kAlgorithmStem, "HierFAVG", "algorithm.kind=federated", ", and choose algorithm.site_rounds"},
-    {kAlgorithmStem, "FedAvgM", "algorithm.kind=federated algorithm.server.kind=momentum"},
-    {kAlgorithmStem, "FedAdagrad", "algorithm.kind=federated algorithm.server.kind=adagrad"},
-    {kAlgorithmStem, "FedAdam", "algorithm.kind=federated algorithm.server.kind=adam"},
-    {kAlgorithmStem, "FedYogi", "algorithm.kind=federated algorithm.server.kind=yogi"},
-    {kAlgorithmStem, "GPipe", "algorithm.kind=pipeline algorithm.schedule=gpipe"},
-    {kAlgorithmStem, "1F1B", "algorithm.kind=pipeline algorithm.schedule=1f1b"},
-    {kAlgorithmStem, "PipeDream", "algorithm.kind=pipeline algorithm.schedule=pipedream"},
     {"algorithm.outer.kind=", "DiLoCo", "algorithm.outer.kind=nesterov optimizer.kind=adamw"},
     {kPipelineStem, "ScheduleLoopedBFS", "algorithm.schedule=manual", kFromTorchCsv},
     {kPipelineStem, "LoopedBFS", "algorithm.schedule=manual", kFromTorchCsv},
@@ -109,19 +121,37 @@ bool hasMemberNamed(const boost::json::object& object, std::string_view key) {
     return std::ranges::any_of(object, [&](const auto& member) { return sameName(member.key(), key); });
 }
 
+/// Also within the objects that both have, so that FedAdam stays Adam if only its learning rate is given.
+void addMissingMembers(const boost::json::object& members, boost::json::object& given) {
+    for (const auto& [key, member] : members) {
+        auto* const own =
+            std::ranges::find_if(given, [&](const auto& one) { return sameName(one.key(), key); });
+        if (own == given.end())
+            given[key] = member;
+        else if (member.is_object() && own->value().is_object())
+            addMissingMembers(member.get_object(), own->value().get_object());
+    }
+}
+
 }  // namespace
 
 boost::json::object AcceptedName::completed(boost::json::object given) const {
     for (const std::string_view text : {implied, defaults}) {
         const boost::json::value members = boost::json::parse(text);
-        for (const auto& [key, member] : members.as_object())
-            if (!hasMemberNamed(given, key)) given[key] = member;
+        addMissingMembers(members.as_object(), given);
     }
     return given;
 }
 
-bool AcceptedName::implies(std::string_view key) const {
-    return hasMemberNamed(boost::json::parse(implied).as_object(), key);
+bool AcceptedName::replaces(std::string_view key, const boost::json::value& given) const {
+    const boost::json::object members = boost::json::parse(implied).as_object();
+    if (!sameName(key, tunable)) return hasMemberNamed(members, key);
+    const boost::json::value& usual = members.at(tunable);
+    if (!usual.is_object()) return !given.is_number() || given.to_number<double>() == 0;
+    const boost::json::value* kind = given.is_object() ? given.get_object().if_contains("kind") : nullptr;
+    return !kind || !kind->is_string() ||
+           !(sameName(kind->get_string(), usual.at("kind").get_string()) ||
+             sameName(kind->get_string(), name));
 }
 
 std::span<const AcceptedName> acceptedNames() {

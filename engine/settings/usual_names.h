@@ -20,10 +20,14 @@ struct AcceptedName {
     std::string_view implied = "{}";
     /// Like `implied`, but only defaults: a change of kind keeps the values that were there before.
     std::string_view defaults = "{}";
+    /// The implied member with the method's own parameters. A change of kind keeps it if it has the method
+    /// turned on already.
+    std::string_view tunable = {};
 
     /// `given`, with the implied and default members that it lacks.
     boost::json::object completed(boost::json::object given) const;
-    bool implies(std::string_view key) const;
+    /// True if a change to this kind drops the value that this member has had.
+    bool replaces(std::string_view key, const boost::json::value& given) const;
 };
 std::span<const AcceptedName> acceptedNames();
 /// Null if there is none. Names match as people type them, also after a module such as "torch.optim.".

@@ -241,17 +241,19 @@ std::shared_ptr<const Dataset> readAsTrained(
     // Releases up to 0.3 shuffled the private rows of all clients together.
     if (auto* table = std::get_if<CsvData>(&data); table && schema->poolsPrivateRows())
         table->use.pooledRows = true;
+    bool wasRefused = false;
     const auto readIfSame = [&](const auto& settings) -> std::shared_ptr<const Dataset> {
         try {
             const auto found = read(settings());
             return dataChanges(*schema, found->schema).empty() ? found : nullptr;
         } catch (const BadInput&) {
+            wasRefused = true;
             return nullptr;  // the caller hears about the present reading instead
         }
     };
     if (schema->testSet) {
         auto followed = readIfSame([&] { return asRecorded(data, *schema); });
-        if (!followed) followed = readIfSame([&] { return asRecorded(withFormerEncoding(data), *schema); });
+        if (wasRefused) followed = readIfSame([&] { return asRecorded(withFormerEncoding(data), *schema); });
         return followed ? followed : read(data);
     }
     if (!isFromFiles(data)) return read(data);

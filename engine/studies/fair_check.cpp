@@ -42,19 +42,26 @@ std::vector<FairLook> looksOf(const FairRules& rules, bool namesWinner) {
     return {kFairLooks.begin(), kFairLooks.end()};
 }
 
-/// The first `seeds` results of `spec`; empty if some are still `missing`.
-std::optional<RunOutcome> outcomeOverSeeds(const RunSpec& spec, int seeds, const FairRules& rules,
+std::vector<RunSpec> seededRuns(const RunSpec& spec, int seeds, const FairRules& rules) {
+    std::vector<RunSpec> runs(static_cast<std::size_t>(seeds));
+    for (std::size_t repeat = 0; repeat < runs.size(); ++repeat) {
+        runs[repeat] = repeatOf(spec, static_cast<int>(repeat));
+        if (!rules.givenSeeds.empty()) runs[repeat].seed = rules.givenSeeds[repeat];
+    }
+    return runs;
+}
+
+/// The results of one alternative's runs; empty if some are still `missing`.
+std::optional<RunOutcome> outcomeOverSeeds(std::span<const RunSpec> runs, const FairRules& rules,
                                            const KnownRuns& known, std::vector<RunOrder>& missing) {
     std::vector<RunOutcome> repeats;
-    for (int repeat = 0; repeat < seeds; ++repeat) {
-        RunSpec seeded = repeatOf(spec, repeat);
-        if (!rules.givenSeeds.empty()) seeded.seed = rules.givenSeeds[static_cast<std::size_t>(repeat)];
+    for (const RunSpec& seeded : runs) {
         if (const RunOutcome* run = known.of(seeded))
             repeats.push_back(*run);
         else
             addOnce(missing, {seeded, purposeFor(rules.measure)});
     }
-    if (std::ssize(repeats) < seeds) return std::nullopt;
+    if (repeats.size() < runs.size()) return std::nullopt;
     RunOutcome outcome = repeats.front();
     outcome.repeats.assign(repeats.begin() + 1, repeats.end());
     return outcome;
@@ -98,6 +105,7 @@ FairCheck checkFairly(std::span<const RunSpec> alternatives, const FairRules& ru
     const std::optional<Metric> metric = mayTune ? learningMetricIn(rules.measure) : std::nullopt;
     FairCheck check;
     if (alternatives.empty()) return check;
+    check.raced.resize(alternatives.size());
     const std::vector<FairLook> looks = looksOf(rules, metric.has_value());
     std::int64_t tuningSeed = tuningSeedOf(alternatives.front());
     while (std::ranges::contains(rules.givenSeeds, tuningSeed)) ++tuningSeed;
@@ -113,8 +121,8 @@ FairCheck checkFairly(std::span<const RunSpec> alternatives, const FairRules& ru
         check.outcomes.clear();
         for (std::size_t i = 0; i < alternatives.size(); ++i) {
             if (!searches[i].missing.empty()) continue;
-            auto outcome = outcomeOverSeeds(withTunedRate(alternatives[i], searches[i].rate), look.seeds,
-                                            rules, known, check.missing);
+            check.raced[i] = seededRuns(withTunedRate(alternatives[i], searches[i].rate), look.seeds, rules);
+            auto outcome = outcomeOverSeeds(check.raced[i], rules, known, check.missing);
             if (!outcome) continue;
             if (searches[i].isTuned) outcome->tunedFrom = configuredRate(alternatives[i]);
             outcome->significance = look.significance / static_cast<double>(rules.races);

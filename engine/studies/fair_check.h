@@ -36,6 +36,8 @@ struct FairCheck {
     std::vector<RunOrder> missing = {};     ///< to run next, in any order
     std::vector<RunOutcome> outcomes = {};  ///< one for each alternative, once nothing is missing
     std::size_t runsLeft = 0;               ///< an estimate, since the results decide what else is tried
+    /// By alternative: its runs on the test set so far, including the missing ones.
+    std::vector<std::vector<RunSpec>> raced = {};
 };
 
 /// Tunes each alternative's learning rate (rate_search.h), and then runs them all with the same seeds. If the

@@ -81,22 +81,24 @@ std::string whyNotRepeatable(const Report& report) {
 std::optional<Study> runsToRepeatIn(const std::string& file) {
     std::optional<Study> study =
         isRecordingOfRun(file) ? Study{.runs = {recordedRunToRepeat(file)}} : readStudy(file);
-    if (!study) return std::nullopt;
-    for (std::size_t i = 0; i < study->runs.size(); ++i) {
-        const std::string why = whyNotRepeatable(study->runs[i].report);
-        const std::string run =
-            study->isSweep() ? "run " + std::to_string(i + 1) + " of this sweep" : "this run";
-        if (!why.empty())
-            throw BadInput(Problem{file, std::string(run).append(" cannot be repeated: ") + why});
-    }
+    if (study && !study->isSweep()) requireRepeatable(*study, file);
     return study;
 }
 
-std::string changedDataWarning(const Report& earlier, const Report& again) {
-    const std::string &before = earlier.data.fingerprint, &now = again.data.fingerprint;
-    const bool readsAlike = earlier.spec.data == again.spec.data && earlier.spec.seed == again.spec.seed;
-    if (!readsAlike || before.empty() || now.empty() || before == now) return {};
-    return "The data differs from that of the stored run, so the results differ too.";
+void requireRepeatable(const Study& study, const std::string& file) {
+    for (std::size_t i = 0; i < study.runs.size(); ++i) {
+        const std::string why = whyNotRepeatable(study.runs[i].report);
+        const std::string run =
+            study.isSweep() ? "run " + std::to_string(i + 1) + " of this sweep" : "this run";
+        if (!why.empty())
+            throw BadInput(Problem{file, std::string(run).append(" cannot be repeated: ") + why});
+    }
+}
+
+bool repeatsData(const Report& earlier, const RunSpec& again) {
+    const RunSpec& before = earlier.spec;
+    return isFromFiles(again.data) && !earlier.data.fingerprint.empty() && dataOf(before) == dataOf(again) &&
+           before.seed == again.seed && before.weights == again.weights && before.distill == again.distill;
 }
 
 }  // namespace rondo

@@ -13,10 +13,12 @@ namespace rondo {
 std::string whyNotRepeatable(const Report& report);
 
 /// The runs of a report, a sweep's report or a recording; empty for any other file. Throws BadInput if it is
-/// damaged, or if one of its runs cannot be repeated.
+/// damaged, or has a single run that cannot be repeated.
 std::optional<Study> runsToRepeatIn(const std::string& file);
+/// Throws BadInput if one of its runs cannot be repeated.
+void requireRepeatable(const Study& study, const std::string& file);
 
-/// A warning if the data files no longer hold what the `earlier` run was trained on; otherwise empty.
-std::string changedDataWarning(const Report& earlier, const Report& again);
+/// True if a run with these settings must find the samples that the `earlier` one has read from files.
+bool repeatsData(const Report& earlier, const RunSpec& again);
 
 }  // namespace rondo

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ struct RunOrder {
     std::string recording = {};
     std::string lastWeights = {};  ///< as the window keeps them beside a recording
     std::string model = {};        ///< as --weights writes it
+    /// Of the stored run that it repeats, whose data and test set it must have. Null for a new run.
+    std::shared_ptr<const DataSchema> storedData = {};
 };
 
 /// The purpose of a run that gives these metrics.

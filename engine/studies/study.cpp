@@ -9,9 +9,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/mean_and_deviation.h"
 #include "engine/base/text_file.h"
-#include "engine/base/version.h"
 #include "engine/results/example_question.h"
-#include "engine/settings/run_spec_json.h"
 #include "engine/stored/stored_settings.h"
 #include "engine/studies/learning_curves.h"
 #include "engine/studies/sweep.h"
@@ -27,7 +25,8 @@ bool isReportOfRun(const boost::json::value& json) {
 Study::Run studyRunOf(const boost::json::value& report) {
     return {{},
             readReport(boost::json::serialize(report)).value_or(Report{}),
-            settingsOfReport(report.get_object())};
+            settingsOfReport(report.get_object()),
+            report};
 }
 
 /// Reports that do not list their keys have them in each row of their table, before its first metric.
@@ -41,16 +40,48 @@ std::vector<std::string> keysOfSweep(const boost::json::value& report, const boo
     return keys;
 }
 
-std::string asSweptValue(const boost::json::value& value) {
-    if (value.is_string()) return std::string(value.get_string());
-    // Only prettyPrint() writes 0.1 as people do.
-    std::string text;
-    bool startsLine = false;
-    for (const char c : prettyPrint(value)) {
-        startsLine = c == '\n' || (startsLine && c == ' ');
-        if (!startsLine) text += c;
+void readOtherRuns(const boost::json::object& json, Study& study) {
+    const boost::json::value* others = json.if_contains("other_runs");
+    if (!others || !others->is_array()) return;
+    for (const boost::json::value& other : others->get_array()) {
+        const boost::json::value* report =
+            other.is_object() ? other.get_object().if_contains("report") : nullptr;
+        constexpr auto kNames = namesOf(RunPurpose{});
+        const auto purpose = std::ranges::find(kNames, presetText(other, "purpose"));
+        if (!report || !isReportOfRun(*report) || purpose == kNames.end()) continue;  // it is made again
+        study.otherRuns.push_back(studyRunOf(*report));
+        study.otherRuns.back().purpose = static_cast<RunPurpose>(purpose - kNames.begin());
     }
-    return text;
+}
+
+/// Call it after the runs have been read. False if the report is damaged.
+bool readPlan(const boost::json::object& json, Study& study) {
+    if (!json.contains("plan")) {
+        std::vector<StudyPlan::ListedRun> listed;
+        listed.reserve(study.runs.size());
+        for (const Study::Run& run : study.runs) listed.push_back({run.values, run.settings});
+        study.plan = StudyPlan::listing(study.keys, std::move(listed));
+        return true;
+    }
+    std::optional<StudyPlan> plan = StudyPlan::in(json);
+    const auto isInTable = [&](const std::string& key) { return std::ranges::contains(study.keys, key); };
+    if (!plan || !std::ranges::all_of(plan->keys(), isInTable) ||
+        (!plan->isFair && plan->keys() != study.keys))
+        return false;
+    study.plan = *std::move(plan);
+    readOtherRuns(json, study);
+    if (study.plan.isFair) {
+        const boost::json::value* missing = json.if_contains("missing_runs");
+        if (!missing || !missing->is_int64() || missing->get_int64() < 0) return false;
+        study.missing = static_cast<std::size_t>(missing->get_int64());
+        return true;
+    }
+    const std::size_t all = study.plan.values().size();
+    for (std::size_t run = 0; run < all; ++run) study.missing += study.plan.shard.has(run) ? 1 : 0;
+    const auto settled =
+        static_cast<std::size_t>(std::ranges::count_if(study.runs, isSettled, &Study::Run::report));
+    study.missing -= std::min(study.missing, settled);
+    return true;
 }
 
 Study readSweep(const std::string& file, const boost::json::value& json) {
@@ -61,9 +92,16 @@ Study readSweep(const std::string& file, const boost::json::value& json) {
     const boost::json::array* table = json.at("table").if_array();
     if (!reports || !table || reports->size() != table->size())
         throw refuse("is damaged: its table does not have one row for each run");
-    if (reports->empty()) throw refuse("has no runs");
+    const boost::json::object& members = json.get_object();
+    if (const boost::json::value* format = members.if_contains(kStudyFormatKey);
+        format && *format != kStudyFormat)
+        throw refuse("has a format that only a newer Rondo can read");
+    if (reports->empty() && !members.contains("plan")) throw refuse("has no runs");
     if (reports->size() > kMostSweepRuns) throw refuse("has more than " + counted(kMostSweepRuns, "run"));
-    Study study{.answer = presetText(json, "answer")};
+    Study study{.keys = presetTexts(json, "keys"),
+                .answer = presetText(json, "answer"),
+                .inputs = inputPrintsIn(json),
+                .replaces = presetText(json, "replaces")};
     for (std::size_t i = 0; i < reports->size(); ++i) {
         const boost::json::object* row = (*table)[i].if_object();
         const std::string run = "run " + std::to_string(i + 1);
@@ -75,9 +113,11 @@ Study readSweep(const std::string& file, const boost::json::value& json) {
         for (const std::string& key : study.keys) {
             if (!row->contains(key))
                 throw refuse(std::string("is damaged: ").append(run).append(" has no value for ") + key);
-            study.runs.back().values.push_back(asSweptValue(row->at(key)));
+            study.runs.back().values.push_back(sweptText(row->at(key)));
         }
     }
+    if (!readPlan(members, study))
+        throw refuse("is damaged: its plan cannot be read, or does not fit its runs");
     return study;
 }
 
@@ -97,18 +137,23 @@ bool Study::countsRounds() const {
     return std::ranges::all_of(runs, [](const Run& run) { return traitsOf(run.report.spec).hasClients(); });
 }
 
-std::vector<Study::BandPoint> Study::bandOf(const SweepGroup& group, Metric metric) const {
+std::vector<Study::BandPoint> Study::bandOf(std::span<const std::size_t> chosen, Metric metric) const {
     std::map<std::int64_t, std::vector<double>> byStep;
-    for (const std::size_t run : group.finished)
+    for (const std::size_t run : chosen)
         for (const HistoryEntry& entry : runs[run].report.history)
             if (const auto value = valueIn(entry, metric); value && std::isfinite(*value))
                 byStep[entry.step].push_back(*value);
     std::vector<BandPoint> band;
     for (const auto& [step, values] : byStep) {
         const auto [mean, deviation] = MeanAndDeviation::of(values);
-        if (values.size() == group.finished.size()) band.push_back({step, mean, deviation});
+        if (values.size() == chosen.size()) band.push_back({step, mean, deviation});
     }
     return band;
+}
+
+bool isSettled(const Report& report) {
+    return report.status == RunState::Finished ||
+           (report.status == RunState::Failed && report.parameters > 0);
 }
 
 bool looksLikeReport(const std::string& file) {
@@ -121,7 +166,8 @@ bool looksLikeReport(const std::string& file) {
     if (first == std::string::npos || head[first] != '{') return false;
     // No settings have these keys, and a shared cluster's report has neither history nor weights.
     const auto hasKey = [&](const std::string& key) { return head.contains('"' + key + "\":"); };
-    return hasKey("history") || (hasKey("spec") && hasKey("weights_sha256"));
+    return hasKey("history") || hasKey(std::string(kStudyFormatKey)) ||
+           (hasKey("spec") && hasKey("weights_sha256"));
 }
 
 std::optional<Study> readStudy(const std::string& file) {
@@ -131,37 +177,11 @@ std::optional<Study> readStudy(const std::string& file) {
     if (!json)
         throw BadInput(
             Problem{file, "this report is damaged or incomplete at byte " + std::to_string(json.at)});
-    if (isReportOfRun(json.value)) return Study{.runs = {studyRunOf(json.value)}};
+    if (isReportOfRun(json.value))
+        return Study{.runs = {studyRunOf(json.value)}, .inputs = inputPrintsIn(json.value)};
     if (!json.value.get_object().contains("runs") || !json.value.get_object().contains("table"))
         throw BadInput(Problem{file, "this is neither the report of a run nor that of a sweep"});
     return readSweep(file, json.value);
-}
-
-boost::json::object sweepReportOf(const SweepTable& table, boost::json::array reports) {
-    boost::json::object json;
-    json["runs"] = std::move(reports);
-    json["table"] = table.json();
-    json["groups"] = table.groupsJson();
-    json["keys"] = boost::json::array(table.keys().begin(), table.keys().end());
-    json[kVersionKey] = programVersion();
-    return json;
-}
-
-Study joinedStudies(std::span<const std::string> files, std::span<const Study> studies) {
-    Study all{.keys = {"file"}};
-    for (const Study& study : studies)
-        for (const std::string& key : study.keys)
-            if (!std::ranges::contains(all.keys, key)) all.keys.push_back(key);
-    for (std::size_t i = 0; i < studies.size(); ++i)
-        for (const Study::Run& run : studies[i].runs) {
-            std::vector<std::string> values(all.keys.size(), "-");
-            values.front() = files[i];
-            for (std::size_t key = 0; key < run.values.size(); ++key)
-                values[static_cast<std::size_t>(std::ranges::find(all.keys, studies[i].keys[key]) -
-                                                all.keys.begin())] = run.values[key];
-            all.runs.push_back({std::move(values), run.report});
-        }
-    return all;
 }
 
 }  // namespace rondo

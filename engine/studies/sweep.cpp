@@ -4,8 +4,11 @@
 #include <charconv>
 #include <cstdint>
 #include <optional>
+#include <ranges>
+#include <set>
 #include <string_view>
 
+#include "engine/base/json/read_json.h"
 #include "engine/base/typed_input.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/stored/released_names.h"
@@ -82,6 +85,10 @@ std::string oneNumberOrTwo(const std::string& before, const std::string& after) 
            "." + after + " for the number";
 }
 
+bool isSameSetting(const std::string& a, const std::string& b) {
+    return sameName(releasedPath(a), releasedPath(b));
+}
+
 Problem tooMany() {
     return {kOption, "the sweep has more than " + std::to_string(kMostSweepRuns) +
                          " runs; use fewer values, or sweep one key at a time"};
@@ -113,27 +120,65 @@ Result<Sweep::Axis> Sweep::parseAxis(const std::string& text) {
             axis.values.push_back(std::to_string(value));
     }
     if (axis.values.size() > kMostSweepRuns) return tooMany();
-    std::vector<std::string> sorted = axis.values;
+    auto sorted = axis.values | std::views::transform(canonicalValue) | std::ranges::to<std::vector>();
     std::sort(sorted.begin(), sorted.end());
     const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
     if (twice != sorted.end()) return wrong(*twice + " is given twice" + commaHint(axis.values));
     return axis;
 }
 
-Result<Sweep> Sweep::parse(std::span<const std::string> axes) {
+std::string sweptText(const boost::json::value& value) {
+    if (value.is_string()) return std::string(value.get_string());
+    // Only prettyPrint() writes 0.1 as people do.
+    std::string text;
+    bool startsLine = false;
+    for (const char c : prettyPrint(value)) {
+        startsLine = c == '\n' || (startsLine && c == ' ');
+        if (!startsLine) text += c;
+    }
+    return text;
+}
+
+std::string canonicalValue(const std::string& text) {
+    const JsonText read = readJson(text);
+    return read ? sweptText(read.value) : text;
+}
+
+Result<Sweep> Sweep::of(std::vector<Axis> axes) {
     Sweep sweep;
     std::size_t runs = 1;
+    for (Axis& axis : axes) {
+        for (const Axis& other : sweep.axes_)
+            if (isSameSetting(other.key, axis.key)) return Problem{kOption, axis.key + " is given twice"};
+        if (axis.values.empty()) return Problem{kOption, axis.key + " has no values"};
+        runs *= axis.values.size();
+        if (runs > kMostSweepRuns) return tooMany();
+        sweep.axes_.push_back(std::move(axis));
+    }
+    return sweep;
+}
+
+Result<Sweep> Sweep::parse(std::span<const std::string> axes) {
+    std::vector<Axis> all;
     for (const std::string& text : axes) {
         auto axis = parseAxis(text);
         if (!axis) return axis.problems();
-        for (const Axis& other : sweep.axes_)
-            if (sameName(releasedPath(other.key), releasedPath(axis->key)))
-                return Problem{kOption, axis->key + " is given twice"};
-        runs *= axis->values.size();  // both factors are at most 10,000
-        if (runs > kMostSweepRuns) return tooMany();
-        sweep.axes_.push_back(*std::move(axis));
+        all.push_back(*std::move(axis));
     }
-    return sweep;
+    return of(std::move(all));
+}
+
+Result<Sweep> Sweep::extendedBy(const Sweep& more) const {
+    std::vector<Axis> all = axes_;
+    for (const Axis& added : more.axes_) {
+        auto own =
+            std::ranges::find_if(all, [&](const Axis& axis) { return isSameSetting(axis.key, added.key); });
+        if (own == all.end()) own = all.insert(own, {added.key, {}});
+        std::set<std::string> known(std::from_range, own->values | std::views::transform(canonicalValue));
+        for (const std::string& value : added.values)
+            if (known.insert(canonicalValue(value)).second) own->values.push_back(value);
+    }
+    return of(std::move(all));
 }
 
 std::size_t Sweep::runs() const {
@@ -167,7 +212,16 @@ std::string Sweep::nameOf(std::size_t run) const {
     return nameOfSweptRun(keys(), valuesOf(run));
 }
 
-Result<std::vector<RunSpec>> Sweep::specsFrom(const boost::json::value& settings) const {
+Result<boost::json::value> Sweep::settingsWith(boost::json::value settings,
+                                               std::span<const std::string> values) const {
+    Result<boost::json::value> changed = std::move(settings);
+    for (std::size_t i = 0; i < axes_.size() && changed; ++i)
+        changed = withAssignment(std::move(changed).value(), axes_[i].key + "=" + values[i]);
+    return changed;
+}
+
+Result<std::vector<RunSpec>> Sweep::specsFrom(const boost::json::value& settings,
+                                              const std::string& folder) const {
     std::vector<RunSpec> specs;
     Problems problems;
     std::size_t refused = 0;
@@ -175,13 +229,9 @@ Result<std::vector<RunSpec>> Sweep::specsFrom(const boost::json::value& settings
     std::string hints;
     for (const Axis& axis : axes_) hints += commaHint(axis.values);
     const auto specOf = [&](std::size_t run) -> Result<RunSpec> {
-        Result<boost::json::value> changed = settings;
-        const auto values = valuesOf(run);
-        for (std::size_t i = 0; i < axes_.size(); ++i) {
-            changed = withAssignment(*changed, axes_[i].key + "=" + values[i]);
-            if (!changed) return changed.problems();
-        }
-        return runSpecFrom(*changed);
+        const auto changed = settingsWith(settings, valuesOf(run));
+        if (!changed) return changed.problems();
+        return runSpecFrom(folder.empty() ? *changed : withPathsFrom(*changed, folder));
     };
     for (std::size_t run = 0; run < all; ++run) {
         auto spec = specOf(run);

@@ -1,5 +1,9 @@
-// Sets of runs in the window: their one process, and a sweep's report in Compare.
+// Sets of runs in the window: their one process, and studies.
 #include <QJsonArray>
+#include <QLabel>
+#include <QPushButton>
+#include <QSpinBox>
+#include <QTableWidget>
 #include <QTest>
 #include <csignal>
 
@@ -13,8 +17,6 @@
 #include "ui/pages/lab/answer_view.h"
 #include "ui/run/sources/background_runs.h"
 #include "ui/views/comparison/learning_plots.h"
-#include "ui/views/panels/comparison_model.h"
-#include "ui/views/panels/comparison_panel.h"
 
 namespace tst_studies {
 
@@ -110,7 +112,7 @@ class TestStudies final : public QObject {
         QCOMPARE(failures, 2);
     }
 
-    void aSweepsReport_opensInCompare_withBands() {
+    void aSweepsReport_opensAsATable_andGrows() {
         const WindowFolder folder(kEngine);
         const QTemporaryDir files;
         const QString file = files.filePath("study.json");
@@ -132,28 +134,53 @@ class TestStudies final : public QObject {
         window->resize(1366, 768);
         window->show();
         QVERIFY(QTest::qWaitForWindowExposed(window.get()));
-        for (int time = 0; time < 2; ++time) window->findChild<SettingsFiles*>()->open(file, false);
-        auto* panel = window->findChild<ComparisonPanel*>();
-        const ComparisonModel& model = panel->model();
-        QCOMPARE(model.rowCount({}), 12 + 4);
-        const int column = ComparisonModel::FirstMetric + static_cast<int>(Metric::TestAccuracy);
+        window->openFile(file);
+        QTRY_VERIFY(window->findChild<QTableWidget*>("studyTable"));
+        const auto* table = window->findChild<QTableWidget*>("studyTable");
+        const auto* status = window->findChild<QLabel*>("studyStatus");
+        auto* start = window->findChild<QPushButton*>("studyStart");
+        QTRY_COMPARE(status->text(), QStringLiteral("Complete: 12 runs"));
+        QCOMPARE(window->document().validSpec().stop.rounds, 4);
         for (int group = 0; group < 4; ++group) {
             const QJsonValue accuracy = swept.json()["groups"][group]["test_accuracy"];
-            const QStringList shown =
-                model.index(12 + group, column).data().toString().remove('%').split("±");
+            const QStringList shown = table->item(group % 2, 1 + group / 2)->text().remove('%').split("±");
             QVERIFY(std::abs(shown.at(0).toDouble() - 100 * accuracy["mean"].toDouble()) < 0.06);
             QVERIFY(std::abs(shown.at(1).toDouble() - 100 * accuracy["std"].toDouble()) < 0.06);
         }
-        const auto* plots = window->findChild<AnswerView*>()->findChild<LearningPlots*>();
-        QTRY_VERIFY(plots->isVisible());
-        QCOMPARE(plots->overSamples().spec().series.size(), 4U);
-        const ChartSeries& last = plots->overSamples().spec().series.back();
-        QCOMPARE(last.name, QStringLiteral("SCAFFOLD · Concentration (α) 5"));
-        const QJsonValue accuracy = swept.json()["groups"][3]["test_accuracy"];
+        const ChartSeries& last = window->findChild<LineChart*>("studyCurves")->spec().series.back();
+        QCOMPARE(last.name, QStringLiteral("SCAFFOLD"));
+        const QJsonValue accuracy = swept.json()["groups"][2]["test_accuracy"];
         QCOMPARE(last.values.back(), accuracy["mean"].toDouble());
         QCOMPARE(last.low.back(), accuracy["mean"].toDouble() - accuracy["std"].toDouble());
+        QVERIFY(!start->isVisible());
         QCOMPARE(textProblems(*window), QStringList());
-        keepPicture(*window, "study");
+
+        // Other settings never show the stored results, and never continue their file.
+        window->document().change("stop.rounds", 5, false);
+        QTRY_COMPARE(start->text(), QStringLiteral("Start…"));
+        QCOMPARE(table->item(0, 1)->text(), QStringLiteral("–"));
+        window->document().undoStack().undo();
+        window->findChild<QSpinBox*>("studySeeds")->setValue(4);
+        QTRY_VERIFY(status->text().startsWith("12 of 16 runs"));
+        QCOMPARE(table->item(0, 1)->text(), QStringLiteral("3 of 4"));
+        start->click();
+        QTRY_COMPARE(status->text(), QStringLiteral("Complete: 16 runs"));
+        QCOMPARE(execute({"compare", file, "--json"}).json()["groups"][3]["runs"].toInt(), 4);
+        window->setTheme(Theme::projector());
+        QCoreApplication::processEvents();
+        QCOMPARE(textProblems(*window), QStringList());
+        keepPicture(*window, "study-projector");
+    }
+
+    void aStoredSweepWithoutAPlan_opensAsATable() {
+        const WindowFolder folder(kEngine);
+        const auto window = folder.open(false);
+        window->show();
+        window->openFile(sourcePath("tests/outside/released/sweep.json"));
+        QTRY_VERIFY(window->findChild<QLabel*>("studyStatus"));
+        QTRY_COMPARE(window->findChild<QLabel*>("studyStatus")->text(), QStringLiteral("Complete: 2 runs"));
+        QVERIFY(window->findChild<QTableWidget*>("studyTable")->item(0, 1)->text().contains("±"));
+        QVERIFY(!window->findChild<QSpinBox*>("studySeeds")->isEnabled());
     }
 
     void aFederatedAnswer_canBePlottedAgainstRounds() {

@@ -55,7 +55,32 @@ class Exports(StudyTest):
         self.assertEqual(self.json("compare", "sweep.json")["groups"], report["groups"])
         figure = ElementTree.fromstring(self.cli("export", "sweep.json", "--to", "svg", "--out", "-").stdout)
         self.assertEqual([len(figure.findall("{*}" + part)) for part in ("polygon", "polyline")], [4, 4])
-        self.assertLessEqual({"Round", "split.alpha = 0.1", "algorithm.correction = scaffold"}, set(figure.itertext()))
+        self.assertLessEqual({"Round", "Concentration (α) 0.1", "FedAvg", "SCAFFOLD"}, set(figure.itertext()))
+
+    def test_the_table_for_a_thesis_has_the_runs_means_and_only_a_clear_winner(self):
+        report = self.sweep({**MOONS, "stop": {"steps": 60}}, "optimizer.learning_rate=1e-6,0.3", "name=50%_a&b,[x]|<i>", "seed=1..6")
+        latex, markdown = (self.cli("export", "sweep.json", "--to", kind, "--out", "-").stdout for kind in ("latex", "markdown"))
+        for row, escaped in enumerate([(r"50\%\_a\&b", r"50%\_a\&b"), (r"{[}x]\textbar{}\textless{}i\textgreater{}", r"\[x\]\|\<i\>")]):
+            scores = [[100 * run["test_accuracy"] for run in report["runs"][12 * column + 6 * row:][:6]] for column in (0, 1)]
+            (a, da), (b, db) = ((f"{statistics.mean(one):.1f}", f"{statistics.stdev(one):.1f}") for one in scores)
+            self.assertIn(rf"{escaped[0]} & {a}\% $\pm$ {da} & \textbf{{{b}\%}} $\pm$ {db} \\", latex)
+            self.assertIn(f"{escaped[1]} | {a}% ± {da} | **{b}%** ± {db} |", markdown)
+        self.assertIn("Test loss", self.cli("export", "sweep.json", "--to=markdown", "--score=test_loss", "--out=-").stdout)
+        self.assertIn("expected one of test_accuracy", self.cli("export", "sweep.json", "--to=latex", "--score=luck", code=2).stderr)
+        self.sweep(MOONS, "batch=15,16,17", "seed=1..4")
+        self.assertNotIn("**", self.cli("export", "sweep.json", "--to=markdown", "--out=-").stdout)
+
+    def test_methods_have_names_and_keep_their_own_parameters(self):
+        methods = "FedAvg FedProx SCAFFOLD FedNova FedBuff FedAvgM FedAdagrad FedAdam FedYogi".split()
+        tuned = {**FEDERATED["algorithm"], "proximal_mu": 0.3, "server": {"kind": "adam", "learning_rate": 0.07}}
+        for algorithm, mu, rate in (FEDERATED["algorithm"], 0.01, 0.01), (tuned, 0.3, 0.07):
+            runs = self.sweep({**FEDERATED, "algorithm": algorithm}, "algorithm.kind=" + ",".join(methods).lower())["runs"]
+            self.assertEqual(len({run["weights_sha256"] for run in runs}), len(methods))
+            self.assertEqual([run["spec"]["algorithm"]["proximal_mu"] for run in runs], [0, mu, *7 * [0]])
+            self.assertEqual(runs[7]["spec"]["algorithm"]["server"]["learning_rate"], rate)
+            self.assertIn(f"| {' | '.join(methods)} |", self.cli("export", "sweep.json", "--to=markdown", "--out=-").stdout)
+        runs = self.sweep(FEDERATED, "algorithm.kind=fedadam,fedyogi", "algorithm.server.learning_rate=0.1")["runs"]
+        self.assertEqual([run["spec"]["algorithm"]["server"]["kind"] for run in runs], ["adam", "yogi"])
 
     def test_failed_runs_are_counted_and_names_stay_text(self):
         self.sweep(MOONS, "name==1+1,<b>", "algorithm.collective=ring,send_first", "seed=1,2", code=1)
@@ -150,12 +175,21 @@ class Repeats(StudyTest):
         self.sweep(MOONS, "batch=8,16")
         self.assertIn("varies batch", self.cli("run", "sweep.json", "--set", "batch=4", code=2).stderr)
 
-    def test_changed_data_is_named(self):
+    def test_changed_inputs_are_refused_unless_they_are_set_anew(self):
+        def change_start():
+            self.cli("run", "rows.csv", "--set=stop.steps=2", "--set=seed=5", "--weights=other.safetensors")
+            (self.folder / "other.safetensors").replace(self.folder / "start.safetensors")
+
         self.points("rows.csv", 200)
-        self.cli("run", "rows.csv", "--set", "stop.steps=2", "--report", "report.json")
-        self.assertNotIn("differs", self.cli("run", "report.json").stderr)
-        self.points("rows.csv", 200, flipped=True)
-        self.assertIn("The data differs", self.cli("run", "report.json").stderr)
+        self.cli("run", "rows.csv", "--set=stop.steps=2", "--weights=start.safetensors")
+        for setting, change in ("model.start_from=start.safetensors", change_start), ("data.path=rows.csv", lambda: self.points("rows.csv", 201)):
+            for report, options in ("one.json", []), ("many.json", ["--sweep=seed=1,2"]):
+                self.cli("run", "rows.csv", "--set=stop.steps=2", "--set=model.start_from=start.safetensors", "--report", report, *options)
+                self.cli("run", report)
+            change()
+            for report in "one.json", "many.json":
+                self.assertIn(setting.split("=")[1] + ":", self.cli("run", report, code=2).stderr)
+                self.cli("run", report, "--set", setting)
 
 
 class Runner(StudyTest):

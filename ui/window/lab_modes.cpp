@@ -9,6 +9,7 @@
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/pages/lab/ticked_runs_check.h"
+#include "ui/pages/study/study_lab.h"
 #include "ui/run/form/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/remedy_button.h"
@@ -31,6 +32,8 @@ LabModes::LabModes(Parts parts)
       outside_(
           new OutsideLab({parts_.lab, parts_.panels.table(), *parts_.transport.actions().stop,
                           parts_.controller, parts_.store, parts_.focus, parts_.messages, parts_.program})),
+      study_(new StudyLab({parts_.lab, parts_.document, parts_.session, parts_.messages, parts_.program,
+                           [this](const RunSpec& spec) { return parts_.files.openTemplate(spec); }})),
       answers_(new ExampleAnswers({parts_.form.questionPage(), parts_.document, parts_.controller,
                                    parts_.starter, parts_.kept, parts_.program},
                                   this)),
@@ -43,13 +46,14 @@ LabModes::LabModes(Parts parts)
           {parts_.form.questionPage(), parts_.hint, parts_.document, parts_.controller, parts_.starter,
            parts_.series, parts_.leftover, parts_.kept, *answers_, parts_.panels.get<CuriousPanel>()},
           this)),
-      modes_{outside_, pair_} {
+      modes_{outside_, study_, pair_} {
     connect(&parts_.files, &SettingsFiles::baselineWanted, runner_, &ExampleRunner::runBaseline);
     connect(&parts_.starter, &RunStarter::starting, this,
             [this](bool /*forComparison*/, bool byUser) { showLiveRun(byUser); });
     connectAnswer();
     connectExplainer();
     connectFairCheck();
+    connectStudy();
     connect(answers_, &ExampleAnswers::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(strip_, &VerdictStrip::agreementChanged, this, [this](FormAgreement agreement) {
@@ -104,6 +108,7 @@ void LabModes::connectAnswer() {
 
 void LabModes::showAnswerCard() {
     pair_->leave();
+    study_->leave();
     parts_.frame.showPlace(Place::Lab);
     parts_.panels.feature(QStringLiteral("answer"));
     refresh();
@@ -129,6 +134,22 @@ void LabModes::connectFairCheck() {
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(parts_.transport.actions().stop, &QAction::triggered, &checker, &FairChecker::stop);
     connect(&parts_.starter, &RunStarter::starting, &checker, &FairChecker::stop);
+}
+
+void LabModes::connectStudy() {
+    connect(study_, &StudyLab::shown, this, [this] {
+        parts_.frame.showPlace(Place::Lab);
+        pair_->leave();
+        outside_->leave();
+        parts_.form.showQuestion(false);  // its controls would start single runs
+    });
+    connect(parts_.transport.actions().stop, &QAction::triggered, study_, [this] {
+        if (study_->isActive()) study_->stop();
+    });
+    // The form belongs to the study, so only a single run or another experiment takes its place.
+    connect(&parts_.starter, &RunStarter::starting, study_, &StudyLab::leave);
+    connect(&parts_.files, &SettingsFiles::recordingChosen, study_, &StudyLab::leave);
+    connect(&parts_.panels, &PanelTabs::placeWanted, study_, &StudyLab::leave);
 }
 
 void LabModes::connectExplainer() {
@@ -185,6 +206,7 @@ void LabModes::returnToForm() {
 void LabModes::beginExperiment(const QString& name) {
     parts_.frame.showPlace(Place::Lab);
     pair_->leave();
+    study_->leave();
     runner_->reset();
     parts_.transport.setNextSpeed(0);
     parts_.series.cancel();

@@ -18,11 +18,12 @@ class Frame;
 class HostedClass;
 class RunSeries;
 class SettingsFiles;
+class StudyLab;
 class TickedRunsCheck;
 
 /// The one owner of what the Lab shows. The form with its demo is always at the bottom. A script or
-/// trace lies on it, and a pair of runs on top of all. Only this class ends a mode for the sake of another,
-/// and only it applies their look. Thread: GUI only.
+/// trace lies on it, then a study, and a pair of runs on top of all. Only this class ends a mode for the sake
+/// of another, and only it applies their look. Thread: GUI only.
 class LabModes final : public QObject {
     Q_OBJECT
   public:
@@ -45,6 +46,7 @@ class LabModes final : public QObject {
         PresetHint& hint;
         const HostedClass& hosted;
         MessageBar& messages;
+        Session& session;
         QString program;                       ///< rondo-cli
         std::function<QString()> liveRunName;  ///< as the user knows it
     };
@@ -54,6 +56,7 @@ class LabModes final : public QObject {
     ExampleAnswers& answers() { return *answers_; }
     AccuracyExplainer& explainer() { return *explainer_; }
     RunPair& pair() { return *pair_; }
+    StudyLab& study() { return *study_; }
     /// A function that opens a script or trace as soon as a simulated run has stopped.
     template <class What>
     auto opener(void (OutsideLab::*open)(const What&)) {
@@ -73,6 +76,7 @@ class LabModes final : public QObject {
     void connectAnswer();
     void connectExplainer();
     void connectFairCheck();
+    void connectStudy();
     void showAnswerCard();
     void onBackgroundTraining();
     void showLiveRun(bool byUser);
@@ -83,12 +87,13 @@ class LabModes final : public QObject {
     const Parts parts_;
     RunPair* const pair_;
     OutsideLab* const outside_;
+    StudyLab* const study_;
     ExampleAnswers* const answers_;
     AccuracyExplainer* const explainer_;
     TickedRunsCheck* const check_;
     VerdictStrip* const strip_;
     ExampleRunner* const runner_;
-    const std::array<LabMode*, 2> modes_;  ///< above the form, the lowest first
+    const std::array<LabMode*, 3> modes_;  ///< above the form, the lowest first
     bool hidesDemo_ = false;
     bool nextServes_ = false;  ///< the task in the form, as it was shown last
 };

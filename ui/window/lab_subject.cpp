@@ -8,6 +8,7 @@
 #include "ui/pages/course/views/chart/chart_history.h"
 #include "ui/pages/lab/answer_view.h"
 #include "ui/pages/lab/example_answers.h"
+#include "ui/pages/study/study_lab.h"
 #include "ui/run/form/question_page.h"
 #include "ui/tr.h"
 #include "ui/views/comparison/side_by_side.h"
@@ -114,6 +115,8 @@ Result<PageSubject> subjectInLab(const LabSubjectParts& lab, bool updatesPage) {
     PageSubject subject = subjectOfView(view, lab);
     if (const SideBySide* pair = lab.modes.pair().shown())
         return withPair(std::move(subject), *pair, lab.kept);
+    if (lab.modes.study().isActive())
+        return labRefusal(tr("A lecture cannot show a study. Export its figure, and add that as a picture."));
     if (lab.modes.outside().isActive())
         return labRefusal(tr("A lecture cannot show a script or a trace. Export it as a web page instead."));
     const ExampleAnswers& answers = lab.modes.answers();

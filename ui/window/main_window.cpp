@@ -188,25 +188,10 @@ void MainWindow::makeFrame() {
         return lessons_->isRunning() ? lessons_->player()->running().first
                                      : QString::fromStdString(starter_->latest().name);
     };
-    modes_ = new LabModes({*frame_,
-                           *lab_,
-                           *panels_,
-                           *form_,
-                           *transport_,
-                           *files_,
-                           document_,
-                           controller_,
-                           store_,
-                           focus_,
-                           *starter_,
-                           *series_,
-                           *comparison_,
-                           kept_,
-                           *leftover_,
-                           *hint_,
-                           *hosted_,
-                           *messages_,
-                           places_.engine.file,
+    modes_ = new LabModes({*frame_,    *lab_,     *panels_,     *form_,   *transport_,
+                           *files_,    document_, controller_,  store_,   focus_,
+                           *starter_,  *series_,  *comparison_, kept_,    *leftover_,
+                           *hint_,     *hosted_,  *messages_,   session_, places_.engine.file,
                            liveRunName});
     brancher_ =
         new Brancher({*this, *lab_, *panels_, *starter_, controller_, focus_, kept_, document_, *messages_});

@@ -17,6 +17,7 @@
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/speed_button.h"
+#include "ui/pages/study/study_lab.h"
 #include "ui/run/form/setup_form.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/window/demo_presenter.h"
@@ -65,6 +66,8 @@ void MainWindow::makeMenus() {
     run->addSeparator();
     run->addMenu(topologies_);
     run->addSeparator();
+    run->addAction(tr("St&udy…"), &modes_->study(), &StudyLab::show)
+        ->setToolTip(tr("Varies up to two settings over several seeds, and shows the results as a table"));
     run->addAction(&brancher_->action());
     (new CheckpointActions(*this, controller_, *starter_, session_))->fillMenu(*run);
     run->addSeparator();

@@ -24,6 +24,7 @@
 #include "ui/pages/lab/training_place.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
+#include "ui/pages/study/study_lab.h"
 #include "ui/run/form/layer_measurement.h"
 #include "ui/run/form/question_page.h"
 #include "ui/run/form/setup_form.h"
@@ -112,18 +113,17 @@ void MainWindow::connectFiles() {
     for (const auto replaced : {&SettingsFiles::takenFromRun, &SettingsFiles::replaced})
         connect(files_, replaced, trainingPlace_, &TrainingPlace::forgetSettings);
     connect(files_, &SettingsFiles::opening, recording_, &LastRecording::forget);
-    connect(files_, &SettingsFiles::comparisonChosen, comparisonFiles_, &ComparisonFiles::open);
+    connect(files_, &SettingsFiles::comparisonChosen, this, [this](const QString& file) {
+        if (looksLikeReport(file.toStdString())) return modes_->study().open(file);
+        comparisonFiles_->open(file);
+    });
+    connect(&modes_->study(), &StudyLab::singleRunChosen, comparisonFiles_, &ComparisonFiles::open);
     connect(files_, &SettingsFiles::clusterChosen, this,
             [this](const QString& file) { cluster().files().open(file); });
     connect(files_, &SettingsFiles::clusterAsideChosen, this,
             [this](const Session::Settings& settings) { cluster().files().openAside(settings); });
     connect(comparisonFiles_, &ComparisonFiles::opened, this,
             [this] { panels_->show({QStringLiteral("compare")}); });
-    connect(comparisonFiles_, &ComparisonFiles::sweepOpened, this, [this] {
-        showPlace(Place::Lab);
-        form_->showQuestion(false);  // the chart would otherwise show the example's answer
-        Q_EMIT panels_->get<ComparisonPanel>().chartWanted();
-    });
     connect(recordedRuns_, &RecordedRuns::chosen, this, open);
     connect(recordedRuns_, &RecordedRuns::renamed, &kept_, &KeptRuns::takeName);
     connect(recordedRuns_, &RecordedRuns::listWanted, this, [this] { showPlace(Place::Runs); });

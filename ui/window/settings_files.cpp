@@ -274,13 +274,14 @@ bool SettingsFiles::openTemplate(const QString& file, bool runsBaseline) {
     return mayReplace() && loadTemplate(file, runsBaseline);
 }
 
-void SettingsFiles::openTemplate(const RunSpec& spec) {
-    if (!mayReplace()) return;
+bool SettingsFiles::openTemplate(const RunSpec& spec) {
+    if (!mayReplace()) return false;
     const Session::Settings before = present();
     Q_EMIT opening();
     document_.load(spec);
     Q_EMIT replaced();
     if (before.file.isEmpty()) setAside(before, false);
+    return true;
 }
 
 bool SettingsFiles::loadTemplate(const QString& file, bool runsBaseline) {

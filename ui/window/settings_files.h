@@ -43,7 +43,7 @@ class SettingsFiles final : public QObject {
     /// can't be read.
     bool openTemplate(const QString& file, bool runsBaseline = true);
     /// The same for settings without a file.
-    void openTemplate(const RunSpec& spec);
+    bool openTemplate(const RunSpec& spec);
     /// The same for a preset from the command line: without a question, as openFirst().
     void openFirstTemplate(const QString& file, bool play = false);
     /// Shows the message about settings that were set aside if it is still waiting: with `play` it is shown

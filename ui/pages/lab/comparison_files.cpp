@@ -7,27 +7,30 @@
 #include <QMenu>
 
 #include "engine/base/phrases.h"
+#include "engine/studies/study.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/toast.h"
 #include "ui/views/curves/comparison_file.h"
-#include "ui/views/curves/study_entries.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
 
 namespace {
 
-/// Of a comparison file, or of the report of a sweep or run.
+/// Of a comparison file, or of the report of a run.
 Result<std::vector<KeptRuns::Entry>> runsToCompareIn(const QString& file) {
     try {
         const std::optional<Study> study = readStudy(file.toStdString());
-        if (!study) return readComparison(file);
-        if (study->runs.size() > KeptRuns::kMost)
-            return Problem{"", "It has " + counted(study->runs.size(), "run") + ", and Compare holds " +
-                                   std::to_string(KeptRuns::kMost) +
-                                   ". Draw it with rondo-cli export --to svg instead."};
-        return entriesOfStudy(*study, QFileInfo(file).lastModified().toMSecsSinceEpoch());
+        if (!study || study->isSweep()) return readComparison(file);
+        // The run is not kept, since the file has it.
+        const Report& report = study->runs.front().report;
+        const qint64 written = QFileInfo(file).lastModified().toMSecsSinceEpoch();
+        return std::vector<KeptRuns::Entry>{
+            {.slot = -1,
+             .name = QString::fromStdString(report.spec.name),
+             .run = std::make_shared<const KeptRun>(KeptRun::of(report, written)),
+             .isKept = false}};
     } catch (const BadInput& bad) {
         return Problem{"", capitalised(bad.problems().front().what) + '.'};
     }
@@ -68,9 +71,6 @@ void ComparisonFiles::open(const QString& file) {
             Severity::Error,
             tr("%1 can't be opened. %2").arg(name, QString::fromStdString(runs.problems().front().what)));
     const std::size_t there = runs->size();
-    const bool isSweep = there > 1 && !runs->front().isKept;
-    // The list would otherwise make room by dropping only some seeds of an earlier sweep.
-    if (isSweep && kept_.entries().size() + there > KeptRuns::kMost) kept_.clearHistory();
     const auto added = kept_.add(std::move(runs.value()));
     if (!added)
         return messages_.show(
@@ -81,7 +81,6 @@ void ComparisonFiles::open(const QString& file) {
                 .arg(kept_.room()));
     session_.keepFolderOf(file);
     Q_EMIT opened();
-    if (isSweep) Q_EMIT sweepOpened();
     const QString words =
         *added > 0 ? countedText(static_cast<qint64>(*added), tr("1 run was added"), tr("%1 runs were added"))
                    : tr("all its runs are already in the comparison");

@@ -26,8 +26,6 @@ class ComparisonFiles final : public QObject {
 
   Q_SIGNALS:
     void opened();
-    /// Follows opened() if the file was the report of a sweep.
-    void sweepOpened();
 
   private:
     void saveAs();

@@ -80,7 +80,9 @@ void Transport::restrictToOutside() {
     reset->setEnabled(false);
     again->setEnabled(!outside_->busy);
     again->setToolTip(tr("Play this run (P)"));
-    bar_->speedButton()->setAvailable(false, tr("Use the timeline to move through a script or trace"));
+    bar_->speedButton()->setAvailable(false, outside_->busy
+                                                 ? tr("This runs at its own speed")
+                                                 : tr("Use the timeline to move through a script or trace"));
 }
 
 void Transport::setNextSpeed(double factor) {

@@ -60,10 +60,7 @@ LearningFigure::Row rowOfSeeds(const std::vector<const KeptRuns::Entry*>& seeds,
 
 std::optional<AnswerFigure> figureOfSeeds(const KeptRuns& kept) {
     const auto ticked = tickedBySettings(kept);
-    const auto isOfStudy = [](const std::vector<const KeptRuns::Entry*>& seeds) {
-        return seeds.size() > 1 || (!seeds.front()->isKept && !seeds.front()->automaticName);
-    };
-    if (std::ranges::none_of(ticked, isOfStudy)) return std::nullopt;
+    if (std::ranges::none_of(ticked, [](const auto& seeds) { return seeds.size() > 1; })) return std::nullopt;
     AnswerFigure figure;
     LearningFigure& curves = figure.curves;
     curves.metric = ticked.back().front()->run->metrics.judgedScore();

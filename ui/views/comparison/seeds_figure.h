@@ -7,7 +7,7 @@
 namespace rondo::ui {
 
 /// The ticked runs as curves, with one band for those that differ only in their seed. Empty unless they have
-/// such a group or come from a sweep's report, and have a score.
+/// such a group and a score.
 std::optional<AnswerFigure> figureOfSeeds(const KeptRuns& kept);
 
 }  // namespace rondo::ui
