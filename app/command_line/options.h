@@ -172,8 +172,9 @@ struct ExportOptions {
     std::string out;    ///< file, or folder for TensorBoard; - for standard output
     std::string table;  ///< of csv
     std::string steps;  ///< of svg: "3..5"
-    std::string score;  ///< of a study's table or figure
-    std::vector<std::string> parts;  ///< further reports of the study in `file`
+    std::string score;  ///< of a study's table
+    /// Further reports of the study in `file`.
+    std::vector<std::string> parts;
     bool json = false;
 };
 /// Writes a trained model for other programs.

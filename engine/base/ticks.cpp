@@ -19,7 +19,10 @@ std::vector<double> ticksBetween(double low, double high, double step) {
     if (!(step > 0) || !std::isfinite(low) || !std::isfinite(high)) return ticks;
     const double slack = step * 1e-6;
     // Multiplied instead of added up, because sums of 0.1 drift.
-    for (double n = std::ceil((low - slack) / step); n * step <= high + slack && ticks.size() < 1000; ++n) {
+    const double first = std::ceil((low - slack) / step);
+    while (ticks.size() < 1000) {
+        const double n = first + static_cast<double>(ticks.size());
+        if (n * step > high + slack) break;
         ticks.push_back(n == 0 ? 0.0 : n * step);
     }
     return ticks;

@@ -75,12 +75,13 @@ std::string escapedForMarkdown(const std::string& text) {
 }
 
 std::string markedCell(const StudyCell& cell, const TableMarkup& markup) {
-    if (cell.mean.empty()) return "–";
-    std::string text = markup.escaped(cell.mean);
+    if (cell.finished.empty()) return "–";
+    std::string text = cell.mean.empty() ? "–" : markup.escaped(cell.mean);
     if (cell.isBest) text = markup.boldBegin + text + markup.boldEnd;
     if (!cell.deviation.empty()) text += markup.escaped(" ± " + cell.deviation);
     if (!cell.isComplete())
         text += " (" + std::to_string(cell.finished.size()) + " of " + std::to_string(cell.planned) + ')';
+    if (cell.diverged > 0) text += " (" + std::to_string(cell.diverged) + " diverged)";
     return text;
 }
 
@@ -102,11 +103,12 @@ std::vector<std::string> markedLines(const StudyGrid& grid, const TableMarkup& m
 }
 
 std::string captionOfGrid(const StudyGrid& grid) {
-    const auto isPartial = [](const StudyCell& cell) { return !cell.isComplete() && !cell.mean.empty(); };
+    const auto isPartial = [](const StudyCell& cell) { return !cell.isComplete() && !cell.finished.empty(); };
     const auto isEmpty = [](const StudyCell& cell) { return cell.mean.empty(); };
     return grid.titleOf(grid.metric) + ". " + grid.legend +
-           (std::ranges::any_of(grid.cells, isPartial) ? " Brackets count the runs that have finished."
-                                                       : "") +
+           (std::ranges::any_of(grid.cells, isPartial)
+                ? " A cell with missing runs says how many have finished."
+                : "") +
            (std::ranges::any_of(grid.cells, isEmpty)
                 ? " A dash means that no run has finished, or that a run has no such value."
                 : "");

@@ -139,6 +139,7 @@ void layOutGrid(const Study& study, StudyGrid& grid, const std::string& onlyName
 /// The deviation of a percentage is in points, so it has no unit.
 void summariseCell(StudyCell& cell, Metric metric, const SweepTable& table) {
     std::vector<double> values;
+    values.reserve(cell.finished.size());
     for (const std::size_t run : cell.finished)
         values.push_back(table.rows()[run].metrics[metric].value_or(std::nan("")));
     const auto [mean, deviation] = MeanAndDeviation::of(values);
@@ -233,7 +234,8 @@ StudyGrid::StudyGrid(const Study& study, std::optional<Metric> chosen)
             cell.failed += report.status == RunState::Failed && isSettled(report) ? 1 : 0;
             if (report.status != RunState::Finished) continue;
             cell.finished.push_back(run);
-            lengths.insert(report.steps);
+            cell.diverged += report.signs.diverged ? 1 : 0;
+            lengths.insert(serves(report.spec) ? 0 : report.steps);
         }
         if (choosesSeeds)
             cell.planned = std::max<std::size_t>(

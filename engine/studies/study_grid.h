@@ -14,6 +14,7 @@ struct StudyCell {
     std::vector<std::size_t> runs = {};      ///< places in Study::runs, in the order of their seeds
     std::vector<std::size_t> finished = {};  ///< those of them that have finished
     std::size_t failed = 0;
+    std::size_t diverged = 0;  ///< they have finished, so they count in the mean
     /// Of the finished runs. Both are empty unless each has the metric, and one run has no deviation.
     std::string mean = {}, deviation = {};
     bool isBest = false;  ///< it beats all others of its row in a paired test

@@ -74,7 +74,7 @@ class Survives(Durable):
     def test_only_missing_runs_are_made_from_any_folder_and_by_the_same_command(self):
         self.write("data/t.csv", "a,label\n" + "".join(f"{i % 17},{i % 2}\n" for i in range(90)))
         shutil.copy(self.folder / "data/t.csv", self.folder / "data/u.csv")
-        command = "run", "data/t.csv", "--set=stop.steps=3", "--sweep=data.path=data/t.csv,data/u.csv", "--sweep=seed=1..2", "--report=study.json"
+        command = "run data/t.csv --set=stop.steps=3 --sweep=data.path=data/t.csv,data/u.csv --sweep=seed=1..2 --report=study.json".split()
         first = self.json(*command)
         self.without_runs(3)
         self.assertEqual(self.json(*command)["runs"][:3], first["runs"][:3])  # with their wall-clock times
@@ -145,8 +145,8 @@ class Survives(Durable):
 
     def test_a_damaged_plan_is_named(self):
         report = self.json("run", "run.json", "--sweep=batch=8,16")
-        changes = [{"sweep": []}, {"sweep": [{"key": "batch", "values": []}]}, {"sweep": [{"key": "seed", "values": ["1"]}]}, {"shard": "0/0"},
-                   {"seeds": -1}, {"settings": 3}, {"runs": [{"values": [], "settings": {}}]}]
+        changes = [{"sweep": []}, {"sweep": [{"key": "batch", "values": []}]}, {"sweep": [{"key": "seed", "values": ["1"]}]},
+                   {"shard": "0/0"}, {"seeds": -1}, {"settings": 3}, {"runs": [{"values": [], "settings": {}}]}]
         for plan in None, *({**report["plan"], **change} for change in changes):
             self.write("bad.json", json.dumps({**report, "plan": plan}))
             for command in ["run"], ["export", "--to=latex"]:
@@ -174,7 +174,8 @@ class Shards(Durable):
         self.cli("run", "run.json", "--sweep=seed=1", "--set=batch=8", "--shard=1/2", "--report=other.json")
         for arguments, why in (("empty.json other.json", "another plan"), ("run.json other.json", "not the report of a study"),
                                ("run.json --shard=1/2", "needs --sweep"), ("run.json --sweep=seed=1 --shard=0/2", "from 1"),
-                               ("run.json --sweep=batch=1,2 --fair --shard=1/2", "--fair"), ("other.json --sweep=seed=2", "join its shards")):
+                               ("run.json --sweep=batch=1,2 --fair --shard=1/2", "--fair"),
+                               ("other.json --sweep=seed=2", "join its shards")):
             self.assertIn(why, self.cli("run", *arguments.split(), code=2).stderr)
 
     def test_the_manuals_recipe_for_gnu_parallel(self):

@@ -118,7 +118,8 @@ class Groups(Tables):
         self.table("patient,a,b,c,d,label", self.visits())
         shutil.copy(self.folder / "t.csv", self.folder / "again.csv")
         printed = self.cli("run", "t.csv", "--set=data.test_path=again.csv", "--set=data.hold_out=groups", *SHORT).stdout
-        self.assertRegex(printed, r"test AUC.*\n.*by patient, 240 of.*\n.*patient alone predicts.*\n.*240 of the 240 test samples in again.csv")
+        self.assertRegex(printed, r"test AUC.*\n.*by patient, 240 of.*\n.*patient alone predicts.*\n"
+                                  r".*240 of the 240 test samples in again.csv")
 
     def test_what_cannot_be_done_is_refused(self):
         self.table("kind,a,label", [[i % 2, *self.normal(1), "xy"[i % 2]] for i in range(60)])

@@ -67,6 +67,8 @@ class Exports(StudyTest):
             self.assertIn(f"{escaped[1]} | {a}% ± {da} | **{b}%** ± {db} |", markdown)
         self.assertIn("Test loss", self.cli("export", "sweep.json", "--to=markdown", "--score=test_loss", "--out=-").stdout)
         self.assertIn("expected one of test_accuracy", self.cli("export", "sweep.json", "--to=latex", "--score=luck", code=2).stderr)
+        self.sweep(MOONS, "optimizer.learning_rate=0.1,1e30", "seed=1,2")
+        self.assertEqual(self.cli("export", "sweep.json", "--to=markdown", "--out=-").stdout.count("(2 diverged)"), 1)
         self.sweep(MOONS, "batch=15,16,17", "seed=1..4")
         self.assertNotIn("**", self.cli("export", "sweep.json", "--to=markdown", "--out=-").stdout)
 
@@ -182,7 +184,8 @@ class Repeats(StudyTest):
 
         self.points("rows.csv", 200)
         self.cli("run", "rows.csv", "--set=stop.steps=2", "--weights=start.safetensors")
-        for setting, change in ("model.start_from=start.safetensors", change_start), ("data.path=rows.csv", lambda: self.points("rows.csv", 201)):
+        changes = {"model.start_from=start.safetensors": change_start, "data.path=rows.csv": lambda: self.points("rows.csv", 201)}
+        for setting, change in changes.items():
             for report, options in ("one.json", []), ("many.json", ["--sweep=seed=1,2"]):
                 self.cli("run", "rows.csv", "--set=stop.steps=2", "--set=model.start_from=start.safetensors", "--report", report, *options)
                 self.cli("run", report)

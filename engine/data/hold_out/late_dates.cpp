@@ -11,7 +11,7 @@ namespace rondo {
 
 namespace {
 
-using Values = std::vector<double>;
+using FittedValues = std::vector<double>;
 
 bool liesBeyondTraining(const TableColumn& dates, const SampleChoice& division) {
     double latest = -HUGE_VAL;
@@ -52,13 +52,13 @@ class LinearTrial {
         constexpr int kSweeps = 200;
         constexpr double kRidge = 1e-3;
         const std::size_t width = inputs_.size();
-        std::vector<Values> products(width, Values(width));
+        std::vector<FittedValues> products(width, FittedValues(width));
         for (std::size_t i = 0; i < width; ++i)
             for (std::size_t j = 0; j <= i; ++j)
                 products[i][j] = products[j][i] = meanProduct(inputs_[i], inputs_[j]);
         double squares = 0;
-        for (const Values& output : outputs_) {
-            Values weights(width), wanted(width);
+        for (const FittedValues& output : outputs_) {
+            FittedValues weights(width), wanted(width);
             for (std::size_t i = 0; i < width; ++i) wanted[i] = meanProduct(inputs_[i], output);
             for (int sweep = 0; sweep < kSweeps; ++sweep)  // Gauss–Seidel
                 for (std::size_t i = 0; i < width; ++i) {
@@ -76,18 +76,18 @@ class LinearTrial {
     }
 
   private:
-    double meanProduct(const Values& a, const Values& b) const {
+    double meanProduct(const FittedValues& a, const FittedValues& b) const {
         return std::inner_product(a.begin(), a.begin() + static_cast<std::ptrdiff_t>(fitted_), b.begin(),
                                   0.0) /
                static_cast<double>(fitted_);
     }
 
     /// A missing value gets the mean.
-    Values standardised(FunctionRef<double(std::uint32_t)> valueOf) const {
-        Values values(std::from_range, rows_ | std::views::transform(valueOf));
-        Values known(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(fitted_));
+    FittedValues standardised(FunctionRef<double(std::uint32_t)> valueOf) const {
+        FittedValues values(std::from_range, rows_ | std::views::transform(valueOf));
+        FittedValues known(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(fitted_));
         std::erase_if(known, [](double value) { return std::isnan(value); });
-        if (known.size() < 2) return Values(values.size());
+        if (known.size() < 2) return FittedValues(values.size());
         const auto [mean, deviation] = MeanAndDeviation::of(known);
         for (double& value : values)
             value = std::isnan(value) || !(deviation > 0) ? 0 : (value - mean) / deviation;
@@ -97,7 +97,7 @@ class LinearTrial {
     const LabelledSamples& samples_;
     SampleNumbers rows_;
     std::size_t fitted_;
-    std::vector<Values> inputs_, outputs_;
+    std::vector<FittedValues> inputs_, outputs_;
 };
 
 }  // namespace

@@ -43,8 +43,7 @@ bool TableReading::predictsNumber(const ColumnChoices& choices, const SampleChoi
 bool TableReading::hasTrend(const SampleChoice& kept) const {
     constexpr std::size_t kMaxRows = 5000, kMaxInputs = 2'000'000;
     const std::string name = foldedSpelling(schema_.columns[label_].name);
-    const bool isNamedLikeClass =
-        name.find("class") != std::string::npos || name.find("label") != std::string::npos;
+    const bool isNamedLikeClass = name.contains("class") || name.contains("label");
     if (data_.earlierReading || data_.use.needsClasses || schema_.image || isNamedLikeClass) return false;
     const SampleNumbers& rows = data_.use.privateRows ? kept.test : kept.train;
     const auto width = static_cast<std::size_t>(std::max<std::int64_t>(1, shape().features()));

@@ -27,6 +27,7 @@ QString studyCellText(const StudyCell& cell) {
     if (cell.finished.empty()) return tr("failed");
     QString text = cell.mean.empty() ? tr("no value") : QString::fromStdString(cell.mean);
     if (!cell.deviation.empty()) text += QStringLiteral(" ± ") + QString::fromStdString(cell.deviation);
+    if (cell.diverged > 0) text += tr(" (%1 diverged)").arg(cell.diverged);
     return cell.failed > 0 ? tr("%1 (%2 failed)").arg(text).arg(cell.failed) : text;
 }
 

@@ -182,7 +182,7 @@ Result<Sweep> StudyEditor::sweep() const {
         if (path.empty()) continue;
         if (values.empty())
             return Problem{"", tr("enter the values of %1").arg(side.setting->currentText()).toStdString()};
-        axes.push_back(path + '=' + values);
+        axes.emplace_back(path).append("=").append(values);
     }
     std::vector<std::int64_t> seeds = plannedSeeds_.empty() ? std::vector{spec_.seed} : plannedSeeds_;
     for (std::int64_t next = std::ranges::max(seeds); std::ssize(seeds) < seeds_->value();)

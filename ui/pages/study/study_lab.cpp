@@ -189,7 +189,7 @@ void StudyLab::preview() {
 
 /// Another program may be writing the file too. A long report is read less often.
 void StudyLab::followFile(SideJob& job) {
-    constexpr int kRestPerReading = 4;
+    constexpr int kRestPerReading = 2;
     const std::string stamp = stampOfFile(file_.toStdString());
     if (file_.isEmpty() || stamp.empty() || stamp == stamp_) return;
     QElapsedTimer clock;

@@ -85,9 +85,8 @@ QString StudyPreview::status(bool isRunning) const {
 }
 
 QString StudyPreview::progress(bool isRunning) const {
-    const auto made =
-        static_cast<std::size_t>(std::ranges::count_if(study->runs, isSettled, &Study::Run::report));
-    const QString all = countedText(static_cast<qint64>(made + study->missing), tr("1 run"), tr("%1 runs"));
+    const qint64 made = std::ranges::count_if(study->runs, isSettled, &Study::Run::report);
+    const QString all = countedText(made + static_cast<qint64>(study->missing), tr("1 run"), tr("%1 runs"));
     const QString time = secondsLeft ? roughDuration(*secondsLeft) : QString();
     if (study->missing == 0)
         return study->answer.empty() || study->answer.contains('\n') ? tr("Complete: %1").arg(all)
@@ -95,7 +94,8 @@ QString StudyPreview::progress(bool isRunning) const {
     if (!continues && !isRunning)
         return (time.isEmpty() ? all + '.' : tr("%1, %2 on this PC.").arg(all, time)) + ' ' +
                tr("Each run is saved as it finishes.");
-    const QString count = (study->plan.isFair ? tr("%L1 of about %2") : tr("%L1 of %2")).arg(made).arg(all);
+    const QString count =
+        (study->plan.isFair ? tr("%1 of about %2") : tr("%1 of %2")).arg(countText(made), all);
     return time.isEmpty() ? count : tr("%1 · %2 left").arg(count, time);
 }
 
