@@ -14,6 +14,7 @@
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/kit/pending_layouts.h"
 #include "ui/pages/lab/answer_view.h"
 #include "ui/run/sources/background_runs.h"
 #include "ui/views/comparison/learning_plots.h"
@@ -153,7 +154,8 @@ class TestStudies final : public QObject {
         QCOMPARE(last.values.back(), accuracy["mean"].toDouble());
         QCOMPARE(last.low.back(), accuracy["mean"].toDouble() - accuracy["std"].toDouble());
         QVERIFY(!start->isVisible());
-        QCOMPARE(textProblems(*window), QStringList());
+        finishPendingLayouts();
+        QCOMPARE(textProblems(*window).join('\n'), QString());
 
         // Other settings never show the stored results, and never continue their file.
         window->document().change("stop.rounds", 5, false);
@@ -167,8 +169,8 @@ class TestStudies final : public QObject {
         QTRY_COMPARE(status->text(), QStringLiteral("Complete: 16 runs"));
         QCOMPARE(execute({"compare", file, "--json"}).json()["groups"][3]["runs"].toInt(), 4);
         window->setTheme(Theme::projector());
-        QCoreApplication::processEvents();
-        QCOMPARE(textProblems(*window), QStringList());
+        finishPendingLayouts();
+        QCOMPARE(textProblems(*window).join('\n'), QString());
         keepPicture(*window, "study-projector");
     }
 

@@ -28,9 +28,9 @@ namespace {
 /// More than the window keeps, so that --step reaches the early steps of a long run.
 constexpr std::size_t kMaxSlideMessages = 2'000'000;
 
-class RunSlides {
+class DeckOfRun {
   public:
-    RunSlides(const RunStore& store, const StepPoint& step, std::vector<NarratedStop> stops,
+    DeckOfRun(const RunStore& store, const StepPoint& step, std::vector<NarratedStop> stops,
               const RunPageOptions& options)
         : window_(narratedWindow(store, step, stops)),
           onTimeline_(options.onTimeline || isNarratedOnTimeline(store.spec(), {})),
@@ -223,7 +223,7 @@ RunSlides runSlides(const QString& file, const RunPageOptions& options, bool asG
     RunSlides slides = slidesOfDemo(file, store, options, asGif, resources);
     slides.warning = (missing + u' ' + slides.warning).trimmed();
     if (!slides.bytes.isEmpty()) return slides;
-    RunSlides deck(store, *step, std::move(stops), options);
+    DeckOfRun deck(store, *step, std::move(stops), options);
     slides.bytes = asGif ? deck.gif() : deck.pdf(QString::fromStdString(store.spec().name));
     return slides;
 }
